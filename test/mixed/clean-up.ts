@@ -14,7 +14,7 @@ const EMPTY_DEADLINE_MS = 240_000;
 /** The kinds of records that expire by themselves, or that belong to the mesh, its hosts and its teams. */
 const KEPT_KINDS = [
   ...recordKinds.flatMap(({ name, retention }) => (retention?.maxAgeMs === undefined ? [] : name)),
-  ...`operations history deleted secrets secretversions certificates authorities usage hosts subnets meshkeys
+  ...`operations history deleted secrets secretversions certificates authorities usage hosts evictions subnets meshkeys
     teams owners memberships quotas grants backups backuppages backupstates`.split(/\s+/),
 ];
 
@@ -32,6 +32,7 @@ export async function cleanUp(run: Run, emptyCatalog: readonly string[]): Promis
     if (!(await settle(run))) return;
   }
   await removeTheRest(run);
+  await run.operations.checkResults();
   await run.eventually('nothing is left', EMPTY_DEADLINE_MS, () => leftoverOf(run, emptyCatalog, refusals));
 }
 
@@ -101,9 +102,16 @@ async function leftoverOf(run: Run, before: readonly string[], refusals: readonl
   const container = (await world.containers()).find(({ host }) => !lost.has(host));
   if (container !== undefined) return { kind: 'container', detail: JSON.stringify(container) };
   const volume = (await world.volumes()).find(({ host }) => !lost.has(host));
-  if (volume !== undefined) return { kind: 'Docker volume', detail: `${volume.name} on ${volume.host}` };
+  if (volume !== undefined)
+    return {
+      kind:
+        volume.rows === '' && run.mesh.faultTimesMs.length > 0 ? 'empty Docker volume after a fault' : 'Docker volume',
+      detail: `${volume.name} on ${volume.host}`,
+    };
+  // A removed host can join again, and then deletes its copies of volumes or offers them.
+  const kept = [...KEPT_KINDS, ...(lost.size > 0 ? ['volumecopies'] : [])];
   const keys = world
     .catalogKeys(admin.host)
-    .filter((key) => !before.includes(key) && !KEPT_KINDS.some((kind) => `${key}/`.startsWith(`${kind}/`)));
+    .filter((key) => !before.includes(key) && !kept.some((kind) => `${key}/`.startsWith(`${kind}/`)));
   return keys[0] === undefined ? undefined : { kind: `record ${keys[0].split('/')[0]}`, detail: keys.join(' ') };
 }

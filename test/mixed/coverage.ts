@@ -129,13 +129,7 @@ const OPERATION_KINDS =
   reboot database-import database-upgrade database-remove backup-run backup-prune backup-check snapshot-stack restore-stack`.split(
     /\s+/,
   );
-const EVENT_KINDS = [
-  'volume.failed-over',
-  'volume.fenced',
-  'catalog.conflict',
-  'version.renumbered',
-  'preview.created',
-];
+const EVENT_KINDS = ['volume.failed-over', 'volume.fenced', 'catalog.conflict', 'version.renumbered'];
 
 /** The states that a long run must reach. Otherwise the checks that look for faults in them prove nothing. */
 export const rareStates: readonly string[] = [
@@ -146,6 +140,7 @@ export const rareStates: readonly string[] = [
   ...['volume snapshot', 'stack snapshot', 'backup'].map((kind) => `${kind} restored and checked`),
   ...['release command', 'cron job', 'job'].map((kind) => `${kind} runs`),
   'cron tick checked',
+  'preview runs',
   'failover during a drain',
   'automatic failover',
   'operation superseded in a partition',

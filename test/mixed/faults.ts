@@ -1,6 +1,7 @@
 import { replaces } from './actions/volumes.ts';
 import { isAccepted, kindOf } from './client.ts';
 import type { Dice } from './dice.ts';
+import type { Operation } from './mesh-state.ts';
 import type { Run } from './run.ts';
 import { adminDoes } from './settle.ts';
 import type { Fault, HostFault } from './world.ts';
@@ -15,8 +16,6 @@ interface FaultChoice {
 interface FaultKind {
   readonly weight: number;
   readonly hostsMin?: number;
-  /** The durations to choose from, in seconds. */
-  readonly seconds?: readonly number[];
   /** Replaces undoing the fault. */
   readonly end?: (run: Run, host: string) => Promise<void>;
   readonly choose: (choice: FaultChoice) => readonly Fault[];
@@ -37,7 +36,6 @@ function sidesOf({ run, dice, host }: FaultChoice) {
 export const faults: Readonly<Record<string, FaultKind>> = {
   'power-cut': onHost('power-cut', 3),
   'kill-agent': onHost('kill-agent', 3),
-  'kill-steward': { ...onHost('kill-agent', 1), seconds: [0, 2, 8] },
   'stop-agent': onHost('stop-agent', 1),
   'kill-engine': onHost('kill-engine', 2),
   freeze: onHost('freeze', 2),
@@ -105,7 +103,7 @@ export async function injectFault(run: Run, name: string, dice: Dice, forMs?: nu
   const work = await runningWork(run);
   const well = run.hosts.filter((host) => !run.faulty.has(host));
   const steward = work.find(({ host }) => well.includes(host))?.host;
-  const isAimed = name === 'kill-steward' || (steward !== undefined && dice.chance('hits a steward', 0.6));
+  const isAimed = steward !== undefined && dice.chance('hits a steward', 0.6);
   const volumes = dice.chance('hits data') ? await run.admin().list('listVolumes') : [];
   const holders = well.filter((host) => volumes.some(({ hostName }) => hostName === host));
   const host = isAimed ? steward : dice.among('host', holders.length > 0 ? holders : well, String);
@@ -117,9 +115,24 @@ export async function injectFault(run: Run, name: string, dice: Dice, forMs?: nu
   for (const { kind, host } of work)
     if (chosen.some((fault) => KILLS.includes(fault.kind) && 'host' in fault && fault.host === host))
       run.journal.count(`steward dies in ${kind}`);
-  const durationMs = forMs ?? 1_000 * dice.pick('seconds', kind.seconds ?? [1, 3, 8, 15, 15, 40, 40, 70]);
-  await Promise.all(chosen.map((fault) => endure(run, kind, fault, durationMs + dice.int(describe(fault), 0, 2_000))));
+  const durationMs = forMs ?? 1_000 * dice.pick('seconds', [1, 3, 8, 15, 15, 40, 40, 70]);
+  await Promise.all(
+    chosen.map((fault) => endure(run, kind.end, fault, durationMs + dice.int(describe(fault), 0, 2_000))),
+  );
   return true;
+}
+
+/** Kills the agent that drives an operation, at once or a little later, and starts it again soon. */
+export async function killSteward(run: Run, dice: Dice, started: Operation): Promise<void> {
+  const afterMs = dice.pick('steward dies after', [0, 0, 0, 20, 150, 500, 2_000]);
+  if (afterMs > 0) await run.world.sleep(afterMs);
+  const operation =
+    afterMs > 0 ? await run.admin().get('getOperation', { params: { operation: started.id } }) : started;
+  if (operation?.state !== 'running') return;
+  const { name: host } = (await run.admin().list('listHosts')).find(({ id }) => id === operation.steward) ?? {};
+  if (host === undefined || run.faulty.has(host)) return;
+  run.journal.count(`steward dies in ${operation.kind}`);
+  await endure(run, undefined, { kind: 'kill-agent', host }, dice.pick('steward returns after', [500, 2_000, 8_000]));
 }
 
 /** Lists the running operations with their stewards, newest first. */
@@ -132,10 +145,9 @@ async function runningWork(run: Run): Promise<{ readonly kind: string; readonly 
     .map(({ kind, steward }) => ({ kind, host: hosts.find(({ id }) => id === steward)?.name ?? '' }));
 }
 
-async function endure(run: Run, { end }: FaultKind, fault: Fault, durationMs: number): Promise<void> {
+async function endure(run: Run, end: FaultKind['end'], fault: Fault, durationMs: number): Promise<void> {
   const { world, mesh, journal, faulty, permits } = run;
-  const ended = mesh.beginFault();
-  if (SPLITS.includes(fault.kind)) mesh.wasSplit = true;
+  const ended = mesh.beginFault(SPLITS.includes(fault.kind));
   if (fault.kind === 'step-clock') mesh.clockErrorMs = Math.max(mesh.clockErrorMs, Math.abs(fault.ms));
   const host = 'host' in fault ? fault.host : '';
   faulty.add(host);

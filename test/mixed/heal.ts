@@ -22,6 +22,7 @@ export async function heal(run: Run, visitors: Visitors): Promise<boolean> {
     if (!(await settle(run))) return false;
   }
   await countHistory(run);
+  await run.operations.checkResults();
   await run.ledger.checkVolumes();
   await resetLostVolumes(run);
   for (const [invariant, doubtOf] of Object.entries(doubtsOfSettledMesh))
@@ -30,6 +31,7 @@ export async function heal(run: Run, visitors: Visitors): Promise<boolean> {
   for (const { name, hasSource, git, fork } of await run.admin().list('listStacks'))
     if ((hasSource || git) && !fork && !isTemporary(name) && !(await deployAgain(run, name, git !== undefined)))
       return false;
+  await run.operations.checkResults();
   await run.ledger.checkVolumes();
   return true;
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { knownFailureOf } from './known-failures.ts';
+import { SECRET_MARK } from './test-app.ts';
 
 export type Phase = 'faults' | 'heal' | 'clean-up';
 
@@ -36,6 +37,8 @@ export interface JournalOptions {
   readonly lastPhase?: Phase | undefined;
   /** Receives each line at once, with the agents' logs and the refusals. */
   readonly onTrace?: ((line: string) => void) | undefined;
+  /** Receives the outcome so far, every few seconds. It is all that remains if the run never ends. */
+  readonly onProgress?: ((soFar: Outcome) => void) | undefined;
 }
 
 /** Collects the outcome of a run. */
@@ -51,6 +54,8 @@ export class Journal {
   /** Returns the time since the first step. */
   elapsedMs = () => 0;
   phase: Phase = 'faults';
+  /** What must appear in no response and no log. Users add the tokens and passwords that Shoal generates. */
+  readonly secrets = new Set([SECRET_MARK, btoa(SECRET_MARK).slice(0, -4)]);
 
   constructor(options: JournalOptions) {
     this.#options = options;
@@ -89,13 +94,17 @@ export class Journal {
     this.#idleSteps.push(step);
   }
 
+  isKnown(signature: string): boolean {
+    return knownFailureOf(signature, [...this.#known.keys()]) !== undefined;
+  }
+
   /** Reports a broken invariant. `kind` tells its causes apart, and must not contain names or IDs. */
   fail(invariant: string, kind: string, detail: string): void {
     if (this.#failure !== undefined) return;
     const failure = { signature: `${invariant}: ${kind}`, detail, atMs: this.elapsedMs(), phase: this.phase };
     this.trace(`FAILED ${failure.signature}: ${detail}`);
     const { wanted } = this.#options;
-    if (wanted === undefined ? knownFailureOf(failure.signature) : !failure.signature.startsWith(wanted)) {
+    if (wanted === undefined ? this.isKnown(failure.signature) : !failure.signature.startsWith(wanted)) {
       if (!this.#known.has(failure.signature)) this.#known.set(failure.signature, failure);
       return;
     }

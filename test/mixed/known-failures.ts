@@ -2,6 +2,8 @@
 export interface KnownFailure {
   readonly issue: number;
   readonly signature: RegExp;
+  /** What else it can break later in the same run. */
+  readonly consequences?: RegExp;
   readonly description: string;
 }
 
@@ -9,19 +11,58 @@ export interface KnownFailure {
 const knownFailures: readonly KnownFailure[] = [
   {
     issue: 83,
-    signature: /^ended stays ended: /,
+    signature: /^ended stays ended: .*, after a partition$/,
+    consequences: /^stops have a reason: (replica|writer)$/,
     description: 'After a partition, the later write of an operation wins, even if the other side has ended it.',
   },
   {
+    issue: 83,
+    signature: /^replicas match the catalog: database stays stopped after a partition$/,
+    description: 'A steward that returns begins an import from its old catalog, and nothing undoes that.',
+  },
+  {
+    issue: 83,
+    signature: /^stacks say what runs: other release, after a partition$/,
+    description:
+      'A steward that is cut off reverts a rollout which the other side has finished, and its later write wins.',
+  },
+  {
+    issue: 83,
+    signature: /^stops have a reason: replica is stopped and started again, after a partition$/,
+    description: 'A steward that returns scales an app to the size in its old catalog, and then back.',
+  },
+  {
+    issue: 83,
+    signature: /^nothing is left: empty Docker volume after a fault$/,
+    description:
+      'A host that loses power after it has created a Docker volume, and before it has recorded it, never removes it.',
+  },
+  {
     issue: 85,
-    signature: /^a push deploys: push failed builds\.repository-denied/,
-    description: 'A stack is transferred without its image namespace, so its builds cannot push.',
+    signature: /^a push deploys: push failed .*(builds\.repository-denied|image-access\.write-denied)/,
+    description: 'A stack and its image namespace are transferred separately, and then its builds cannot push.',
   },
   {
     issue: 85,
     signature: /^stacks say what runs: old release after a crash/,
     description:
       'An app that crashes after its deploy has succeeded is rolled back alone, and its stack does not say so.',
+  },
+  {
+    issue: 85,
+    signature: /^stacks say what runs: other release after the rollback of an app$/,
+    description: 'A user rolls back one app, and its stack neither says so nor lists an override.',
+  },
+  {
+    issue: 87,
+    signature: /^copies restore: backup conflict links\.name-of-database/,
+    description: 'The restore of a removed stack can be refused because of the volume of its own database.',
+  },
+  {
+    issue: 87,
+    signature: /^copies restore: stack snapshot conflict stack-snapshots\.database-deleted/,
+    description:
+      'A stack snapshot does not keep the password of a database, so it cannot be restored once that is deleted.',
   },
   {
     issue: 87,
@@ -36,5 +77,10 @@ const knownFailures: readonly KnownFailure[] = [
   },
 ];
 
-export const knownFailureOf = (signature: string): KnownFailure | undefined =>
-  knownFailures.find((known) => known.signature.test(signature));
+/** @param earlier the signatures of the known failures that the run has met */
+export const knownFailureOf = (signature: string, earlier: readonly string[] = []): KnownFailure | undefined =>
+  knownFailures.find(
+    (known) =>
+      known.signature.test(signature) ||
+      (known.consequences?.test(signature) && earlier.some((each) => known.signature.test(each))),
+  );

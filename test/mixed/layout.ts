@@ -33,6 +33,8 @@ export interface Layout {
   /** How many of the last hosts are workers. */
   readonly workers: number;
   readonly zones: number;
+  /** How many names of stacks the users share, from 1 to 3. */
+  readonly stacks: number;
   /** The one-way latency between two hosts. */
   readonly latencyMs: number;
   readonly features: readonly Feature[];
@@ -45,9 +47,12 @@ export interface Limits {
   readonly faults: readonly string[];
 }
 
+/** A mesh of 7 hosts costs as much CPU time as four of 3, and rarely shows more. */
+const HOST_COUNTS = [1, 1, 2, 2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 6, 7];
+
 /** Chooses a layout. Most runs leave out most features, so that the others meet more often (swarm testing; Groce et al., 2012). */
 export function layoutOf(seed: number, dice: Dice, limits: Limits): Layout {
-  const hosts = Math.min(limits.hostsMax, dice.pick('hosts', [1, 2, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 6, 7]));
+  const hosts = Math.min(limits.hostsMax, dice.pick('hosts', HOST_COUNTS));
   const share = dice.pick('share of features', [0.15, 0.25, 0.4, 0.7]);
   const chosen: Feature[] = [
     dice.pick('source', ['apps', 'compose', 'compose', 'git']),
@@ -59,6 +64,7 @@ export function layoutOf(seed: number, dice: Dice, limits: Limits): Layout {
     hosts,
     workers: dice.chance('has workers', 0.3) ? Math.min(hosts - 1, dice.int('workers', 1, 2)) : 0,
     zones: Math.min(hosts, dice.pick('zones', [1, 1, 2, 3])),
+    stacks: dice.pick('stacks', [1, 2, 3, 3]),
     latencyMs: dice.pick('latency', [1, 2, 10, 40]),
     features: allFeatures.filter((feature) => needed.has(feature)),
   };

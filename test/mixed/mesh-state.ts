@@ -17,7 +17,8 @@ export type Operation = ApiItem<'listOperations'>;
  */
 export class MeshState {
   readonly #run: Run;
-  readonly #ended = new Map<string, { readonly state: string; readonly atMs: number }>();
+  /** The times from each fault until the mesh had recovered from it. */
+  readonly #outages: { readonly fromMs: number; untilMs: number; readonly isSplit: boolean }[] = [];
   #faults = 0;
   #faultEndedMs = 0;
   #healthyFromMs = 0;
@@ -28,10 +29,6 @@ export class MeshState {
   running: readonly Operation[] = [];
   /** Changes with each write and fault. */
   epoch = 0;
-  /** When each fault began. */
-  readonly faultTimesMs: number[] = [];
-  /** Whether hosts that ran could not reach each other at some time. */
-  wasSplit = false;
   /** The most that the clock of a host was wrong. */
   clockErrorMs = 0;
 
@@ -43,6 +40,20 @@ export class MeshState {
     return this.#healthyFromMs <= atMs;
   }
 
+  /** When each fault began. */
+  get faultTimesMs(): readonly number[] {
+    return this.#outages.map(({ fromMs }) => fromMs);
+  }
+
+  wasHealthy(fromMs: number, untilMs: number): boolean {
+    return this.#outages.every((outage) => outage.untilMs <= fromMs || outage.fromMs > untilMs);
+  }
+
+  /** Checks whether hosts that ran could not reach each other at some time since then. */
+  wasSplitSince(atMs: number): boolean {
+    return this.#outages.some(({ isSplit, untilMs }) => isSplit && untilMs >= atMs);
+  }
+
   get isHealthy(): boolean {
     return this.isHealthySince(this.#run.world.nowMs());
   }
@@ -52,12 +63,12 @@ export class MeshState {
   }
 
   /** Returns the function to call when the fault has been undone. */
-  beginFault(): () => void {
+  beginFault(isSplit = false): () => void {
     this.#faults += 1;
     this.epoch += 1;
     this.#isIdle = false;
     this.#healthyFromMs = Number.POSITIVE_INFINITY;
-    this.faultTimesMs.push(this.#run.world.nowMs());
+    this.#outages.push({ fromMs: this.#run.world.nowMs(), untilMs: Number.POSITIVE_INFINITY, isSplit });
     return () => {
       this.#faults -= 1;
       this.#faultEndedMs = this.#run.world.nowMs();
@@ -84,7 +95,8 @@ export class MeshState {
     if (this.#faults === 0 && this.#healthyFromMs === Number.POSITIVE_INFINITY) await this.#awaitRecovery();
     const page = await admin.get('listOperations', { query: { state: 'running' } });
     if (page === undefined) return;
-    await this.#follow(admin, page.items);
+    this.running = page.items;
+    await this.#run.operations.follow(admin, page.items);
     if (!this.isHealthySince(startMs) || this.#writes > 0) return;
     const busy = new Set(page.items.map((operation) => ('stack' in operation ? operation.stack : '*')));
     for (const stack of await this.#building(admin)) busy.add(stack);
@@ -96,41 +108,21 @@ export class MeshState {
 
   async #awaitRecovery(): Promise<void> {
     const { world, journal, members } = this.#run;
-    const epoch = this.faultTimesMs.length;
+    const epoch = this.#outages.length;
     for (const member of members) {
-      const hosts = await this.#run.client('admin', member).list('listHosts');
+      const admin = this.#run.client('admin', member);
+      const hosts = await admin.list('listHosts');
       const unwell = hosts.find(({ status, engine }) => status !== 'alive' || engine.state !== 'ready');
-      if (hosts.length > 0 && unwell === undefined) continue;
+      const { isolated = false } = (await admin.get('getMesh')) ?? {};
+      if (hosts.length > 0 && unwell === undefined && !isolated) continue;
+      const kind = isolated ? 'isolated' : (unwell?.status ?? 'no response');
       if (this.#faults === 0 && world.nowMs() > this.#faultEndedMs + HEAL_DEADLINE_MS)
-        journal.fail('mesh heals', unwell?.status ?? 'no response', `${member} sees ${JSON.stringify(unwell)}`);
+        journal.fail('mesh heals', kind, `${member} sees ${JSON.stringify(unwell)}`);
       return;
     }
-    if (epoch === this.faultTimesMs.length) this.#healthyFromMs = world.nowMs() + RECOVERY_MS;
-  }
-
-  /** Counts the operations that have ended, and checks that they stay so. */
-  async #follow(admin: Client, running: readonly Operation[]): Promise<void> {
-    const { world, journal } = this.#run;
-    for (const { id, kind } of running) {
-      const ended = this.#ended.get(id);
-      if (ended !== undefined && this.isHealthy && world.nowMs() > ended.atMs + RECOVERY_MS)
-        journal.fail('ended stays ended', kind, `${admin.host} runs ${id} again, which had ${ended.state}`);
-    }
-    const gone = this.running.filter(({ id }) => !this.#ended.has(id) && running.every((other) => other.id !== id));
-    this.running = running;
-    for (const { id } of gone) {
-      const {
-        kind,
-        state = 'running',
-        problem,
-      } = (await admin.get('getOperation', { params: { operation: id } })) ?? {};
-      if (state === 'running') continue;
-      this.#ended.set(id, { state, atMs: world.nowMs() });
-      journal.trace(`${kind} ${id} ${state} ${problem?.detail ?? ''}`);
-      journal.count(`${kind} ${state}`);
-      if (problem?.code === 'superseded' && this.wasSplit && !this.isHealthy)
-        journal.count('operation superseded in a partition');
-    }
+    if (epoch !== this.#outages.length) return;
+    this.#healthyFromMs = world.nowMs() + RECOVERY_MS;
+    for (const outage of this.#outages) outage.untilMs = Math.min(outage.untilMs, this.#healthyFromMs);
   }
 
   /** Returns the stacks that have a push or a build under way. */

@@ -24,9 +24,12 @@ export async function perform(run: Run, client: Client, intent: Intent, settledA
 
 async function send(run: Run, client: Client, intent: Intent): Promise<Reply> {
   const { world, mesh, permits, journal } = run;
+  const keepsUntilMs = intent.restoresTo === undefined ? 0 : Date.parse(intent.restoresTo);
   const given = [
     ...(intent.stops ?? []).map((scope) => permits.open('stop', scope, world.nowMs(), intent.takesMs)),
-    ...(intent.discards ?? []).map((scope) => permits.open('discard', scope, world.nowMs(), intent.takesMs)),
+    ...(intent.discards ?? []).map((scope) =>
+      permits.open('discard', scope, world.nowMs(), intent.takesMs, keepsUntilMs),
+    ),
   ];
   const ended = mesh.beginWrite();
   const note = intent.note === undefined ? '' : ` (${intent.note})`;

@@ -10,6 +10,8 @@ export interface Permit {
   readonly fromMs: number;
   /** It stays open for at least this long, if its effect comes later, as that of a commit that is found by polling. */
   readonly minMs: number;
+  /** The rows from before this time must stay, because the copy that is restored has them. */
+  readonly keepsUntilMs: number;
   untilMs: number;
 }
 
@@ -25,8 +27,8 @@ function isInScope(scope: string, subject: string): boolean {
 export class Permits {
   readonly #permits = new Set<Permit>();
 
-  open(kind: PermitKind, scope: string, fromMs: number, minMs = 0): Permit {
-    const permit = { kind, scope, fromMs, minMs, untilMs: Number.POSITIVE_INFINITY };
+  open(kind: PermitKind, scope: string, fromMs: number, minMs = 0, keepsUntilMs = 0): Permit {
+    const permit = { kind, scope, fromMs, minMs, keepsUntilMs, untilMs: Number.POSITIVE_INFINITY };
     this.#permits.add(permit);
     return permit;
   }

@@ -6,10 +6,11 @@ import { watchQuietStacks } from './checks/settled.ts';
 import { Visitors } from './checks/visitors.ts';
 import { cleanUp } from './clean-up.ts';
 import { isRefused } from './client.ts';
-import { injectFault } from './faults.ts';
+import { injectFault, killSteward } from './faults.ts';
 import { heal } from './heal.ts';
-import { Journal, type JournalOptions, type Outcome, type Phase } from './journal.ts';
+import { Journal, type JournalOptions, type Outcome } from './journal.ts';
 import type { Layout } from './layout.ts';
+import type { Operation } from './mesh-state.ts';
 import { perform } from './perform.ts';
 import { Run } from './run.ts';
 import type { Scenario, Step } from './scenario.ts';
@@ -27,6 +28,7 @@ export async function play(
   options: JournalOptions = {},
 ): Promise<Outcome> {
   const journal = new Journal(options);
+  options.onProgress?.(journal.outcome());
   let run: Run | undefined;
   const witness: Witness = {
     log: (host, level, text) => checkLog(journal, host, level, text),
@@ -37,14 +39,19 @@ export async function play(
   {
     await using world = await startWorld(layout, witness);
     run = new Run(world, layout, journal);
-    await Promise.race([journal.failed, playPhases(run, steps, options.lastPhase)]);
+    const played = playPhases(run, steps, options).catch((error: Error) =>
+      journal.fail('no defect', 'exception in the test', error.stack ?? String(error)),
+    );
+    await Promise.race([journal.failed, played]);
   }
   return journal.outcome();
 }
 
-async function playPhases(run: Run, steps: readonly Step[], lastPhase?: Phase): Promise<void> {
+async function playPhases(run: Run, steps: readonly Step[], { lastPhase, onProgress }: JournalOptions): Promise<void> {
   const { world, journal, mesh } = run;
   await prepare(run);
+  // The first step then meets a mesh that is known to be settled.
+  await mesh.look(run.admin());
   const emptyCatalog = world.catalogKeys('h1');
   const startMs = world.nowMs();
   journal.elapsedMs = () => world.nowMs() - startMs;
@@ -58,6 +65,7 @@ async function playPhases(run: Run, steps: readonly Step[], lastPhase?: Phase): 
     repeat(LOOK_MS / 2, () => containers.look()),
     repeat(LOOK_MS * 3, () => visitors.findTargets()),
     repeat(LOOK_MS / 4, () => visitors.write()),
+    repeat(LOOK_MS * 5, async () => onProgress?.(journal.outcome())),
     repeat(BROWSE_MS, () => browseAsOutsider(run)),
     repeat(LOOK_MS * 6, watchQuietStacks(run)),
   ]);
@@ -88,20 +96,25 @@ async function prepare(run: Run): Promise<void> {
   await world.sleep(LOOK_MS);
 }
 
-async function playStep(run: Run, { id, atMs, what, user, forMs }: Step): Promise<void> {
+async function playStep(run: Run, { id, atMs, what, user, forMs, repeats, killsSteward }: Step): Promise<void> {
   const { world, mesh, journal } = run;
   await world.sleep(atMs);
-  const dice = run.dice.of(id);
+  const dice = run.dice.of(repeats ?? id);
   if (user === undefined) {
     if (!(await injectFault(run, what, dice, forMs))) journal.markIdle(id);
     return;
   }
   const action = actions[what];
   if (action === undefined) throw new Error(`there is no action named "${what}"`);
-  const client = run.client(user, dice.among('via', run.members, String) ?? 'h1');
+  const first = dice.among('via', run.members, String) ?? 'h1';
+  const others = repeats === undefined ? [] : run.members.filter((host) => host !== first);
+  const client = run.client(user, dice.among('via', others, String) ?? first);
   const settledAt = mesh.isSettled ? mesh.epoch : undefined;
   const intent = await action.choose(new Turn(run, client, dice, `r${id}`));
-  if (!intent || isRefused(await perform(run, client, intent, settledAt))) journal.markIdle(id);
+  const reply = intent && (await perform(run, client, intent, settledAt));
+  if (!reply || isRefused(reply)) return journal.markIdle(id);
+  const operation = reply.body as Operation | undefined;
+  if (killsSteward && operation?.steward !== undefined) await killSteward(run, dice, operation);
 }
 
 function expectReboot({ mesh, permits, world, journal, faulty }: Run, host: string): () => void {

@@ -1,18 +1,24 @@
 import type { Outcome } from './journal.ts';
+import { knownFailureOf } from './known-failures.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Tells what happened in a run, as commands and faults, and how it ended. */
 export function storyOf({ layout }: Scenario, { lines, failure, known }: Outcome): string {
   const { seed, hosts, workers, zones, features } = layout;
+  const signatures = known.map(({ signature }) => signature);
   return [
     `seed ${seed}: ${hosts} hosts, ${workers} workers, ${zones} zones; ${features.join(', ')}`,
     ...lines,
-    ...known.map(({ signature }) => `known failure: ${signature}`),
+    ...signatures.map((each) => `${knownFailureOf(each, signatures) ? 'known' : 'ignored'} failure: ${each}`),
     failure === undefined
       ? 'passed'
       : `${(failure.atMs / 1_000).toFixed(2).padStart(7)} s  FAILED ${failure.signature}\n${failure.detail.slice(0, 2_000)}`,
   ].join('\n');
 }
+
+/** Names a failure and the first seeds that have it. */
+export const failedLine = (signature: string, seeds: readonly number[]): string =>
+  `FAILED ${signature} (seeds ${seeds.slice(0, 5).join(' ')} of ${seeds.length})`;
 
 /** Sums up many runs. */
 export class Totals {

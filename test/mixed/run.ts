@@ -1,5 +1,6 @@
 import type { ApiRequest, ApiResponse, CallRoute } from '../../protocol/api-client.ts';
 import { Ledger } from './checks/ledger.ts';
+import { OperationWatch } from './checks/operations.ts';
 import { Client, isAccepted } from './client.ts';
 import { Dice } from './dice.ts';
 import type { Journal } from './journal.ts';
@@ -10,6 +11,8 @@ import type { UserName } from './users.ts';
 import type { World } from './world.ts';
 
 const POLL_MS = 1_000;
+/** A known failure is not worth a long wait. */
+const KNOWN_DEADLINE_MS = 40_000;
 
 /** Something that is wrong now, but may still come right. */
 export interface Doubt {
@@ -27,9 +30,14 @@ export class Run {
   readonly mesh = new MeshState(this);
   readonly permits = new Permits();
   readonly ledger = new Ledger(this);
+  readonly operations = new OperationWatch(this);
   readonly tokens = new Map<UserName, string>();
   /** The secret of each webhook, by its path. */
   readonly webhookSecrets = new Map<string, string>();
+  /** The latest commit on the branch of each repository, by its URL. */
+  readonly heads = new Map<string, string>();
+  /** The numbers of the pull requests that are open. */
+  readonly pullRequests = new Set<number>();
   /** The hosts that have a fault. Each has one at a time. */
   readonly faulty = new Set<string>();
   /** The hosts that are gone for good. */
@@ -44,6 +52,7 @@ export class Run {
     this.journal = journal;
     this.dice = new Dice(String(layout.seed));
     this.tokens.set('admin', world.adminToken);
+    journal.secrets.add(world.adminToken);
   }
 
   get hosts(): readonly string[] {
@@ -62,6 +71,11 @@ export class Run {
   admin(): Client {
     const well = this.members.filter((host) => !this.faulty.has(host));
     return this.client('admin', well[this.#turns++ % well.length] ?? 'h1');
+  }
+
+  /** Commits to the branch `main` of a repository. */
+  commit(repository: string, files: Readonly<Record<string, string>>): void {
+    this.heads.set(this.world.gitUrlOf(repository), this.world.commit(repository, files));
   }
 
   /** Sends a request that prepares the run, through h1. @throws Error if it fails */
@@ -83,7 +97,8 @@ export class Run {
       const doubt = await check();
       if (doubt === undefined) return true;
       const waitedMs = this.world.nowMs() - startMs;
-      if (waitedMs >= deadlineMs) {
+      const isKnown = this.journal.isKnown(`${invariant}: ${doubt.kind}`);
+      if (waitedMs >= (isKnown ? Math.min(deadlineMs, KNOWN_DEADLINE_MS) : deadlineMs)) {
         this.journal.fail(invariant, doubt.kind, doubt.detail);
         return false;
       }

@@ -1,3 +1,4 @@
+import type { Action } from './actions/action.ts';
 import { actions } from './actions/index.ts';
 import { Dice } from './dice.ts';
 import { faults } from './faults.ts';
@@ -16,6 +17,10 @@ export interface Step {
   readonly user?: UserName;
   /** How long a fault lasts, unless its dice choose that. */
   readonly forMs?: number;
+  /** The ID of an earlier step, whose choices this one repeats through another member. */
+  readonly repeats?: number;
+  /** Whether the steward of the operation that this step starts is killed. */
+  readonly killsSteward?: true;
 }
 
 /** Everything that determines a run. A shrunk scenario is stored as JSON. */
@@ -30,6 +35,10 @@ export const simulatedLimits: Limits = { hostsMax: 7, features: allFeatures, fau
 const OPENING_GAP_MS = 5_000;
 /** Long enough for an automatic failover. */
 const OUTAGE_MS = 45_000;
+/** Long enough that a host whose Docker engine is down counts as lost. */
+const LONG_OUTAGE_MS = 80_000;
+const FOCUS_FACTOR = 3;
+const FOLLOWED_SHARE = 0.35;
 
 type Weights = ReadonlyMap<string, number>;
 
@@ -38,9 +47,13 @@ class Schedule {
   readonly steps: Step[] = [];
   readonly #dice: Dice;
   readonly #teamShare: number;
+  readonly #usable: readonly string[];
   #atMs = 0;
+  /** The share of the operations that lose their steward. */
+  killedShare = 0;
 
-  constructor(dice: Dice, { features }: Layout) {
+  constructor(dice: Dice, { features }: Layout, usable: readonly string[]) {
+    this.#usable = usable;
     this.#dice = dice;
     this.#teamShare = features.includes('teams') ? dice.pick('share of teams', [0.3, 0.8]) : 0;
   }
@@ -48,6 +61,11 @@ class Schedule {
   /** The dice that choose the next step. */
   get dice(): Dice {
     return this.#dice.of(this.steps.length + 1);
+  }
+
+  /** The time of the next step. */
+  get atMs(): number {
+    return this.#atMs;
   }
 
   /** Adds an action or a fault, if there is one, and the pause after it. */
@@ -62,18 +80,34 @@ class Schedule {
         what,
         ...(action && { user }),
         ...(forMs && { forMs }),
+        ...(action && this.dice.chance('kills the steward', this.killedShare) && { killsSteward: true }),
       });
     }
     this.#atMs += Math.round(gapMs);
+  }
+
+  /** Adds an action. By chance, a second user asks for the same at almost the same time, or for something that goes with it. */
+  addAction(what: string | undefined, gapMs: number, repeatedShare = 0): void {
+    const { dice } = this;
+    this.add(what, 0);
+    const first = this.steps.at(-1);
+    if (what !== undefined && first !== undefined && dice.chance('is repeated', repeatedShare)) {
+      this.#atMs += dice.pick('repeated after', [0, 20, 300, 2_000]);
+      this.steps.push({ ...first, id: first.id + 1, atMs: this.#atMs, repeats: first.id });
+    }
+    for (const name of this.#usable)
+      if (actions[name]?.follows?.some((each) => each === what) && dice.chance(`${name} follows`, FOLLOWED_SHARE)) {
+        this.#atMs += dice.pick(`${name} follows after`, [20, 300, 1_500]);
+        this.add(name, 0);
+      }
+    this.add(undefined, gapMs);
   }
 }
 
 export function scenarioOf(seed: number, limits: Limits): Scenario {
   const dice = new Dice(`scenario ${seed}`);
   const layout = layoutOf(seed, dice, limits);
-  const usable = Object.entries(actions).filter(([, { features }]) =>
-    features.every((feature) => layout.features.includes(feature)),
-  );
+  const usable = actionsOf(layout, dice);
   const possible = Object.entries(faults).filter(
     ([name, { hostsMin = 1 }]) => limits.faults.includes(name) && layout.hosts >= hostsMin,
   );
@@ -81,40 +115,72 @@ export function scenarioOf(seed: number, limits: Limits): Scenario {
     new Map(kinds.map(([name, { weight }]) => [name, weight * 2 ** dice.int(`weight of ${name}`, -2, 2)]));
   const someFaults = weigh(possible.filter(([name, { weight }]) => dice.chance(name, 0.15 * weight)));
 
-  const schedule = new Schedule(dice, layout);
+  const schedule = new Schedule(
+    dice,
+    layout,
+    usable.map(([name]) => name),
+  );
   for (const [name, { isOpening }] of usable) if (isOpening) schedule.add(name, OPENING_GAP_MS);
-  const style = dice.pick('style', ['busy', 'busy', 'busy', 'busy', 'stewards', 'outages', 'outages']);
-  if (style === 'outages') {
+  const style = dice.pick('style', [
+    'busy',
+    'busy',
+    'busy',
+    'busy',
+    'stewards',
+    'stewards',
+    'outages',
+    'outages',
+    'splits',
+    'splits',
+  ]);
+  if (style === 'splits' && layout.hosts - layout.workers > 1) {
+    addSplits(schedule, weigh(usable));
+  } else if (style === 'outages') {
     const reactions = usable.filter(([, { isReaction }]) => isReaction);
     addOutages(schedule, weigh(usable), weigh(reactions), weigh(possible));
   } else if (style === 'stewards') {
     // Rare operations are as likely as common ones, and most lose their steward.
     const evenly = new Map(usable.map(([name]) => [name, 1]));
-    addBusySteps(schedule, dice, evenly, new Map([['kill-steward', 1]]), { alone: 0, after: 0.8 });
+    schedule.killedShare = 0.8;
+    addBusySteps(schedule, dice, evenly, new Map(), 0);
   } else {
     const share = dice.pick('share of faults', [0, 0.05, 0.1, 0.1, 0.2, 0.3]);
-    addBusySteps(schedule, dice, weigh(usable), someFaults, { alone: share, after: share });
+    schedule.killedShare = share / 2;
+    addBusySteps(schedule, dice, weigh(usable), someFaults, share);
   }
   return { layout, steps: schedule.steps };
 }
 
-/** Lets users and faults overlap freely. `shares` are those of the steps that are a fault, and of the actions that one follows at once. */
+/** Chooses the actions of a run. Many runs leave out most of them, and those of one feature get more weight. */
+function actionsOf({ features }: Layout, dice: Dice): [string, Action][] {
+  const share = dice.pick('share of actions', [1, 1, 0.6, 0.3]);
+  const focus = dice.pick('focus', features);
+  return Object.entries(actions).flatMap(([name, action]): [string, Action][] => {
+    if (!action.features.every((feature) => features.includes(feature))) return [];
+    if (action.features.includes(focus)) return [[name, { ...action, weight: action.weight * FOCUS_FACTOR }]];
+    return action.isOpening || dice.chance(`uses ${name}`, share) ? [[name, action]] : [];
+  });
+}
+
+/** Lets users and faults overlap freely. `faultShare` is that of the steps that are a fault, and of the actions that one follows at once. */
 function addBusySteps(
   schedule: Schedule,
   dice: Dice,
   actionWeights: Weights,
   faultWeights: Weights,
-  shares: { readonly alone: number; readonly after: number },
+  faultShare: number,
 ): void {
   const pace = dice.pick('pace', [0.3, 1, 1, 2]);
+  const repeatedShare = dice.pick('share of repeats', [0, 0, 0.2]);
   for (let left = dice.int('steps', 15, 70); left > 0; left--) {
     const own = schedule.dice;
     const fault = own.weighted('fault', faultWeights);
-    const isFault = fault !== undefined && own.chance('is a fault', shares.alone);
-    const isHit = fault !== undefined && !isFault && own.chance('is hit', shares.after);
+    const isFault = fault !== undefined && own.chance('is a fault', faultShare);
+    const isHit = fault !== undefined && !isFault && own.chance('is hit', faultShare);
     const action = own.weighted('action', actionWeights);
     if (isHit) schedule.add(action, own.pick('hit after', [5, 10, 20, 60, 150, 400, 1_000]));
-    schedule.add(isFault || isHit ? fault : action, gapOf(own) * pace);
+    if (isFault || isHit) schedule.add(fault, gapOf(own) * pace);
+    else schedule.addAction(action, gapOf(own) * pace, repeatedShare);
   }
 }
 
@@ -127,9 +193,33 @@ function addOutages(schedule: Schedule, actionWeights: Weights, reactions: Weigh
     for (let left = schedule.dice.int('actions', 2, 6); left > 0; left--)
       schedule.add(schedule.dice.weighted('action', actionWeights), gapOf(schedule.dice));
     schedule.add(undefined, 25_000);
-    schedule.add(schedule.dice.weighted('fault', faultWeights), 12_000, OUTAGE_MS);
-    for (let left = 2; left > 0; left--) schedule.add(schedule.dice.weighted('reaction', reactions), 6_000);
-    schedule.add(undefined, OUTAGE_MS);
+    const forMs = schedule.dice.pick('length', [OUTAGE_MS, OUTAGE_MS, LONG_OUTAGE_MS]);
+    schedule.add(schedule.dice.weighted('fault', faultWeights), 12_000, forMs);
+    schedule.killedShare = 0.15;
+    for (let left = schedule.dice.pick('reactions', [0, 2, 2]); left > 0; left--)
+      schedule.addAction(schedule.dice.weighted('reaction', reactions), 6_000);
+    schedule.killedShare = 0;
+    schedule.add(undefined, forMs + 5_000);
+  }
+}
+
+/** Cuts the mesh in two while work is under way, and lets users go on with the same names on both sides. */
+function addSplits(schedule: Schedule, actionWeights: Weights): void {
+  const addActions = (count: number, gapsMs: readonly number[], repeatedShare: number) => {
+    for (let left = count; left > 0; left--)
+      schedule.addAction(
+        schedule.dice.weighted('action', actionWeights),
+        schedule.dice.pick('gap', gapsMs),
+        repeatedShare,
+      );
+  };
+  for (let round = 0; round < 4; round++) {
+    addActions(schedule.dice.int('actions', 1, 3), [20, 300, 1_000], 0);
+    const forMs = schedule.dice.pick('length', [15_000, 25_000, OUTAGE_MS]);
+    const healsAtMs = schedule.atMs + forMs;
+    schedule.add('partition', schedule.dice.pick('first request after', [100, 6_000]), forMs);
+    addActions(schedule.dice.int('actions', 3, 8), [100, 1_000, 3_000], 0.4);
+    schedule.add(undefined, Math.max(0, healsAtMs - schedule.atMs) + 15_000);
   }
 }
 

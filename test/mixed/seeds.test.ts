@@ -9,7 +9,7 @@ import { type Scenario, scenarioOf, simulatedLimits } from './scenario.ts';
 import { SimulatorPool } from './simulated/simulator-pool.ts';
 
 /** These are the same in every run, so that a test never fails by chance. `scripts/simulate` tries new ones. */
-const SEEDS = Array.from({ length: 12 }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);
 
 const pool = new SimulatorPool(availableParallelism());
 afterAll(() => pool[Symbol.dispose]());

@@ -40,8 +40,19 @@ export function settle(run: Run): Promise<boolean> {
   });
 }
 
-/** Lets a rollout go on that is paused or holds at its canaries. */
+/** Lets a rollout go on that is paused or holds at its canaries, and gives up on a database whose old volume is gone. */
 async function answer(run: Run, operation: Operation): Promise<void> {
+  if ('database' in operation && operation.phase === 'reverting' && !operation.cancelRequested) {
+    const { id, stack, problem } = operation;
+    if (run.lost.size > 0 && /volumes\.host-(gone|down)|host-unreachable/.test(kindOf(problem ?? {})))
+      await adminDoes(
+        run,
+        `op cancel ${id}`,
+        'cancelOperation',
+        { params: { operation: id } },
+        { stops: [`${stack}/*`] },
+      );
+  }
   if (!('rollout' in operation) || operation.rollout === undefined) return;
   const { stack, app, rollout } = operation;
   const action = { paused: 'abort', holding: 'continue' }[String(rollout.phase)] as 'abort' | 'continue' | undefined;

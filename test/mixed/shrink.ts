@@ -26,7 +26,7 @@ export async function shrink(start: Finding, play: Play): Promise<Finding> {
     if (JSON.stringify(scenario) === JSON.stringify(best.scenario) || ++runs > RUNS_MAX) return false;
     const { signature, phase } = best.failure;
     const outcome = await play(scenario, { wanted: signature, lastPhase: phase });
-    if (outcome.failure === undefined) return false;
+    if (outcome.failure?.signature !== signature) return false;
     best = { scenario, outcome, failure: outcome.failure };
     return true;
   }
@@ -47,6 +47,7 @@ export async function shrink(start: Finding, play: Play): Promise<Finding> {
     await dropUseless();
   }
   await tryWith({ steps: best.scenario.steps.map((step) => (step.user ? { ...step, user: 'admin' } : step)) });
+  await tryWith({ steps: best.scenario.steps.map(({ killsSteward: _, ...step }) => step) });
   await tryWith({ steps: withShortGaps(best.scenario.steps) });
   await withLayout({ workers: 0, zones: 1 });
   for (const hosts of [1, 2, 3])

@@ -18,8 +18,19 @@ export async function enrolUsers(run: Run): Promise<void> {
   for (const [user, memberships] of Object.entries(roles)) {
     const { secret } = await run.require('createInvitation', { body: { user, role: 'member' } });
     const body = { secret, user, password: 'correct horse battery staple' };
-    run.tokens.set(user as UserName, (await run.require('acceptInvitation', { body })).token);
+    const { token } = await run.require('acceptInvitation', { body });
+    run.tokens.set(user as UserName, token);
+    run.journal.secrets.add(token);
     for (const [team, role] of Object.entries(memberships))
       await run.require('putTeamMember', { params: { team, user }, body: { role } });
   }
+  // The admin of a team can only invite.
+  for (const params of [
+    { team: 'red', user: 'cat' },
+    { team: 'blue', user: 'bob' },
+  ])
+    await run.client('ann', 'h1').send('putTeamMember', { params, body: { role: 'developer' } });
+  // Few runs would reach a quota that they had to set first.
+  if (run.dice.chance('red has a quota'))
+    await run.require('putQuota', { params: { team: 'red' }, body: { containers: run.dice.int('quota', 2, 6) } });
 }

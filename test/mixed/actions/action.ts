@@ -9,6 +9,8 @@ import { isTemporary, type Release, releaseOf, stacks } from '../test-app.ts';
 export interface Effects {
   readonly stops?: readonly string[];
   readonly discards?: readonly string[];
+  /** When the copy was taken that replaces the discarded data. */
+  readonly restoresTo?: string | undefined;
   /** How long it can take until Shoal starts to act on it. */
   readonly takesMs?: number;
 }
@@ -50,6 +52,8 @@ export interface Action {
   readonly isOpening?: boolean;
   /** Users do it during an outage. */
   readonly isReaction?: boolean;
+  /** The actions after which it often comes at once. */
+  readonly follows?: readonly string[];
   /** Mostly mesh admins try it. */
   readonly isForAdmins?: boolean;
   /** The routes to which it writes. */
@@ -125,7 +129,7 @@ export class Turn {
 
   /** Picks a name for a stack, which may be new. */
   stackName(label = 'stack'): string {
-    return this.dice.pick(label, [stacks[0], stacks[0], stacks[0], stacks[1], stacks[1], stacks[2]]);
+    return stacks[this.dice.pick(label, [0, 0, 0, 1, 1, 2]) % this.layout.stacks] ?? stacks[0];
   }
 
   host(label = 'host'): string {

@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
 import { buildFilesOf, isTemporary, MiB, REPOSITORY } from '../test-app.ts';
 import { type Action, flags, sends, type Turn } from './action.ts';
-import { deliverWebhook, FOUND_MS, POLL_MS } from './sources.ts';
+import { deliverWebhook, FOUND_MS, keepWebhookSecret, POLL_MS } from './sources.ts';
 
 const builds = { features: ['builds'] } as const;
 const images = { features: ['images'] } as const;
@@ -36,10 +36,10 @@ async function image({ client, dice }: Turn) {
 export const buildActions: Readonly<Record<string, Action>> = {
   'define-build': sends('putBuildDefinition', { ...builds, weight: 1.5, isOpening: true }, async (turn) => {
     const stack = (await turn.app(({ name }) => name === 'api'))?.stack ?? turn.stackName();
-    const { world } = turn.run;
-    const git = { url: world.gitUrlOf(`${stack}-api`) };
+    const { run } = turn;
+    const git = { url: run.world.gitUrlOf(`${stack}-api`) };
     const pollIntervalMs = turn.maybe('polls', POLL_MS, 0.5);
-    world.commit(`${stack}-api`, buildFilesOf(turn.release));
+    run.commit(`${stack}-api`, buildFilesOf(turn.release));
     const body = {
       git,
       recipe: { type: 'dockerfile' },
@@ -76,7 +76,7 @@ export const buildActions: Readonly<Record<string, Action>> = {
       const { stack, params } = found;
       const { isEnabled = false, path = '' } = (await client.get('getBuildWebhook', { params })) ?? {};
       const send = async () => {
-        run.world.commit(`${stack}-api`, buildFilesOf(release));
+        run.commit(`${stack}-api`, buildFilesOf(release));
         if (isEnabled) await client.send('deliverBuildWebhook', { params }, deliverWebhook(turn, path));
         return { status: 200 };
       };
@@ -89,7 +89,7 @@ export const buildActions: Readonly<Record<string, Action>> = {
     return {
       command: `build webhook ${found.path}`,
       request: { params: found.params },
-      after: ({ path, secret = '' }) => void turn.run.webhookSecrets.set(path, secret),
+      after: (webhook) => keepWebhookSecret(turn, webhook),
     };
   }),
   'delete-build-webhook': sends('deleteBuildWebhook', { ...builds, weight: 0.3 }, async (turn) => {

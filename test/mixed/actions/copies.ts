@@ -1,5 +1,5 @@
 import { isAccepted } from '../client.ts';
-import { DATABASE, HEALTHY_DEADLINE_MS, isTemporary } from '../test-app.ts';
+import { DATABASE, HEALTHY_DEADLINE_MS, isTemporary, storeOf } from '../test-app.ts';
 import { type Action, flags, sends, type Turn } from './action.ts';
 import { archiveOf } from './builds.ts';
 import { replaces } from './volumes.ts';
@@ -10,10 +10,14 @@ const forks = { features: ['forks'] } as const;
 const everyMinute = { expression: '* * * * *' };
 const healthyDeadlineMs = HEALTHY_DEADLINE_MS;
 
-/** A restore of a stack also replaces the data of its linked databases. */
-export const restores = (stack: string) => ({
+/** Returns the names under which the ledger knows the volumes of a plan. */
+export const storesOf = (volumes: readonly { readonly stack: string; readonly volume: string }[] = []) =>
+  volumes.map(({ stack, volume }) => `${stack}/${storeOf(volume)}`);
+
+/** A restore of a stack also replaces the data of the linked databases in its plan. */
+export const restores = (stack: string, planned: readonly string[] = []) => ({
   stops: [`${stack}/*`, `*/${DATABASE}`],
-  discards: [`${stack}/*`, `*/${DATABASE}`],
+  discards: [`${stack}/*`, ...planned],
 });
 
 async function volumeSnapshot(turn: Turn) {
@@ -24,7 +28,7 @@ async function stackSnapshot(turn: Turn) {
   const { name: stack } = (await turn.stack()) ?? {};
   if (stack === undefined) return;
   const found = turn.recent(await turn.client.list('listStackSnapshots', { params: { stack } }));
-  return found && { stack, snapshot: found.id };
+  return found && { params: { stack, snapshot: found.id }, createdAt: found.createdAt };
 }
 
 /** Snapshots, off-site backups, drills and forks. */
@@ -39,17 +43,24 @@ export const copyActions: Readonly<Record<string, Action>> = {
       stops: stop ? [`${stack}/*`] : [],
     };
   }),
-  'restore-volume': sends('restoreSnapshot', { ...snapshots, weight: 1.2 }, async (turn) => {
-    const [found, to] = [await volumeSnapshot(turn), turn.maybe('elsewhere', turn.host())];
-    if (found === undefined) return;
-    const { stack, volume, id } = found;
-    const request = { params: { stack, volume }, body: { snapshot: id, to } };
-    return {
-      command: `volume restore ${stack}/${volume} ${id}${flags({ to })}`,
-      request,
-      ...replaces({ stack, name: volume }),
-    };
-  }),
+  'restore-volume': sends(
+    'restoreSnapshot',
+    { ...snapshots, weight: 1.2, follows: ['snapshot-volume'] },
+    async (turn) => {
+      const [found, to] = [await volumeSnapshot(turn), turn.maybe('elsewhere', turn.host())];
+      if (found === undefined) return;
+      const { stack, volume, id, origin, createdAt } = found;
+      // The volume of a database may have been filled by an import or an upgrade at that time.
+      const hasRows = origin !== 'imported' && storeOf(volume) === volume;
+      const request = { params: { stack, volume }, body: { snapshot: id, to } };
+      return {
+        command: `volume restore ${stack}/${volume} ${id}${flags({ to })}`,
+        request,
+        ...replaces({ stack, name: volume }),
+        restoresTo: hasRows ? createdAt : undefined,
+      };
+    },
+  ),
   'delete-snapshot': sends('deleteSnapshot', { ...snapshots, weight: 0.7 }, async (turn) => {
     const { stack = '', volume, id } = (await volumeSnapshot(turn)) ?? {};
     if (id === undefined) return;
@@ -72,12 +83,17 @@ export const copyActions: Readonly<Record<string, Action>> = {
       }
     );
   }),
-  'unschedule-snapshots': sends('deleteSnapshotSchedule', { ...snapshots, weight: 0.5 }, async (turn) => {
-    const { stack = '', volume } = turn.dice.recent('schedule', await turn.client.list('listSnapshotSchedules')) ?? {};
-    return volume === undefined
-      ? undefined
-      : { command: `volume schedule ${stack}/${volume} --off`, request: { params: { stack, volume } } };
-  }),
+  'unschedule-snapshots': sends(
+    'deleteSnapshotSchedule',
+    { ...snapshots, weight: 0.5, follows: ['schedule-snapshots'] },
+    async (turn) => {
+      const { stack = '', volume } =
+        turn.dice.recent('schedule', await turn.client.list('listSnapshotSchedules')) ?? {};
+      return volume === undefined
+        ? undefined
+        : { command: `volume schedule ${stack}/${volume} --off`, request: { params: { stack, volume } } };
+    },
+  ),
   'snapshot-stack': sends('createStackSnapshot', { ...snapshots, weight: 3 }, async (turn) => {
     const [{ name: stack } = {}, stop] = [await turn.stack(), turn.maybe('stop', true, 0.2)];
     if (stack === undefined) return;
@@ -86,9 +102,9 @@ export const copyActions: Readonly<Record<string, Action>> = {
   }),
   'restore-stack': sends(
     'restoreStackSnapshot',
-    { ...snapshots, weight: 1.5, alsoWrites: ['planStackRestore'] },
+    { ...snapshots, weight: 1.5, follows: ['snapshot-stack'], alsoWrites: ['planStackRestore'] },
     async (turn) => {
-      const params = await stackSnapshot(turn);
+      const { params, createdAt } = (await stackSnapshot(turn)) ?? {};
       if (params === undefined) return;
       const plan = await turn.client.get('planStackRestore', { params, body: {} });
       const dryRun = { isAccepted: plan?.errors.length === 0 };
@@ -96,19 +112,24 @@ export const copyActions: Readonly<Record<string, Action>> = {
         command: `stack restore ${params.stack} ${params.snapshot}`,
         request: { params, body: {} },
         dryRun,
-        ...restores(params.stack),
+        ...restores(params.stack, storesOf(plan?.volumes)),
+        restoresTo: createdAt,
       };
     },
   ),
   'delete-stack-snapshot': sends('deleteStackSnapshot', { ...snapshots, weight: 0.7 }, async (turn) => {
-    const params = await stackSnapshot(turn);
+    const { params } = (await stackSnapshot(turn)) ?? {};
     return params && { command: `stack rm-snapshot ${params.stack} ${params.snapshot}`, request: { params } };
   }),
 
-  'back-up': sends('startBackupOperation', { ...backups, weight: 4, isForAdmins: true }, ({ dice }) => {
-    const verb = dice.pick('kind', ['run', 'run', 'run', 'run', 'prune', 'check']);
-    return { command: `backup ${verb} --target main`, request: { body: { kind: `backup-${verb}`, target: 'main' } } };
-  }),
+  'back-up': sends(
+    'startBackupOperation',
+    { ...backups, weight: 4, follows: ['drill', 'restore-backup', 'schedule-backups'], isForAdmins: true },
+    ({ dice }) => {
+      const verb = dice.pick('kind', ['run', 'run', 'run', 'run', 'prune', 'prune', 'check']);
+      return { command: `backup ${verb} --target main`, request: { body: { kind: `backup-${verb}`, target: 'main' } } };
+    },
+  ),
   'schedule-backups': sends('putBackupSchedule', { ...backups, weight: 0.7, isForAdmins: true }, ({ dice }) => {
     const [expression, last] = [dice.pick('schedule', ['*/2 * * * *', '@yearly']), dice.int('keep', 1, 3)];
     const body = {
@@ -138,11 +159,17 @@ export const copyActions: Readonly<Record<string, Action>> = {
     { ...backups, weight: 2, alsoWrites: ['planStackBackupRestore'] },
     async (turn) => {
       const [stack, as] = [turn.stackName(), turn.maybe('as', 'copy')];
-      if ((await turn.client.list('listStackBackups', { params: { stack } })).length === 0) return;
-      const request = { params: { stack }, body: { as, healthyDeadlineMs } };
+      const [newest] = await turn.client.list('listStackBackups', { params: { stack } });
+      if (newest === undefined) return;
+      const request = { params: { stack }, body: { backup: newest.id, as, healthyDeadlineMs } };
       const plan = await turn.client.get('planStackBackupRestore', request);
-      const dryRun = { isAccepted: plan?.errors.length === 0 };
-      return { command: `stack restore ${stack} --backup${flags({ as })}`, request, dryRun, ...restores(as ?? stack) };
+      return {
+        command: `stack restore ${stack} --backup ${newest.id}${flags({ as })}`,
+        request,
+        dryRun: { isAccepted: plan?.errors.length === 0 },
+        ...restores(as ?? stack, as ? [] : storesOf(plan?.volumes)),
+        restoresTo: as ? undefined : newest.startedAt,
+      };
     },
   ),
   drill: sends('startDrill', { ...backups, weight: 1 }, async (turn) => {
@@ -158,7 +185,7 @@ export const copyActions: Readonly<Record<string, Action>> = {
     const { stack } = (await client.list('listDrills')).find(({ schedule }) => schedule) ?? {};
     return stack === undefined ? undefined : { command: `backup drill ${stack} --off`, request: { params: { stack } } };
   }),
-  'cancel-drill': sends('cancelDrill', { ...backups, weight: 1 }, async ({ client }) => {
+  'cancel-drill': sends('cancelDrill', { ...backups, weight: 1, follows: ['drill'] }, async ({ client }) => {
     const { stack } =
       (await client.list('listDrills')).find(({ drills }) => drills.some(({ phase }) => phase !== 'done')) ?? {};
     return stack === undefined
@@ -181,6 +208,8 @@ export const copyActions: Readonly<Record<string, Action>> = {
       request,
       dryRun,
       stops: [`${name}/*`],
+      // A fork that fails is removed.
+      discards: [`${name}/*`],
     };
   }),
   'lift-fork-limits': sends('setForkLimits', { ...forks, weight: 0.7 }, async (turn) => {

@@ -23,6 +23,10 @@ export const databaseActions: Readonly<Record<string, Action>> = {
     return {
       command: `db create ${stack}/${DATABASE} --engine postgres --version 17${flags({ standby: standbyIntervalMs && '10s' })}`,
       request: { params: { stack }, body },
+      async after(_, client) {
+        const connection = await client.get('getDatabaseConnection', { params: { stack, database: DATABASE } });
+        if (connection?.password) turn.run.journal.secrets.add(connection.password);
+      },
     };
   }),
   'delete-database': sends('deleteDatabase', { ...databases, weight: 0.6 }, async (turn) => {

@@ -14,7 +14,9 @@ export const hostActions: Readonly<Record<string, Action>> = {
     };
   }),
   drain: sends('drainHost', { ...hosts, weight: 3, isReaction: true }, (turn) => {
-    const [host, moveVolumes] = [turn.host(), turn.maybe('with volumes', true, 0.6)];
+    const faulty = turn.run.hosts.find((each) => turn.run.faulty.has(each));
+    const host = turn.maybe('a host with a fault', faulty, 0.5) ?? turn.host();
+    const moveVolumes = turn.maybe('with volumes', true, 0.6);
     return {
       command: `host drain ${host} --deadline 1m${flags({ 'move-volumes': moveVolumes })}`,
       request: { params: { host }, body: { moveVolumes, deadlineMs: DRAIN_DEADLINE_MS } },

@@ -34,6 +34,13 @@ export function deployCompose(turn: Turn, stack: string): Promise<Intent> {
   return planned(turn, stack, command, { compose: { files, set: { TOKEN: VALUE_MARK } }, prune, reset }, summary);
 }
 
+/** Gives the forge the secret of a webhook, which Shoal shows only once. */
+export function keepWebhookSecret({ run }: Turn, { path, secret }: ApiResponse<'setStackWebhook'>): void {
+  if (secret === undefined) return;
+  run.webhookSecrets.set(path, secret);
+  run.journal.secrets.add(secret);
+}
+
 /** Tells Shoal about a push, as a forge does. */
 export function deliverWebhook({ run, release }: Turn, path: string) {
   const headers = { 'x-gitlab-token': run.webhookSecrets.get(path) ?? '', 'idempotency-key': release.name };
@@ -51,7 +58,7 @@ export async function pushCommit(turn: Turn, stack: string): Promise<Intent> {
     ...effects,
     command,
     async send(sender: Client) {
-      run.world.commit(stack, files);
+      run.commit(stack, files);
       if (isEnabled) await sender.send('deliverStackWebhook', { params: { stack } }, deliverWebhook(turn, path));
       return { status: 200 };
     },
@@ -156,9 +163,9 @@ export const sourceActions: Readonly<Record<string, Action>> = {
       const { run, client, release, dice, layout } = turn;
       const stack = turn.stackName();
       const { files, summary } = filesOf(release, dice, layout, true);
-      const isNew = (await client.get('getGitStack', { params: { stack } })) === undefined;
+      const isNew = (await run.admin().send('getGitStack', { params: { stack } })).status === 404;
       // Only a repository without a stack gets a commit, because any other stack could find it first.
-      if (isNew) run.world.commit(stack, files);
+      if (isNew) run.commit(stack, files);
       const params = { stack };
       const buildLimits = { memoryBytes: 256 * MiB };
       const body = { url: run.world.gitUrlOf(stack), pollIntervalMs: POLL_MS, buildLimits, set: { TOKEN: VALUE_MARK } };
@@ -199,7 +206,7 @@ export const sourceActions: Readonly<Record<string, Action>> = {
     return {
       command: `stack webhook ${stack}`,
       request: { params: { stack } },
-      after: ({ path, secret = '' }) => void turn.run.webhookSecrets.set(path, secret),
+      after: (webhook) => keepWebhookSecret(turn, webhook),
     };
   }),
   'delete-webhook': sends('deleteStackWebhook', { ...git, weight: 0.3 }, async (turn) => {
@@ -230,7 +237,11 @@ export const sourceActions: Readonly<Record<string, Action>> = {
       return {
         command: `git push ${stack} pull/${pullRequest.number}`,
         note: `${summary}${pullRequest.isFork ? ', from a fork' : ''}`,
-        send: async () => ({ status: turn.run.world.commit(stack, files, pullRequest) ? 200 : 0 }),
+        async send() {
+          turn.run.world.commit(stack, files, pullRequest);
+          turn.run.pullRequests.add(pullRequest.number);
+          return { status: 200 };
+        },
       };
     },
   },
@@ -242,6 +253,7 @@ export const sourceActions: Readonly<Record<string, Action>> = {
       const number = dice.int('number', 1, 2);
       const send = async () => {
         run.world.closePullRequest(number);
+        run.pullRequests.delete(number);
         return { status: 200 };
       };
       return { command: `close pull request ${number}`, send };

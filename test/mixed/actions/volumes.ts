@@ -55,10 +55,14 @@ export const volumeActions: Readonly<Record<string, Action>> = {
       request: { params: volume.params, body: { standbyIntervalMs: isOn ? STANDBY_MS : 0, autoFailover } },
     };
   }),
-  'fail-over': sends('failOverVolume', { ...standbys, weight: 8, isReaction: true }, async (turn) => {
-    const volume = await turn.volume(({ standby, status }) => standby && status !== 'ready');
-    return volume && { command: `volume failover ${volume.path}`, request: { params: volume.params } };
-  }),
+  'fail-over': sends(
+    'failOverVolume',
+    { ...standbys, weight: 8, follows: ['drain'], isReaction: true },
+    async (turn) => {
+      const volume = await turn.volume(({ standby, status }) => standby && status !== 'ready');
+      return volume && { command: `volume failover ${volume.path}`, request: { params: volume.params } };
+    },
+  ),
   'delete-old-copy': sends('deleteOldCopy', { ...volumes, weight: 0.7 }, async (turn) => {
     const found = await oldCopy(turn);
     if (found === undefined) return;

@@ -1,5 +1,6 @@
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
+import type { Permit } from '../permits.ts';
 import type { Run } from '../run.ts';
 import { appOf, isCrashing, isTemporary } from '../test-app.ts';
 import type { DockerContainer } from '../world.ts';
@@ -11,6 +12,8 @@ const ORPHAN_MS = 15_000;
 
 const keyOf = ({ host, engineId, startedAt }: DockerContainer) => `${host} ${engineId} ${startedAt}`;
 const replicaOf = (container: DockerContainer) => `${appOf(container)}/${container.labels[labelKeys.replica]}`;
+const versionOf = (container: DockerContainer) =>
+  `${replicaOf(container)} ${container.labels[labelKeys.appUid]} ${container.labels[labelKeys.version]}`;
 const isJob = ({ labels }: DockerContainer) => /^(cron|task)$|-release-command$/.test(labels[labelKeys.app] ?? '');
 
 interface StoppedWriter {
@@ -30,6 +33,8 @@ export class ContainerWatch {
   readonly #ticks = new Map<string, string>();
   /** Stopped replicas with a volume. They are judged once it is known which copy has won. */
   #stoppedWriters: StoppedWriter[] = [];
+  /** Replicas that were stopped and have no replacement yet, by `versionOf`. */
+  readonly #withdrawn = new Map<string, { readonly container: DockerContainer; readonly startedMs: number }>();
   #running: readonly DockerContainer[] = [];
   #lookedAtMs = 0;
 
@@ -45,7 +50,9 @@ export class ContainerWatch {
       if (this.#startedMs.has(keyOf(container))) continue;
       this.#startedMs.set(keyOf(container), nowMs);
       this.#run.journal.trace(`${container.host} starts ${replicaOf(container)} ${container.release}`);
+      if (appOf(container).includes('-pr-')) this.#run.journal.count('preview runs');
       if (isJob(container)) this.#checkJob(container, nowMs);
+      else this.#checkReplacement(container);
     }
     const running = all.filter((container) => container.isRunning && !isJob(container));
     const keys = new Set(running.map(keyOf));
@@ -53,9 +60,10 @@ export class ContainerWatch {
     for (const each of stopped) this.#run.journal.trace(`${each.host} stops ${replicaOf(each)} ${each.release}`);
     const unasked: DockerContainer[] = [];
     for (const each of stopped) if (!this.#mayStop(each, nowMs) && !(await this.#isUndone(each))) unasked.push(each);
+    for (const each of stopped) this.#noteWithdrawn(each, running, nowMs);
     // Two duplicates that stop together do not excuse each other.
     const others = [...running, ...stopped.filter((container) => !unasked.includes(container))];
-    for (const container of unasked) this.#checkStop(container, others, nowMs);
+    for (const container of unasked) await this.#checkStop(container, others, nowMs);
     [this.#running, this.#lookedAtMs] = [running, nowMs];
     if (mesh.isHealthy) for (const writer of this.#stoppedWriters.splice(0)) await this.#judge(writer);
   }
@@ -73,8 +81,9 @@ export class ContainerWatch {
     journal.count(`${kind} runs`);
     if (kind === 'cron job') void this.#checkTick(container);
     // Each deploy that a user asks for may run the command again, and each side of a partition may run it.
-    const allowed = isRelease ? permits.find('stop', `${stack}/web`, starts[0] ?? 0).length : 1;
-    const isExempt = kind !== 'cron job' && (mesh.wasSplit || isTemporary(stack));
+    const requests = permits.find('stop', `${stack}/web`, starts[0] ?? 0);
+    const allowed = isRelease ? requests.filter(({ scope }) => scope === `${stack}/*`).length : 1;
+    const isExempt = kind !== 'cron job' && (mesh.wasSplitSince(starts[0] ?? 0) || isTemporary(stack));
     if (starts.length > Math.max(1, allowed) && !isExempt)
       journal.fail('at most once', kind, `${key} has started ${starts.length} times`);
   }
@@ -94,13 +103,41 @@ export class ContainerWatch {
     journal.count('cron tick checked');
   }
 
-  /** Checks whether a container was no healthy replica, or a request or a fault has allowed its stop. */
-  #mayStop(container: DockerContainer, nowMs: number): boolean {
-    const { permits, lost } = this.#run;
+  #noteWithdrawn(container: DockerContainer, running: readonly DockerContainer[], nowMs: number): void {
+    const startedMs = this.#startedMs.get(keyOf(container)) ?? 0;
+    const hasTwin = running.some((other) => replicaOf(other) === replicaOf(container));
+    if (hasTwin || container.volume !== undefined || this.#isNoReplica(container, nowMs)) return;
+    if (this.#run.permits.find('stop', `@${container.host}`, startedMs).length === 0)
+      this.#withdrawn.set(versionOf(container), { container, startedMs });
+  }
+
+  /** A request for an app does not excuse that a replica which it has brought is stopped, only to be started again. */
+  #checkReplacement(replacement: DockerContainer): void {
+    const { permits, journal, mesh } = this.#run;
+    const { container, startedMs = 0 } = this.#withdrawn.get(versionOf(replacement)) ?? {};
+    this.#withdrawn.delete(versionOf(replacement));
+    if (container === undefined) return;
+    const reasons = permits.find('stop', appOf(container), startedMs);
+    const isOwnRequest = ({ scope, fromMs }: Permit) => scope === appOf(container) && fromMs < startedMs;
+    if (reasons.length > 0 && reasons.every(isOwnRequest))
+      journal.fail(
+        'stops have a reason',
+        `replica is stopped and started again${mesh.wasSplitSince(startedMs) ? ', after a partition' : ''}`,
+        `${replicaOf(container)} on ${container.host}`,
+      );
+  }
+
+  /** Checks whether a container was too young to be a healthy replica, or stops by itself. */
+  #isNoReplica(container: DockerContainer, nowMs: number): boolean {
     const { host, release, labels } = container;
     const isYoung = nowMs - (this.#startedMs.get(keyOf(container)) ?? 0) < HEALTHY_AFTER_MS;
-    if (isYoung || isCrashing(release) || isTemporary(labels[labelKeys.stack] ?? '') || lost.has(host)) return true;
-    return [appOf(container), `@${host}`].some((subject) => permits.find('stop', subject, this.#lookedAtMs).length > 0);
+    return isYoung || isCrashing(release) || isTemporary(labels[labelKeys.stack] ?? '') || this.#run.lost.has(host);
+  }
+
+  /** Checks whether a container was no healthy replica, or a request or a fault has allowed its stop. */
+  #mayStop(container: DockerContainer, nowMs: number): boolean {
+    const isAllowed = (subject: string) => this.#run.permits.find('stop', subject, this.#lookedAtMs).length > 0;
+    return this.#isNoReplica(container, nowMs) || [appOf(container), `@${container.host}`].some(isAllowed);
   }
 
   /** A first deploy that fails or is cancelled deletes its app and ends at once, so its containers stop after its permit has closed. */
@@ -112,14 +149,22 @@ export class ContainerWatch {
     return status === 404 || (body !== undefined && body.uid !== labels[labelKeys.appUid]);
   }
 
-  #checkStop(container: DockerContainer, others: readonly DockerContainer[], nowMs: number): void {
+  async #checkStop(container: DockerContainer, others: readonly DockerContainer[], nowMs: number): Promise<void> {
     const { journal, mesh } = this.#run;
     const { host } = container;
-    const isTwin = (other: DockerContainer) => replicaOf(other) === replicaOf(container);
     if (container.volume !== undefined)
       this.#stoppedWriters.push({ container, atMs: nowMs, wasMeshHealthy: mesh.isHealthy });
-    else if (mesh.faultTimesMs.length > 0 && others.some(isTwin)) journal.count('surplus replica stops');
+    else if (mesh.faultTimesMs.length > 0 && (await this.#isSurplus(container, others)))
+      journal.count('surplus replica stops');
     else journal.fail('stops have a reason', 'replica', `${replicaOf(container)} was stopped on ${host}`);
+  }
+
+  /** Both sides of a partition may have started the same replica, or different ones for the same gap. */
+  async #isSurplus(container: DockerContainer, others: readonly DockerContainer[]): Promise<boolean> {
+    if (others.some((other) => replicaOf(other) === replicaOf(container))) return true;
+    const [stack = '', app = ''] = appOf(container).split('/');
+    const wanted = (await this.#run.admin().get('getApp', { params: { stack, app } }))?.deployments[0]?.replicas;
+    return others.filter((other) => appOf(other) === appOf(container)).length >= (wanted ?? Number.POSITIVE_INFINITY);
   }
 
   /** A writer may be stopped if its copy has been replaced, or if its host has lost the majority. */

@@ -1,7 +1,7 @@
 import type { DryRun, Intent } from '../actions/action.ts';
 import { isRefused, kindOf, type Reply } from '../client.ts';
 import type { Run } from '../run.ts';
-import { appOf, isCrashing } from '../test-app.ts';
+import { appOf, isCrashing, isTemporary } from '../test-app.ts';
 
 /** An operation that fails with one of these has met a rule that its dry run could have checked. */
 const PREDICTABLE = ['invalid-request', 'forbidden', 'not-found', 'quota-exceeded', 'internal'];
@@ -30,7 +30,8 @@ export async function watchUnlistedChanges(run: Run, { isAccepted, stack, apps: 
       journal.fail('dry run is true', `${route} fails with ${kindOf(problem)}`, `${command}: ${problem.detail}`);
     for (const app of new Set([...before.keys(), ...after.keys()])) {
       const [owner, name = ''] = app.split('/');
-      const isExempt = owner !== stack || listed.includes(name) || name.endsWith('-release-command');
+      const isExempt =
+        owner === stack ? listed.includes(name) || name.endsWith('-release-command') : isTemporary(owner ?? '');
       if (!isExempt && before.get(app) !== '' && before.get(app) !== after.get(app))
         journal.fail(
           'dry run is true',
@@ -41,13 +42,14 @@ export async function watchUnlistedChanges(run: Run, { isAccepted, stack, apps: 
   };
 }
 
-/** Describes the deployments of each app. That of an app which can change by itself, by autoscaling or a late crash, is empty. */
+/** Describes the deployments of each app. That of an app which can change by itself, by autoscaling, a poll or a late crash, is empty. */
 async function deploymentsOf(run: Run): Promise<Map<string, string>> {
   const crashing = (await run.world.containers()).filter(({ release }) => isCrashing(release)).map(appOf);
   return new Map(
     (await run.admin().list('listApps')).map(({ stack, name, deployments }) => {
       const app = `${stack}/${name}`;
-      const isUnstable = crashing.includes(app) || deployments.some(({ autoscale }) => autoscale);
+      const isAsked = run.permits.find('stop', app, run.world.nowMs()).some(({ minMs }) => minMs > 0);
+      const isUnstable = isAsked || crashing.includes(app) || deployments.some(({ autoscale }) => autoscale);
       return [app, isUnstable ? '' : deployments.map(({ version, replicas }) => `${replicas} of v${version}`).join()];
     }),
   );

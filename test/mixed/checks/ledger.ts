@@ -105,15 +105,21 @@ export class Ledger {
     const lost = missing.filter(isMissing);
     store.verified = { text, atMs: readAtMs, count: from + due.length };
     for (const row of lost) row.lostAtMs = readAtMs;
-    const unasked = lost.filter(
-      ({ atMs }) => permits.find('discard', name, Math.max(atMs, verified.atMs)).length === 0,
-    );
+    const unasked = lost.filter((row) => !this.#wasDiscarded(name, row, verified.atMs));
     if (unasked.length < lost.length) journal.count('rows discarded on request');
     if (unasked.length === 0) return;
-    if (permits.find('discard', name, verified.atMs - LATE_SWITCH_MS).length === 0)
-      return this.#explain(name, unasked, text);
+    const isLate = ({ atMs }: Row) => permits.find('discard', name, atMs - LATE_SWITCH_MS, atMs).length > 0;
+    if (!unasked.every(isLate)) return this.#explain(name, unasked, text);
     const detail = `${name} took writes after its restore or reset had ended, and lost them`;
     journal.fail('data survives', 'old copy serves after a restore', detail);
+  }
+
+  /** Checks whether a user has given up a row since it was last seen. A restore gives up only what came after its copy. */
+  #wasDiscarded(name: string, { atMs, wasHealthy }: Row, seenAtMs: number): boolean {
+    const { permits, mesh } = this.#run;
+    return permits
+      .find('discard', name, Math.max(atMs, seenAtMs))
+      .some(({ keepsUntilMs }) => !wasHealthy || atMs >= keepsUntilMs - mesh.clockErrorMs);
   }
 
   /** Fails unless a reported failover, or a volume that two sides of a partition have created, explains the loss. */
@@ -140,7 +146,9 @@ export class Ledger {
       (!row.wasHealthy || mesh.faultTimesMs.some((faultMs) => Math.abs(faultMs - row.atMs) < SPREAD_MS));
     // A copy that takes a write in a healthy mesh has won.
     const wasCreatedTwice = (row: Row) =>
-      mesh.wasSplit && !text.startsWith(`${row.origin}\n`) && [this.#byId.get(row.origin), row].every(isDuringFault);
+      mesh.wasSplitSince(row.atMs) &&
+      !text.startsWith(`${row.origin}\n`) &&
+      [this.#byId.get(row.origin), row].every(isDuringFault);
     const describe = (rows: readonly Row[]) =>
       `${name} lacks ${rows.length} rows, from ${rows[0]?.id} to ${rows.at(-1)?.id}`;
     const unexplained = lost.filter((row) => !isReported(row) && !wasCreatedTwice(row));
@@ -149,7 +157,7 @@ export class Ledger {
       const kind = isEmpty ? 'empty volume' : failovers.length > 0 ? 'more lost than reported' : 'rows lost';
       return journal.fail('data survives', kind, `${describe(unexplained)}. ${events.map(({ message }) => message)}`);
     }
-    journal.count('rows lost in a failover');
+    journal.count(lost.some(isReported) ? 'rows lost in a failover' : 'rows lost in a volume that was created twice');
     if (permits.find('discard', `${stack}/old-copies`, lost[0]?.atMs ?? 0).length > 0) return;
     const kept = new Set((await world.volumes()).flatMap(({ rows }) => rows.split('\n')));
     const gone = lost.filter(({ id }) => !kept.has(id));

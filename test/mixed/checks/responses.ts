@@ -1,9 +1,9 @@
 import type { RouteName } from '../../../protocol/api-client.ts';
 import type { Client, Reply } from '../client.ts';
-import { kindOf } from '../client.ts';
+import { isAccepted, isRefused, kindOf } from '../client.ts';
 import type { Journal } from '../journal.ts';
 import type { Run } from '../run.ts';
-import { SECRET_MARK, stacks, VALUE_MARK } from '../test-app.ts';
+import { stacks, VALUE_MARK } from '../test-app.ts';
 
 interface Exchange {
   readonly name: RouteName;
@@ -14,12 +14,11 @@ interface Exchange {
   readonly wasHealthy: boolean;
 }
 
-const MARKED_SECRET = new RegExp(`${SECRET_MARK}|${btoa(SECRET_MARK).slice(0, -4)}`);
-const MARKED_VALUE = new RegExp(VALUE_MARK);
 /** Only these show a secret, to those who may read it. */
 const SHOWS_SECRETS: readonly RouteName[] = ['getDatabaseConnection'];
 
-const around = (text: string, mark: RegExp) => text.slice(Math.max(0, text.search(mark) - 150)).slice(0, 200);
+const around = (text: string, mark: string) => text.slice(Math.max(0, text.indexOf(mark) - 150)).slice(0, 200);
+const secretIn = (text: string, { secrets }: Journal) => secrets.values().find((secret) => text.includes(secret));
 
 /** Checks that a response is no server error, and leaks nothing. */
 export function checkResponse(journal: Journal, { user, host }: Client, exchange: Exchange): void {
@@ -31,30 +30,40 @@ export function checkResponse(journal: Journal, { user, host }: Client, exchange
       `${name} ${problem === undefined ? 'no response' : kindOf(problem)}`,
       `${host} responds to ${path} with ${status} ${problem?.detail ?? ''}`,
     );
-  if (MARKED_SECRET.test(text) && !SHOWS_SECRETS.includes(name))
-    journal.fail('no leak', `secret in ${name}`, around(text, MARKED_SECRET));
-  if (user === 'eve' && MARKED_VALUE.test(text))
-    journal.fail('no leak', `variable of another team in ${name}`, around(text, MARKED_VALUE));
+  // The checks take a list that fails for an empty one.
+  if (user === 'admin' && name.startsWith('list') && isRefused(reply) && status !== 404)
+    journal.fail('no defect', `${name} is refused`, `${path}: ${problem?.detail}`);
+  const secret = SHOWS_SECRETS.includes(name) ? undefined : secretIn(text, journal);
+  if (secret !== undefined) journal.fail('no leak', `secret in ${name}`, around(text, secret));
+  if (user === 'eve' && text.includes(VALUE_MARK))
+    journal.fail('no leak', `variable of another team in ${name}`, around(text, VALUE_MARK));
 }
 
 /** Checks an entry of an agent's log. Controllers log an exception at a low level and retry, so every level is searched for bugs. */
 export function checkLog(journal: Journal, host: string, level: string, text: string): void {
   if (level !== 'debug') journal.trace(`${host} ${level}: ${text.slice(0, 400)}`);
-  if (MARKED_SECRET.test(text) || MARKED_VALUE.test(text)) journal.fail('no leak', 'in a log', text);
+  if (secretIn(text, journal) || text.includes(VALUE_MARK)) journal.fail('no leak', 'in a log', text);
   const [bug] = /\b(Type|Range|Reference|Assertion)Error\b[^"\\]{0,60}/.exec(text) ?? [];
-  if (bug !== undefined) journal.fail('no defect', bug, `${host}: ${text}`);
+  if (bug !== undefined) journal.fail('no defect', bug.replace(/\s+at .*/, ''), `${host}: ${text}`);
 }
 
-/** Reads what could leak: the events as the mesh admin, and everything about a stack as a user of another team. */
+/** Reads the events as the mesh admin. As a user of another team, it tries to read and to delete a stack. */
 export async function browseAsOutsider(run: Run): Promise<void> {
   const admin = run.admin();
   await admin.get('listEvents', { query: { limit: 50 } });
   if (!run.tokens.has('eve')) return;
   const eve = run.client('eve', admin.host);
   const dice = run.dice.of(`browse ${run.journal.elapsedMs()}`);
-  const params = { stack: dice.pick('stack', stacks), app: dice.pick('app', ['web', 'api']), number: 1 };
-  for (const name of ['getStack', 'getStackSource', 'getStackValues', 'getVersion', 'listVersions'] as const)
-    await eve.send(name, { params });
+  const params = {
+    stack: dice.pick('stack', stacks),
+    app: dice.pick('app', ['web', 'api']),
+    number: 1,
+    cluster: 'default',
+  };
+  const reads = ['getStack', 'getStackSource', 'getStackValues', 'getVersion', 'listVersions'] as const;
+  for (const name of [...reads, dice.pick('write', ['deleteStack', 'deleteApp', 'undeploy'])])
+    if (isAccepted(await eve.send(name, { params })))
+      run.journal.fail('no leak', `another team may ${name}`, `${params.stack}/${params.app}`);
   for (const name of ['listApps', 'listContainers', 'listOperations', 'listEvents', 'listBuilds'] as const) {
     // Her team has no stack.
     const seen = (await eve.get(name))?.items.find((item) => 'stack' in item);

@@ -1,9 +1,12 @@
-import { restores } from '../actions/copies.ts';
+import { restores, storesOf } from '../actions/copies.ts';
 import { replaces } from '../actions/volumes.ts';
 import { isAccepted, kindOf, type Reply } from '../client.ts';
 import type { Run } from '../run.ts';
 import { adminDoes, settle } from '../settle.ts';
 import { isTemporary, stacks, storeOf } from '../test-app.ts';
+
+/** A stack without volumes has none, and a removed fork needs a new name. */
+const EXPECTED = /stack-snapshots\.nothing-left|stack-backups\.was-copy/;
 
 /** A snapshot or backup that Shoal lists. */
 interface Copy {
@@ -31,14 +34,15 @@ export async function restoreCopies(run: Run, count: number): Promise<boolean> {
     const problem = isAccepted(reply)
       ? (await run.admin().get('getOperation', { params: { operation } }))?.problem
       : reply.problem;
+    // A release that crashes undoes the restore of a removed stack.
+    if (problem?.code.startsWith('container-')) continue;
     if (problem !== undefined) {
-      // The data may be back although the app crashes, and a stack without volumes has none.
-      if (!problem.code.startsWith('container-') && problem.codedDetail?.code !== 'stack-snapshots.nothing-left')
+      if (!EXPECTED.test(kindOf(problem)))
         journal.fail('copies restore', `${kind} ${kindOf(problem)}`, `${id}: ${problem.detail}`);
       continue;
     }
-    journal.count(`${kind} restored and checked`);
     for (const name of volumes) {
+      journal.count(`${kind} restored and checked`);
       const missing = ledger.missingFromCopy(name, Date.parse(takenAt), listedAtMs, (await ledger.read(name)) ?? '');
       if (missing.length > 0)
         journal.fail(
@@ -50,9 +54,6 @@ export async function restoreCopies(run: Run, count: number): Promise<boolean> {
   }
   return true;
 }
-
-const namesOf = (volumes: readonly { readonly stack: string; readonly volume: string }[] = []) =>
-  volumes.map(({ stack, volume }) => `${stack}/${storeOf(volume)}`);
 
 /** Returns the databases that a plan asks about, because others use them. */
 const sharedDatabasesIn = (errors: readonly { readonly detail: string }[] = []) =>
@@ -84,8 +85,14 @@ async function snapshotsOf(run: Run): Promise<Copy[]> {
         const request = { params, body: { includeDatabases: sharedDatabasesIn(asked?.errors) } };
         const plan = await run.admin().get('planStackRestore', request);
         const command = `stack restore ${stack} ${id}`;
-        const reply = await adminDoes(run, command, 'restoreStackSnapshot', request, effectsOf(restores(stack)));
-        return { reply, volumes: namesOf(plan?.volumes) };
+        const reply = await adminDoes(
+          run,
+          command,
+          'restoreStackSnapshot',
+          request,
+          effectsOf(restores(stack, storesOf(plan?.volumes))),
+        );
+        return { reply, volumes: storesOf(plan?.volumes) };
       };
       if (missing.length === 0) copies.push({ kind: 'stack snapshot', id, takenAt: createdAt, restore });
     }
@@ -106,8 +113,14 @@ async function backupsOf(run: Run): Promise<Copy[]> {
         const plan = await run.admin().get('planStackBackupRestore', request);
         const command = `stack restore ${stack} --backup ${id}`;
         if (plan?.mode === 'stack') run.journal.count('removed stack restored');
-        const reply = await adminDoes(run, command, 'restoreStackBackup', request, effectsOf(restores(stack)));
-        return { reply, volumes: namesOf(plan?.volumes) };
+        const reply = await adminDoes(
+          run,
+          command,
+          'restoreStackBackup',
+          request,
+          effectsOf(restores(stack, storesOf(plan?.volumes))),
+        );
+        return { reply, volumes: storesOf(plan?.volumes) };
       };
       if (complete.includes(id)) copies.push({ kind: 'backup', id: `${id} of ${stack}`, takenAt: startedAt, restore });
     }

@@ -1,9 +1,9 @@
 import { parse } from 'yaml';
 import { canonicalJson } from '../../../agent/foundation/lib/core/canonical-json.ts';
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
-import type { Client } from '../client.ts';
+import { type Client, kindOf } from '../client.ts';
 import type { Doubt, Run } from '../run.ts';
-import { appOf, isCrashing, isTemporary } from '../test-app.ts';
+import { appOf, DATABASE, isCrashing, isTemporary } from '../test-app.ts';
 import type { DockerContainer } from '../world.ts';
 import type { Visitors } from './visitors.ts';
 
@@ -21,6 +21,9 @@ const SHARED_LISTS = [
   'listBuilds',
   'listTeams',
 ] as const;
+
+/** Finds the messages which say that a host or a server did not respond. */
+const OUTAGE = /"code":"[^"]*(-down|unreachable|unavailable|timed-out)"/;
 
 /** Returns the running containers of each app, except for the apps that have a release which crashes. */
 async function replicasByApp({ world, lost }: Run) {
@@ -55,7 +58,12 @@ const replicasMatch: Check = async (run) => {
     const wanted = deployments.flatMap(({ version, replicas }) => Array<string>(replicas).fill(`v${version}`));
     const found = replicas.map(({ labels }) => `v${labels[labelKeys.version]}`);
     if (wanted.toSorted().join() === found.toSorted().join()) continue;
-    const kind = found.length === wanted.length ? 'version' : found.length > wanted.length ? 'too many' : 'too few';
+    const difference =
+      found.length === wanted.length ? 'version' : found.length > wanted.length ? 'too many' : 'too few';
+    const hasLost = (await admin.list('listOperations', { query: { stack } })).some(
+      ({ kind, problem }) => kind.startsWith('database-') && problem?.code === 'superseded',
+    );
+    const kind = name === DATABASE && hasLost ? 'database stays stopped after a partition' : difference;
     const [event] = await admin.list('listEvents', { query: { stack, app: name } });
     const volumes = await admin.list('listVolumes', { query: { stack } });
     const reasons = [
@@ -125,7 +133,10 @@ async function untruthOf(run: Run, isJudged: (stack: string) => boolean): Promis
       if (said === undefined) continue;
       const other = replicas.find(({ release }) => release !== said);
       if (other === undefined || overrides.some(({ app }) => app === name)) continue;
-      const kind = isCrashing(said) ? 'old release after a crash' : 'other release';
+      const rollbacks = await admin.list('listOperations', { query: { stack, app: name, kind: 'rollback' } });
+      let kind = run.mesh.wasSplitSince(0) ? 'other release, after a partition' : 'other release';
+      if (rollbacks.length > 0) kind = 'other release after the rollback of an app';
+      if (isCrashing(said)) kind = 'old release after a crash';
       return { kind, detail: `${stack} says that it runs ${said}, but ${name} runs ${other.release}` };
     }
   }
@@ -147,6 +158,40 @@ export function watchQuietStacks(run: Run): () => Promise<void> {
   };
 }
 
+/** Every git stack has seen the latest commit, and has not given up on it after one outage. */
+const commitsArrive: Check = async (run) => {
+  const admin = run.admin();
+  for (const { name: stack, git } of await admin.list('listStacks')) {
+    if (git === undefined || git.problem !== undefined || isTemporary(stack)) continue;
+    const { head, pushes = [] } = (await admin.get('getGitStack', { params: { stack } })) ?? {};
+    const commit = run.heads.get(git.url);
+    if (head?.commit !== commit)
+      return { kind: 'commit not seen', detail: `${stack} is at ${head?.commit}, not ${commit}` };
+    const [last, ...earlier] = pushes.filter((push) => push.commit === commit);
+    if (last?.state !== 'failed' || last.createdBy || last.operationId || earlier.length > 0) continue;
+    if (OUTAGE.test(JSON.stringify(last.codedDetail)))
+      return { kind: `commit dropped ${kindOf(last)}`, detail: `${stack} has tried ${commit} once: ${last.detail}` };
+  }
+  return undefined;
+};
+
+/** A stack with previews lists every open pull request, and no preview outlives its pull request or its stack. */
+const previewsMatch: Check = async (run) => {
+  const admin = run.admin();
+  const stacks = await admin.list('listStacks');
+  for (const { name: stack, git } of stacks) {
+    const [, parent, number] = /^(.*)-pr-(\d+)$/.exec(stack) ?? [];
+    const isWanted = run.pullRequests.has(Number(number)) && stacks.some(({ name }) => name === parent);
+    if (parent !== undefined && !isWanted) return { kind: 'preview stays', detail: stack };
+    if (git === undefined || git.problem !== undefined || isTemporary(stack)) continue;
+    const { isEnabled, problem, items = [] } = (await admin.get('getPreviews', { params: { stack } })) ?? {};
+    const missing = run.pullRequests.values().find((open) => items.every((item) => item.number !== open));
+    if (isEnabled && problem === undefined && missing !== undefined)
+      return { kind: 'pull request not listed', detail: `${stack} lacks ${missing}` };
+  }
+  return undefined;
+};
+
 const nothingKeepsFailing: Check = async (run) => {
   const admin = run.admin();
   const [failure] = (await admin.get('checkControllers'))?.failures ?? [];
@@ -160,6 +205,8 @@ export const doubtsOfSettledMesh: Readonly<Record<string, Check>> = {
   'replicas match the catalog': replicasMatch,
   'routes match the catalog': routesServe,
   'stacks say what runs': (run) => untruthOf(run, () => true),
+  'a push deploys': commitsArrive,
+  'previews match the forge': previewsMatch,
   'same on every host': hostsAgree,
   'nothing keeps failing': nothingKeepsFailing,
 };

@@ -19,7 +19,6 @@ export const realLimits: Limits = {
   faults: [
     'power-cut',
     'kill-agent',
-    'kill-steward',
     'stop-agent',
     'kill-engine',
     'freeze',
@@ -235,7 +234,8 @@ class RealWorld implements World {
     const [begin, end = '', containers] = commands[kind] ?? [];
     if (begin === undefined) throw new Error(`real hosts cannot have the fault ${kind}`);
     if (containers !== undefined) this.#silent.set(host, containers);
-    await this.#script(begin);
+    // A process that waits for the disk freezes only later.
+    await this.#script(begin).catch((error: unknown) => (kind === 'freeze' ? undefined : Promise.reject(error)));
     return async () => {
       await this.#script(end);
       this.#silent.delete(host);

@@ -6,10 +6,12 @@ import type { Scenario } from '../scenario.ts';
 
 /** A killed agent is not always freed, so a process is replaced after this many runs. */
 const RUNS_PER_PROCESS = 150;
-/** A run that takes this long in real time is in an endless loop. */
-const RUN_TIMEOUT_MS = 15 * 60_000;
+/** A run whose virtual clock stands still for this long in real time is in an endless loop. */
+const STALL_MS = 90_000;
 
-export interface Job extends Omit<JournalOptions, 'onTrace'> {
+export const ENDLESS_LOOP = 'no defect: endless loop';
+
+export interface Job extends Omit<JournalOptions, 'onTrace' | 'onProgress'> {
   readonly scenario: Scenario;
   readonly isTraced: boolean;
 }
@@ -17,6 +19,7 @@ export interface Job extends Omit<JournalOptions, 'onTrace'> {
 export type WorkerMessage =
   | { readonly isReady: true }
   | { readonly line: string }
+  | { readonly soFar: Outcome }
   | { readonly outcome: Outcome; readonly cpuMs: number };
 
 /** Plays scenarios in worker processes, one at a time in each. */
@@ -31,7 +34,7 @@ export class SimulatorPool implements Disposable {
     this.#limiter = new Limiter(size);
   }
 
-  /** @throws Error if the process dies or hangs */
+  /** A process that dies or hangs gives a failure. @throws Error if it cannot start the run */
   readonly play = (scenario: Scenario, { onTrace, ...options }: JournalOptions = {}): Promise<Outcome> =>
     this.#limiter.run(async () => {
       const job: Job = { ...options, scenario, isTraced: onTrace !== undefined };
@@ -40,19 +43,26 @@ export class SimulatorPool implements Disposable {
       const runs = (this.#runs.get(worker) ?? 0) + 1;
       this.#runs.set(worker, runs);
       if (runs > 1) worker.send(job);
+      let soFar: Outcome | undefined;
+      const watchdog = setTimeout(() => soFar && worker.kill('SIGKILL'), STALL_MS);
       try {
-        const messages = on(worker, 'message', { close: ['exit'], signal: AbortSignal.timeout(RUN_TIMEOUT_MS) });
-        for await (const [message] of messages as AsyncIterable<[WorkerMessage]>) {
+        for await (const [message] of on(worker, 'message', { close: ['exit'] }) as AsyncIterable<[WorkerMessage]>) {
           if ('isReady' in message) worker.send(job);
-          else if ('line' in message) onTrace?.(message.line);
+          else if ('soFar' in message) {
+            soFar = message.soFar;
+            watchdog.refresh();
+          } else if ('line' in message) onTrace?.(message.line);
           else {
             this.cpuMs += message.cpuMs;
             if (runs < RUNS_PER_PROCESS) this.#idle.push(worker);
             return message.outcome;
           }
         }
-        throw new Error(`the simulator has died in seed ${scenario.layout.seed}`);
+        if (soFar === undefined) throw new Error(`the simulator has died before seed ${scenario.layout.seed}`);
+        const detail = 'The process has died, or its virtual clock has stopped. Repeat it with --trace.';
+        return { ...soFar, failure: { signature: ENDLESS_LOOP, detail, atMs: soFar.durationMs, phase: 'clean-up' } };
       } finally {
+        clearTimeout(watchdog);
         if (!this.#idle.includes(worker)) this.#end(worker);
       }
     });

@@ -12,7 +12,7 @@ process.on('disconnect', () => process.exit());
 process.on('message', async ({ scenario, isTraced, ...options }: Job) => {
   const onTrace = isTraced ? (line: string) => void post({ line }) : undefined;
   const before = process.cpuUsage();
-  const outcome = await simulate(scenario, { ...options, onTrace });
+  const outcome = await simulate(scenario, { ...options, onTrace, onProgress: (soFar) => void post({ soFar }) });
   const { user, system } = process.cpuUsage(before);
   post({ outcome, cpuMs: (user + system) / 1_000 });
 });
