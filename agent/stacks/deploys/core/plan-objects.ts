@@ -2,6 +2,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { PluginRequest, StoredPlugin } from '../../../../protocol/schemas/storage/volume-plugin.ts';
+import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
@@ -132,11 +133,9 @@ function draftStandby(
 ): Command[] {
   const { name: volume, standbyIntervalMs, autoFailover, at } = declared;
   const old = readVolume(draft.view, stack, volume);
-  const settings = {
-    ...(standbyIntervalMs !== undefined &&
-      standbyIntervalMs !== (old?.standbyIntervalMs ?? 0) && { standbyIntervalMs }),
-    ...(autoFailover !== undefined && autoFailover !== (old?.autoFailover ?? false) && { autoFailover }),
-  };
-  if (Object.keys(settings).length === 0) return [];
+  const now = { standbyIntervalMs: old?.standbyIntervalMs ?? 0, autoFailover: old?.autoFailover ?? false };
+  // They depend on each other, and in a restore the volume has neither yet.
+  const settings = withoutUndefined({ standbyIntervalMs, autoFailover });
+  if (canonicalJson({ ...now, ...settings }) === canonicalJson(now)) return [];
   return applied(draft, { kind: old ? 'volume.update' : 'volume.create', stack, volume, ...settings }, { at });
 }
