@@ -5,8 +5,8 @@ import type { Operation } from './mesh-state.ts';
 import { perform } from './perform.ts';
 import type { Run } from './run.ts';
 
-/** Longer than the deadline of any operation that the users start. */
-const END_DEADLINE_MS = 20 * 60_000;
+/** Longer than the deadline of any operation that the users start, and than the lock of a restic that was killed. */
+const END_DEADLINE_MS = 35 * 60_000;
 
 /** Sends a request as the mesh admin, through the next member. */
 export function adminDoes<N extends RouteName>(
