@@ -13,9 +13,10 @@ import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
 import type { CopyRecorder } from './copy-recorder.ts';
 import { copiesOf, copyKey, isCurrent, isUsable, readVolume, runningOperationOf } from './core/copies.ts';
+import { restoreRecordOfCopy } from './core/deletions.ts';
 import { isUnfinished } from './core/expired-copies.ts';
 import type { LocalCopies } from './local-copies.ts';
-import { copyRecords, deletionRecords, volumeRecords } from './records.ts';
+import { copyRecords, deletionRecords, stewardKeyOf, volumeRecords } from './records.ts';
 
 /** How often a copy with data is checked and measured, at most. */
 const CHECK_MS = 15_000;
@@ -25,6 +26,8 @@ const MEASURE_SHARE = 200;
 const SIZE_STEP = 0.02;
 /** How often a copy that is not current is checked for its expiry. */
 const EXPIRY_CHECK_MS = 60_000;
+/** The records of one change arrive within this time. */
+const SETTLE_MS = 5_000;
 
 /** The host's status shows that Docker is down, a volume stays in use until its containers have stopped, and a worker may be cut off. */
 function waitForDocker(error: unknown): Result {
@@ -206,4 +209,25 @@ export class CopyReconciler {
     }
     return { requeueAfterMs: CHECK_MS };
   }
+}
+
+/** Lists a volume again if a partition has left it with data, but without its record. The key is `STACK/VOLUME`. */
+export function restoreVolumeRecords({ controllers, catalog, records, steward }: VolumesContext): void {
+  const volumeOf = (key: string) => key.split('/').slice(1, 3).join('/');
+  const isUnlisted = (volume: string) => {
+    const [stack = '', name = ''] = volume.split('/');
+    return restoreRecordOfCopy(records, stack, name).length > 0;
+  };
+  controllers.define({
+    name: 'volume-repairs',
+    watches: [watchRecords(catalog, [copyRecords, volumeRecords], (key) => [volumeOf(key)].filter(isUnlisted))],
+    keys: () => catalog.keys(copyRecords.prefix()).map(volumeOf).filter(isUnlisted),
+    stewardKey: (key) => stewardKeyOf(key.split('/')[0] ?? ''),
+    requires: ['synced'],
+    debounceMs: SETTLE_MS,
+    async reconcile(key) {
+      const [stack = '', name = ''] = key.split('/');
+      await steward.change(stewardKeyOf(stack), () => restoreRecordOfCopy(records, stack, name));
+    },
+  });
 }
