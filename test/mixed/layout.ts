@@ -51,10 +51,16 @@ export interface Limits {
 const HOST_COUNTS = [1, 1, 2, 2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 6, 7];
 
 /** Chooses a layout. Most runs leave out most features, so that the others meet more often (swarm testing; Groce et al., 2012). */
-export function layoutOf(seed: number, dice: Dice, limits: Limits): Layout {
-  const hosts = Math.min(limits.hostsMax, dice.pick('hosts', HOST_COUNTS));
+export function layoutOf(
+  seed: number,
+  dice: Dice,
+  limits: Limits,
+  { features = [], membersMin = 1 }: { readonly features?: readonly Feature[]; readonly membersMin?: number } = {},
+): Layout {
+  const hosts = Math.min(limits.hostsMax, Math.max(membersMin, dice.pick('hosts', HOST_COUNTS)));
   const share = dice.pick('share of features', [0.15, 0.25, 0.4, 0.7]);
   const chosen: Feature[] = [
+    ...features,
     dice.pick('source', ['apps', 'compose', 'compose', 'git']),
     ...limits.features.filter((feature) => dice.chance(feature, share)),
   ];
@@ -62,7 +68,7 @@ export function layoutOf(seed: number, dice: Dice, limits: Limits): Layout {
   return {
     seed,
     hosts,
-    workers: dice.chance('has workers', 0.3) ? Math.min(hosts - 1, dice.int('workers', 1, 2)) : 0,
+    workers: dice.chance('has workers', 0.3) ? Math.min(hosts - membersMin, dice.int('workers', 1, 2)) : 0,
     zones: Math.min(hosts, dice.pick('zones', [1, 1, 2, 3])),
     stacks: dice.pick('stacks', [1, 2, 3, 3]),
     latencyMs: dice.pick('latency', [1, 2, 10, 40]),

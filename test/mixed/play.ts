@@ -96,10 +96,13 @@ async function prepare(run: Run): Promise<void> {
   await world.sleep(LOOK_MS);
 }
 
-async function playStep(run: Run, { id, atMs, what, user, forMs, repeats, killsSteward }: Step): Promise<void> {
+async function playStep(
+  run: Run,
+  { id, atMs, what, user, forMs, repeats, choices, killsSteward }: Step,
+): Promise<void> {
   const { world, mesh, journal } = run;
   await world.sleep(atMs);
-  const dice = run.dice.of(repeats ?? id);
+  const dice = run.dice.of(repeats ?? id, choices);
   if (user === undefined) {
     if (!(await injectFault(run, what, dice, forMs))) journal.markIdle(id);
     return;
@@ -113,8 +116,12 @@ async function playStep(run: Run, { id, atMs, what, user, forMs, repeats, killsS
   const intent = await action.choose(new Turn(run, client, dice, `r${id}`));
   const reply = intent && (await perform(run, client, intent, settledAt));
   if (!reply || isRefused(reply)) return journal.markIdle(id);
-  const operation = reply.body as Operation | undefined;
-  if (killsSteward && operation?.steward !== undefined) await killSteward(run, dice, operation);
+  if (!killsSteward) return;
+  // Some responses do not name the operation that the request has started.
+  const named = reply.body as Operation | undefined;
+  const [operation] =
+    named?.steward === undefined ? await client.list('listOperations', { query: { state: 'running' } }) : [named];
+  if (operation !== undefined) await killSteward(run, dice, operation);
 }
 
 function expectReboot({ mesh, permits, world, journal, faulty }: Run, host: string): () => void {

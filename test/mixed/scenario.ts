@@ -1,8 +1,9 @@
 import type { Action } from './actions/action.ts';
 import { actions } from './actions/index.ts';
-import { Dice } from './dice.ts';
+import { type Choices, Dice } from './dice.ts';
 import { faults } from './faults.ts';
 import { allFeatures, type Layout, type Limits, layoutOf } from './layout.ts';
+import { type Plot, plots } from './plots.ts';
 import type { UserName } from './users.ts';
 
 /** An action of a user, or a fault. Its details follow from its dice, and from what the user sees at that moment. */
@@ -19,6 +20,8 @@ export interface Step {
   readonly forMs?: number;
   /** The ID of an earlier step, whose choices this one repeats through another member. */
   readonly repeats?: number;
+  /** What a plot has decided for this step. */
+  readonly choices?: Choices;
   /** Whether the steward of the operation that this step starts is killed. */
   readonly killsSteward?: true;
 }
@@ -39,6 +42,7 @@ const OUTAGE_MS = 45_000;
 const LONG_OUTAGE_MS = 80_000;
 const FOCUS_FACTOR = 3;
 const FOLLOWED_SHARE = 0.35;
+const PLOT_SHARE = 0.25;
 
 type Weights = ReadonlyMap<string, number>;
 
@@ -86,6 +90,18 @@ class Schedule {
     this.#atMs += Math.round(gapMs);
   }
 
+  addPlot({ steps }: Plot): void {
+    for (const { gapMs, ...step } of steps) {
+      this.steps.push({
+        id: this.steps.length + 1,
+        atMs: this.#atMs,
+        ...step,
+        ...(actions[step.what] && { user: 'admin' }),
+      });
+      this.#atMs += gapMs;
+    }
+  }
+
   /** Adds an action. By chance, a second user asks for the same at almost the same time, or for something that goes with it. */
   addAction(what: string | undefined, gapMs: number, repeatedShare = 0): void {
     const { dice } = this;
@@ -106,7 +122,9 @@ class Schedule {
 
 export function scenarioOf(seed: number, limits: Limits): Scenario {
   const dice = new Dice(`scenario ${seed}`);
-  const layout = layoutOf(seed, dice, limits);
+  const fitting = plots.filter(({ features }) => features.every((feature) => limits.features.includes(feature)));
+  const plot = dice.chance('has a plot', PLOT_SHARE) ? dice.pick('plot', fitting) : undefined;
+  const layout = layoutOf(seed, dice, limits, plot);
   const usable = actionsOf(layout, dice);
   const possible = Object.entries(faults).filter(
     ([name, { hostsMin = 1 }]) => limits.faults.includes(name) && layout.hosts >= hostsMin,
@@ -120,6 +138,7 @@ export function scenarioOf(seed: number, limits: Limits): Scenario {
     layout,
     usable.map(([name]) => name),
   );
+  if (plot !== undefined) schedule.addPlot(plot);
   for (const [name, { isOpening }] of usable) if (isOpening) schedule.add(name, OPENING_GAP_MS);
   const style = dice.pick('style', [
     'busy',

@@ -170,7 +170,7 @@ export const appActions: Readonly<Record<string, Action>> = {
       takesMs: Number.POSITIVE_INFINITY,
     };
   }),
-  'stop-autoscaling': sends('deleteAutoscaler', { ...apps, weight: 0.4 }, async (turn) => {
+  'stop-autoscaling': sends('deleteAutoscaler', { ...apps, weight: 0.4, follows: ['autoscale'] }, async (turn) => {
     const app = await turn.app(({ deployments }) => deployments.some(({ autoscale }) => autoscale));
     return (
       app && { command: `app autoscale rm ${app.path}`, request: { params: { ...app.params, cluster: 'default' } } }

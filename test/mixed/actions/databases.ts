@@ -1,10 +1,30 @@
 import { gzipSync } from 'node:zlib';
+import type { Client } from '../client.ts';
 import { DATABASE, MiB } from '../test-app.ts';
-import { type Action, flags, sends } from './action.ts';
+import { type Action, flags, sends, type Turn } from './action.ts';
 
 const databases = { features: ['databases'] } as const;
 /** How long a client waits for an import to ask for its file. */
 const UPLOAD_ATTEMPTS = 40;
+
+/** Sends the file when an import asks for it. */
+async function uploadDump(
+  { run, release }: Turn,
+  client: Client,
+  params: { stack: string; database: string; operation: string },
+): Promise<void> {
+  for (let attempt = 0; attempt < UPLOAD_ATTEMPTS; attempt++) {
+    await run.world.sleep(500);
+    const current = await client.get('getOperation', { params: { operation: params.operation } });
+    if (current?.state !== 'running') return;
+    if (!('phase' in current) || current.phase !== 'waiting') continue;
+    return void (await client.send(
+      'uploadDatabaseDump',
+      { params },
+      { upload: gzipSync(`imported-${release.name}\n`) },
+    ));
+  }
+}
 
 /** One-step databases and their links. */
 export const databaseActions: Readonly<Record<string, Action>> = {
@@ -58,16 +78,7 @@ export const databaseActions: Readonly<Record<string, Action>> = {
         request: { params },
         stops: [`${stack}/*`],
         discards: [path],
-        async after({ id: operation }, client) {
-          for (let attempt = 0; attempt < UPLOAD_ATTEMPTS; attempt++) {
-            await turn.run.world.sleep(500);
-            const current = await client.get('getOperation', { params: { operation } });
-            if (current?.state !== 'running') return;
-            if (!('phase' in current) || current.phase !== 'waiting') continue;
-            const upload = gzipSync(`imported-${turn.release.name}\n`);
-            return void (await client.send('uploadDatabaseDump', { params: { ...params, operation } }, { upload }));
-          }
-        },
+        after: ({ id }, client) => void uploadDump(turn, client, { ...params, operation: id }),
       };
     },
   ),

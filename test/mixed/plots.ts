@@ -1,0 +1,90 @@
+import type { Choices } from './dice.ts';
+import type { Feature } from './layout.ts';
+import type { Step } from './scenario.ts';
+
+/** A few steps that lead towards a rare state, which independent steps reach less than once in an hour. Random steps follow them. */
+export interface Plot {
+  readonly features: readonly Feature[];
+  readonly membersMin?: number;
+  /** Each with the pause after it. */
+  readonly steps: readonly (Pick<Step, 'what' | 'forMs' | 'choices' | 'killsSteward'> & { readonly gapMs: number })[];
+}
+
+const works = { crashes: false, canary: false, 'too big': false, secret: false, network: false };
+const deployApp = (choices: Choices) => ({ what: 'deploy-app', choices: { ...works, ...choices }, gapMs: 10_000 });
+const cordon = (cordoned: boolean) => ({ what: 'cordon', choices: { host: 'h2', cordoned }, gapMs: 1_000 });
+const loseVolume = (automatic: boolean): Plot['steps'] => [
+  deployApp({ 'has volumes': true, replicas: 1 }),
+  { what: 'set-standby', choices: { on: true, automatic }, gapMs: 25_000 },
+  { what: 'power-cut', choices: { 'hits a steward': false, 'hits data': true }, forMs: 60_000, gapMs: 12_000 },
+];
+const standbys = { features: ['apps', 'standbys', 'hosts'], membersMin: 3 } as const;
+
+export const plots: readonly Plot[] = [
+  { ...standbys, steps: [...loseVolume(true), { what: 'scale', gapMs: 30_000 }] },
+  {
+    ...standbys,
+    steps: [
+      ...loseVolume(false),
+      { what: 'drain', choices: { 'a host with a fault': true, 'with volumes': true }, gapMs: 20 },
+      { what: 'fail-over', gapMs: 5_000 },
+    ],
+  },
+  { ...standbys, steps: [...loseVolume(false), { what: 'fail-over', killsSteward: true, gapMs: 5_000 }] },
+  {
+    features: ['apps', 'hosts'],
+    membersMin: 2,
+    steps: [
+      cordon(true),
+      deployApp({ 'has volumes': false, replicas: 3 }),
+      cordon(false),
+      { what: 'rebalance', killsSteward: true, gapMs: 2_000 },
+    ],
+  },
+  {
+    features: ['volumes', 'databases'],
+    membersMin: 2,
+    steps: [
+      { what: 'create-database', gapMs: 12_000 },
+      { what: 'create-volume', choices: { 'steward dies after': 0 }, killsSteward: true, gapMs: 12_000 },
+      { what: 'import-database', killsSteward: true, gapMs: 2_000 },
+    ],
+  },
+  {
+    features: ['backups'],
+    steps: [
+      { what: 'deploy-compose', choices: works, gapMs: 15_000 },
+      { what: 'back-up', choices: { kind: 'run' }, gapMs: 15_000 },
+      { what: 'drill', gapMs: 1_000 },
+      { what: 'cancel-drill', gapMs: 2_000 },
+    ],
+  },
+  {
+    features: ['previews'],
+    steps: [
+      { what: 'connect-git', choices: works, gapMs: 10_000 },
+      { what: 'set-previews', choices: { enabled: true }, gapMs: 5_000 },
+      { what: 'push-pull-request', choices: { 'from a fork': true }, gapMs: 1_000 },
+      { what: 'refresh-previews', gapMs: 5_000 },
+      { what: 'approve-preview', gapMs: 2_000 },
+    ],
+  },
+  {
+    features: ['apps'],
+    steps: [
+      deployApp({ 'has volumes': false, replicas: 3 }),
+      { what: 'upgrade-app', choices: { canary: true, tag: 2 }, gapMs: 5_000 },
+      { what: 'shift-traffic', gapMs: 2_000 },
+    ],
+  },
+  {
+    features: ['teams', 'hosts'],
+    membersMin: 2,
+    steps: [
+      { what: 'create-cluster', gapMs: 1_000 },
+      { what: 'add-cluster-host', gapMs: 1_000 },
+      deployApp({}),
+      { what: 'remove-cluster-host', gapMs: 1_000 },
+    ],
+  },
+];
