@@ -111,6 +111,7 @@ export const volumes = {
   'volumes.not-healthy':
     'The volume is now on {host}, and its old copy is kept, but its app did not become healthy there: {reason}',
   'volumes.interrupted': 'The agent on {host} restarted during the operation. The volume is unchanged. Try again.',
+  'volumes.drain-no-target': 'no other host may hold volume {volume}. Add a host on which its app may run',
   'volumes.drain-failed': 'the move of volume {volume} failed: {reason}',
   'volumes.removal-replaced': 'its volume was moved, restored or deleted',
   'volumes.operation-create': 'creation of volume {volume}',

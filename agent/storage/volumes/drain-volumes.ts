@@ -6,6 +6,7 @@ import {
   isVolumeOperation,
   type MoveOperationRecord,
 } from '../../../protocol/schemas/foundation/operation.ts';
+import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { hostIntentRecords } from '../../foundation/hosts/records.ts';
@@ -41,7 +42,7 @@ export function drainVolumes(context: VolumesContext): void {
       if (!performsFor(hostId)) return;
       const drain = readMoveOperation(records, view.host(hostId)?.drainedBy ?? '');
       if (drain?.state !== 'running' || drain.cancelRequested === true) return;
-      await startNextMove(context, hostId, drain, signal).catch((error: unknown) => {
+      await startNextMove(context, drain, signal).catch((error: unknown) => {
         if (!(error instanceof ShoalError && error.code === 'in-progress')) throw error;
       });
       return POLL;
@@ -49,19 +50,23 @@ export function drainVolumes(context: VolumesContext): void {
   });
 }
 
-async function startNextMove(
-  context: VolumesContext,
-  hostId: HostId,
-  drain: MoveOperationRecord,
-  signal: AbortSignal,
-): Promise<void> {
-  const { records, runner, clock, movesOfDrain } = context;
-  const primaries = context.view.recordOf(hostId)?.containers.filter(isPrimary);
-  const { next } = planDrain(records, drain, movesOfDrain(drain.id), primaries);
+const targetsOf = (context: VolumesContext, { stack, volume, hostId }: VolumeCopy): HostId[] =>
+  rankHosts(context, stack, volume).filter((other) => other !== hostId);
+
+/** Returns the state of the volumes of a drained host, and the next one to move. */
+export function drainPlanOf(context: VolumesContext, drain: MoveOperationRecord) {
+  const primaries = drain.hostId && context.view.recordOf(drain.hostId)?.containers.filter(isPrimary);
+  const hasTarget = (copy: VolumeCopy) => targetsOf(context, copy).length > 0;
+  return planDrain(context.records, drain, context.movesOfDrain(drain.id), hasTarget, primaries);
+}
+
+async function startNextMove(context: VolumesContext, drain: MoveOperationRecord, signal: AbortSignal): Promise<void> {
+  const { runner, clock } = context;
+  const { next } = drainPlanOf(context, drain);
   if (next === undefined || elapsedMs(clock, next.attempts.at(-1)?.finishedAt ?? '') < RETRY_MS) return;
   const { stack, volume } = next.copy;
   const failuresOn = (target: string) => next.attempts.filter(({ toHostId }) => toHostId === target).length;
-  const others = rankHosts(context, stack, volume).filter((other) => other !== hostId);
+  const others = targetsOf(context, next.copy);
   const candidates = others.toSorted((a, b) => failuresOn(a) - failuresOn(b));
   // If no host fits, the move to the best one fails before it copies anything, and its problem says why.
   const toHostId = (await firstFit(context, stack, volume, candidates, signal)) ?? others[0];

@@ -25,7 +25,6 @@ import { CopyReconciler, restoreVolumeRecords } from './copy-reconciler.ts';
 import { createCopyRecorder } from './copy-recorder.ts';
 import { currentCopy } from './core/copies.ts';
 import { acknowledgeDeletions } from './core/deletions.ts';
-import { planDrain } from './core/drains.ts';
 import { whyHeldBack } from './core/left-behind.ts';
 import { listVolumes, type PluginProblems } from './core/list-volumes.ts';
 import { problemOfCopy, versionVolumes } from './core/locations.ts';
@@ -34,7 +33,7 @@ import { allowedPlugins } from './core/plugins.ts';
 import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createTask } from './create-task.ts';
 import { localDataHost } from './data-host.ts';
-import { drainVolumes } from './drain-volumes.ts';
+import { drainPlanOf, drainVolumes } from './drain-volumes.ts';
 import { volumeDetails, volumeTask } from './extension-points.ts';
 import { LocalCopies } from './local-copies.ts';
 import { LocalPointInTime } from './local-point-in-time.ts';
@@ -183,7 +182,7 @@ function placementOf(context: VolumesContext): VolumePlacement {
     ofVersion: (app, cluster, version) => versionVolumes(records, app, cluster, version, stateOf),
     pluginsOf: (app, version) => pluginsOf(records, app, version),
     whyHeldBack: (...args) => whyHeldBack(records, ...args),
-    ofDrain: (drain) => planDrain(records, drain, movesOfDrain(drain.id)),
+    ofDrain: (drain) => drainPlanOf(context, drain),
     movesOf(drain) {
       const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.stack}/${move.volumes[0]}`, move]));
       return [...latest.values()].map((move) => present(context, move));

@@ -20,12 +20,14 @@ interface NextMove {
  * Decides what a drain does with the volumes of its host. They move one at a time. Even without `moveVolumes`, a volume for an
  * image's `VOLUME` moves if it was empty when the drain began: Redis, for example, first writes its data when it is stopped.
  *
+ * @param hasTarget checks whether any other host may hold a volume
  * @param primaries the host's containers that are primaries. Their volumes move last
  */
 export function planDrain(
   view: CatalogView,
   drain: MoveOperationRecord,
   moves: readonly VolumeOperationRecord[],
+  hasTarget: (copy: VolumeCopy) => boolean,
   primaries: readonly ContainerState[] = [],
 ): DrainVolumes & { readonly next?: NextMove } {
   if (moves.some(({ state }) => state === 'running')) return { state: 'moving' };
@@ -47,8 +49,13 @@ export function planDrain(
       copy,
       attempts: moves.filter(({ stack, volumes }) => stack === copy.stack && volumes.includes(copy.volume)),
     }));
-  const next = left.find(({ attempts }) => attempts.length < ATTEMPTS_MAX && attempts.at(-1)?.state !== 'cancelled');
+  const next = left.find(
+    ({ copy, attempts }) => hasTarget(copy) && attempts.length < ATTEMPTS_MAX && attempts.at(-1)?.state !== 'cancelled',
+  );
   if (next !== undefined) return { state: 'moving', next };
+  const { stack, volume } = left.find(({ copy }) => !hasTarget(copy))?.copy ?? {};
+  if (volume !== undefined)
+    return { state: 'failed', reason: msg('volumes.drain-no-target', { volume: `${stack}/${volume}` }) };
   const failed =
     left[0]?.attempts.at(-1) ?? moves.find(({ state, phase }) => state === 'failed' && phase === 'switched');
   if (failed === undefined) return { state: empty.length > 0 ? 'settling' : 'done' };

@@ -89,6 +89,7 @@ export const volumes = {
   'volumes.not-started': '应用未能在 {host} 上启动，卷保留在原主机：{reason}',
   'volumes.not-healthy': '卷现已位于 {host}，旧副本已保留，但应用未在该主机上恢复健康：{reason}',
   'volumes.interrupted': '{host} 上的代理在操作期间重启。卷未改变，请重试。',
+  'volumes.drain-no-target': '没有其他主机可以存放卷 {volume}。请添加一台可以运行其应用的主机',
   'volumes.drain-failed': '卷 {volume} 迁移失败：{reason}',
   'volumes.removal-replaced': '其卷已被迁移、恢复或删除',
   'volumes.operation-create': '创建卷 {volume}',
