@@ -121,7 +121,9 @@ export function filesOf(release: Release, dice: Dice, layout: Layout, isBuilt = 
       ? service({ restart: 'no', command: ['sh', '-c', 'sleep 3'] }, { schedule: '* * * * *' })
       : undefined,
   };
-  const standby = { standby: '10s', autoFailover: layout.hosts - layout.workers >= 3 && dice.chance('automatic') };
+  // Automatic failover needs three members, and one may be lost before the last release.
+  const autoFailover = !isLast && layout.hosts - layout.workers >= 3 && dice.chance('automatic');
+  const standby = { standby: '10s', autoFailover };
   const compose = stringify(
     {
       services,
