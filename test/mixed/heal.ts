@@ -7,7 +7,7 @@ import { isAccepted, kindOf } from './client.ts';
 import { countHistory } from './coverage.ts';
 import { perform } from './perform.ts';
 import type { Run } from './run.ts';
-import { adminDoes, settle } from './settle.ts';
+import { adminDoes, settle, uncordonHosts } from './settle.ts';
 import { appOf, CLUSTER, isTemporary, LAST_RELEASE_PREFIX, SECRET, SECRET_MARK } from './test-app.ts';
 import { teams } from './users.ts';
 
@@ -39,9 +39,8 @@ export async function heal(run: Run, visitors: Visitors): Promise<boolean> {
 /** Undoes what users have done to keep replicas from running. */
 async function removeObstacles(run: Run): Promise<void> {
   const admin = run.admin();
-  for (const { name: host, cordoned, labels } of await admin.list('listHosts')) {
-    if (cordoned)
-      await adminDoes(run, `host uncordon ${host}`, 'changeHost', { params: { host }, body: { cordoned: false } });
+  await uncordonHosts(run);
+  for (const { name: host, labels } of await admin.list('listHosts')) {
     const request = { params: { cluster: CLUSTER, host } };
     if (Object.values(labels).includes(CLUSTER))
       await adminDoes(run, `host cluster rm-host ${CLUSTER} ${host}`, 'removeClusterHost', request);

@@ -27,6 +27,8 @@ export class MeshState {
   #isIdle = false;
   /** The operations that were running at the last look. */
   running: readonly Operation[] = [];
+  /** The pushes and builds that were under way at the last look. */
+  building: readonly { readonly stack: string }[] = [];
   /** Changes with each write and fault. */
   epoch = 0;
   /** The most that the clock of a host was wrong. */
@@ -99,7 +101,8 @@ export class MeshState {
     await this.#run.operations.follow(admin, page.items);
     if (!this.isHealthySince(startMs) || this.#writes > 0) return;
     const busy = new Set(page.items.map((operation) => ('stack' in operation ? operation.stack : '*')));
-    for (const stack of await this.#building(admin)) busy.add(stack);
+    this.building = await this.#listBuilding(admin);
+    for (const { stack } of this.building) busy.add(stack);
     if (epoch !== this.epoch) return;
     const hasSpread = this.#writeEndedMs < startMs - SPREAD_MS;
     this.#isIdle = hasSpread && busy.size === 0;
@@ -125,15 +128,14 @@ export class MeshState {
     for (const outage of this.#outages) outage.untilMs = Math.min(outage.untilMs, this.#healthyFromMs);
   }
 
-  /** Returns the stacks that have a push or a build under way. */
-  async #building(admin: Client): Promise<string[]> {
+  async #listBuilding(admin: Client): Promise<{ readonly stack: string }[]> {
     const { features } = this.#run.layout;
     const isActive = (state = '') => ['queued', 'running', 'building', 'pending', 'deploying'].includes(state);
     const stacks = features.includes('git') ? await admin.list('listStacks') : [];
     const builds = features.includes('builds') ? await admin.list('listBuilds') : [];
     return [
-      ...stacks.flatMap(({ name, git }) => (isActive(git?.push?.state) ? name : [])),
-      ...builds.flatMap(({ stack, state, deploy }) => (isActive(state) || isActive(deploy?.state) ? stack : [])),
+      ...stacks.flatMap(({ name, git }) => (isActive(git?.push?.state) ? { ...git?.push, stack: name } : [])),
+      ...builds.filter(({ state, deploy }) => isActive(state) || isActive(deploy?.state)),
     ];
   }
 }

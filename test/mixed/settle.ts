@@ -21,6 +21,12 @@ export function adminDoes<N extends RouteName>(
   return perform(run, run.admin(), intent, settledAt) as Promise<Reply<BodyOf<N>>>;
 }
 
+export async function uncordonHosts(run: Run): Promise<void> {
+  for (const { name: host, cordoned } of await run.admin().list('listHosts'))
+    if (cordoned)
+      await adminDoes(run, `host uncordon ${host}`, 'changeHost', { params: { host }, body: { cordoned: false } });
+}
+
 /** Waits until the mesh has settled, and answers the operations that wait for a user. Returns false if one never ends. */
 export function settle(run: Run): Promise<boolean> {
   const { mesh } = run;
@@ -29,7 +35,10 @@ export function settle(run: Run): Promise<boolean> {
     if (mesh.isHealthy) for (const operation of mesh.running) await answer(run, operation);
     // The newest is the innermost, for which the others wait.
     const [operation] = mesh.running.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt));
-    if (operation === undefined) return { kind: mesh.isHealthy ? 'push or build' : 'recovery', detail: 'it goes on' };
+    // A build waits for a host that a drain has left cordoned.
+    if (operation === undefined && mesh.isHealthy && mesh.building.length > 0) await uncordonHosts(run);
+    if (operation === undefined)
+      return { kind: mesh.isHealthy ? 'push or build' : 'recovery', detail: JSON.stringify(mesh.building) };
     const phase = 'phase' in operation ? operation.phase : '';
     return {
       kind: `${operation.kind} ${phase} ${kindOf(operation.problem ?? {})}`.trim(),
