@@ -8,6 +8,8 @@ export const dataplane = {
   'dataplane.program-timed-out': 'it did not end within {seconds} s',
   'dataplane.tunnel-not-configured':
     'The WireGuard tunnel cannot be configured, so containers cannot reach other hosts ({reason}). If AppArmor or SELinux denied it, the kernel log says so: journalctl -k',
+  'dataplane.vxlan-down':
+    'TCP and UDP routes do not work between this host and others, because it cannot set up VXLAN: {reason}. Check that its kernel has the module vxlan.',
   'dataplane.tunnel-down':
     'The WireGuard tunnel is down, so containers cannot reach other hosts ({reason}). Check it with: systemctl status shoal-wireguard',
   'dataplane.tunnel-rejected':

@@ -9,6 +9,7 @@ import { measureMemory } from './lib/network/memory.ts';
 import { measureNat } from './lib/network/nat.ts';
 import { measureRollout } from './lib/network/rollout.ts';
 import { measureRouting } from './lib/network/routing.ts';
+import { measureTcpRoute } from './lib/network/tcp-route.ts';
 import { measureTunnel } from './lib/network/tunnel.ts';
 import { chosenParts, writeResults } from './lib/results.ts';
 
@@ -22,6 +23,7 @@ const CLUSTER_PARTS = {
   memory: measureMemory,
   routing: measureRouting,
   tunnel: measureTunnel,
+  'tcp-route': measureTcpRoute,
   rollout: measureRollout,
 };
 /** These have three hosts of their own, because a zone makes every drain wait. */

@@ -45,6 +45,7 @@ wanted_rules() {
   [ "$outside" = "$zone" ] || printf 'firewalld port=%s/tcp %s\n' 80 "$outside" 443 "$outside"
   # firewalld also filters forwarded packets. Shoal's own rules decide what may pass through the tunnel.
   say 'firewalld interface=shoalwg trusted'
+  say 'firewalld interface=shoalvx trusted'
   # Docker puts the bridge in a zone only if firewalld started first. It fails if the exact name is in another zone, so this is a wildcard.
   say 'firewalld interface=shoal0+ trusted'
 }

@@ -133,7 +133,7 @@ purge_network() {
 network_removals() {
   for table in filter raw; do
     iptables --wait --table "$table" --list-rules | sed -nE "
-      s/^-A (DOCKER-USER -j SHOAL-FORWARD|PREROUTING -i shoalwg -j ACCEPT)$/iptables --wait --table $table -D \1/p
+      s/^-A (DOCKER-USER -j SHOAL-FORWARD|PREROUTING -i shoal(wg|vx) -j ACCEPT)$/iptables --wait --table $table -D \1/p
       s,^-A ((INPUT|FORWARD) -m mark --mark 0x100000/0x100000 -j ACCEPT)$,iptables --wait -D \1,p"
   done
   ! iptables --wait --list-rules SHOAL-FORWARD >/dev/null || echo 'iptables --wait -F SHOAL-FORWARD; iptables --wait -X SHOAL-FORWARD'
@@ -142,5 +142,7 @@ network_removals() {
   nft list tables | sed -n 's/^table [a-z0-9]* shoal\(_restart\|_builds\|_conntrack\)\{0,1\}$/nft delete &/p'
   [ -z "$(ip -4 route show proto 211)" ] || echo 'ip -4 route flush proto 211'
   [ -z "$(ip -4 -oneline address show label lo:shoal)" ] || echo 'ip -4 address flush dev lo label lo:shoal'
-  ! ip link show shoalwg >/dev/null || echo 'ip link delete shoalwg'
+  [ -z "$(ip -4 route show table 7425)" ] || echo 'ip -4 route flush table 7425'
+  ip -4 rule show | sed -n 's/^\([0-9]*\):.* proto 211 *$/ip -4 rule delete priority \1 protocol 211/p'
+  for link in shoalwg shoalvx; do ! ip link show "$link" >/dev/null || echo "ip link delete $link"; done
 }

@@ -4,7 +4,7 @@ import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 
 /** Interfaces of this host's own containers and VMs. Other hosts cannot reach their addresses. `shoalvip` labels floating ones. */
 const LOCAL_INTERFACES =
-  /^(docker\d|docker_gwbridge$|br-[0-9a-f]{12}$|veth|virbr|podman|cni|flannel|shoal0$|shoalwg$|shoalvip$|lo:shoal$)/;
+  /^(docker\d|docker_gwbridge$|br-[0-9a-f]{12}$|veth|virbr|podman|cni|flannel|shoal0$|shoalwg$|shoalvx$|shoalvip$|lo:shoal$)/;
 
 /** This host's network interfaces by name, as returned by `os.networkInterfaces`. */
 export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>;

@@ -1,4 +1,4 @@
-import { BRIDGE, TUNNEL } from './network-state.ts';
+import { BRIDGE, TUNNEL, VXLAN } from './network-state.ts';
 import { ALLOWED_MARK } from './ruleset.ts';
 
 // A packet must pass both our nftables table and iptables, where Docker drops traffic between containers and from other hosts.
@@ -12,9 +12,11 @@ const NOT_ALLOWED = `-m mark ! --mark ${ALLOWED_MARK}/${ALLOWED_MARK}`;
 const CHAIN_RULES = [
   `-i ${BRIDGE} ${NOT_ALLOWED} -j DROP`,
   `-i ${TUNNEL} ${NOT_ALLOWED} -j DROP`,
+  `-i ${VXLAN} ${NOT_ALLOWED} -j DROP`,
   `-o ${TUNNEL} ${NOT_ALLOWED} -j DROP`,
   `-o ${BRIDGE} ${ALLOWED} -j ACCEPT`,
   `-o ${TUNNEL} -j ACCEPT`,
+  `-o ${VXLAN} ${ALLOWED} -j ACCEPT`,
 ].map((rule) => `-A ${CHAIN} ${rule}`);
 
 export const INPUT_RULE = `INPUT ${ALLOWED} -j ACCEPT`;
@@ -22,7 +24,7 @@ const INSERTED = [`DOCKER-USER -j ${CHAIN}`, 'FORWARD -j DOCKER-USER', INPUT_RUL
 /** `iptables -F` removes Docker's rules but leaves the policy DROP that Docker has set. */
 const APPENDED = [`FORWARD ${ALLOWED} -j ACCEPT`];
 /** Docker 28 drops packets for a container in the raw table, unless they come from its bridge. */
-const INSERTED_RAW = [`PREROUTING -i ${TUNNEL} -j ACCEPT`];
+const INSERTED_RAW = [TUNNEL, VXLAN].map((name) => `PREROUTING -i ${name} -j ACCEPT`);
 
 /**
  * Returns the input for `iptables-restore --noflush` that adds what is missing, or an empty string if nothing is.

@@ -5,7 +5,7 @@ import { BRIDGE, type NetworkState, TUNNEL } from './network-state.ts';
 /** The gateway is also on the loopback interface, so DNS and the proxy keep their address while the bridge or the tunnel is gone. */
 export const GATEWAY_LABEL = 'lo:shoal';
 /** Identifies our routes. No routing daemon uses this number. */
-const ROUTE_PROTOCOL = '211';
+export const ROUTE_PROTOCOL = '211';
 /** The outer IPv6, UDP and WireGuard headers. */
 const TUNNEL_OVERHEAD_BYTES = 80;
 const ETHERNET_MTU = 1_500;
@@ -18,7 +18,11 @@ export interface Link {
   readonly mtu: number;
   readonly master?: string;
   readonly linkinfo?: {
-    readonly info_data?: { readonly nf_call_iptables?: number; readonly nf_call_ip6tables?: number };
+    readonly info_data?: {
+      readonly nf_call_iptables?: number;
+      readonly nf_call_ip6tables?: number;
+      readonly remote?: string;
+    };
     readonly info_slave_data?: { readonly hairpin?: boolean };
   };
   readonly addr_info?: readonly {
@@ -30,7 +34,7 @@ export interface Link {
 }
 
 /** An entry of `ip -json -Numeric route`. */
-interface Route {
+export interface Route {
   readonly dst: string;
   readonly dev?: string;
   readonly gateway?: string;

@@ -12,6 +12,8 @@ export const BRIDGE = 'shoal0';
 export const DOCKER_NETWORK = 'shoal';
 /** The WireGuard interface. */
 export const TUNNEL = 'shoalwg';
+/** The VXLAN interface, which carries the packets of forwarded ports through the tunnel with their source address. */
+export const VXLAN = 'shoalvx';
 
 /**
  * Everything that one host's kernel and DNS server need. It is JSON, and all lists are sorted, so equal states have equal text.

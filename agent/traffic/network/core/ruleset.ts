@@ -14,6 +14,7 @@ import {
   TUNNEL,
 } from './network-state.ts';
 import { chain, element, type NftObject, set } from './nft-table.ts';
+import { vxlanRules } from './vxlan-rules.ts';
 import { workerFilter } from './worker-filter.ts';
 
 export const TABLE = 'shoal';
@@ -202,7 +203,7 @@ function addressTranslation(state: NetworkState): NftObject[] {
       `ct status dnat ip saddr . ip daddr @to_itself ${toGateway}`,
       // A container that uses a public port of its host needs no network in common with the endpoint, so it speaks as the host.
       `oifname ${OURS} ip saddr ${subnet} ct status dnat ct original ip daddr != ${range} ${toGateway}`,
-      // WireGuard accepts only this host's subnet as a source.
+      // WireGuard accepts only this host's subnet as a source. Only the clients of an endpoint in host mode are hidden by this.
       `oifname "${TUNNEL}" ip saddr != ${subnet} ${toGateway}`,
       `oifname != ${OURS_OR_LOOPBACK} ip saddr ${subnet} masquerade`,
     ]),
@@ -217,12 +218,14 @@ function filters(state: NetworkState): NftObject[] {
   const gateway = gatewayOf(subnet);
   const floating = floatingRules(state);
   const hasHostMode = state.containers.some((container) => container.isHostMode && container.address === gateway);
-  const [nat, workers] = [natRules(state), workerFilter(state)];
+  const [nat, workers, vxlan] = [natRules(state), workerFilter(state), vxlanRules(state, IS_BALANCED)];
   return [
     ...nat.objects,
     ...workers.objects,
+    ...vxlan.objects,
     chain('guard_in', [
       'type filter hook prerouting priority -310;',
+      ...vxlan.guardIn,
       `iifname "${BRIDGE}" ip saddr != ${subnet} meta mark & ${ALLOWED_MARK} == 0 drop`,
       `iifname != ${OURS_OR_LOOPBACK} ip daddr ${range} drop`,
       `iifname != ${OURS_OR_LOOPBACK} ip saddr ${range} drop`,
@@ -232,6 +235,7 @@ function filters(state: NetworkState): NftObject[] {
     // Policy routing, as a VPN client sets it up, can bypass the routes that keep this traffic in the tunnel.
     chain('guard_out', [
       'type filter hook postrouting priority 110;',
+      ...vxlan.guardOut,
       `ip daddr ${range} oifname != ${OURS_OR_LOOPBACK} drop`,
     ]),
     chain('output', [
@@ -242,6 +246,7 @@ function filters(state: NetworkState): NftObject[] {
     // `allow` also opens the host's own firewall. `accept` leaves the decision to it.
     chain('input', [
       'type filter hook input priority -10;',
+      ...vxlan.input,
       workers.input,
       checkEgress(appAddressRange),
       ...floating.input,
@@ -271,6 +276,7 @@ function filters(state: NetworkState): NftObject[] {
     chain('forward', [
       'type filter hook forward priority -10;',
       ...floating.forward,
+      ...vxlan.forward,
       `iifname != ${OURS} oifname != ${OURS} accept`,
       ...nat.forward,
       checkEgress(range),

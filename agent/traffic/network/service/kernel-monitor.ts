@@ -16,7 +16,7 @@ const LINES_MAX = 20_000;
  */
 const MONITORS = {
   nft: ['monitor', 'rules'],
-  ip: ['-4', '-oneline', '-details', 'monitor', 'link', 'address', 'route'],
+  ip: ['-4', '-oneline', '-details', 'monitor', 'link', 'address', 'route', 'rule'],
 } as const;
 
 export interface MonitorDeps {

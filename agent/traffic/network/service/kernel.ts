@@ -1,9 +1,11 @@
+import { writeFile } from 'node:fs/promises';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { iptablesRepairs } from '../core/iptables-rules.ts';
 import type { KernelRules } from '../core/kernel-rules.ts';
 import { bridgeChanges, type Interfaces, linkChanges } from '../core/link-changes.ts';
-import type { NetworkState } from '../core/network-state.ts';
+import { type NetworkState, VXLAN } from '../core/network-state.ts';
 import { LAST_RULE, TABLE } from '../core/ruleset.ts';
+import { VXLAN_TABLE, vxlanChanges } from '../core/vxlan-changes.ts';
 import { run } from './run.ts';
 
 // Each function reads what the kernel has and changes only what differs. Applying a new state and repairing damage are the same thing.
@@ -26,6 +28,21 @@ export async function syncLinks(state: NetworkState, interfaces: Interfaces, log
   };
   // An interface may have vanished since it was listed, as it does whenever a container stops.
   await change(linkChanges(state, interfaces)).catch(async () => change(linkChanges(state, await readInterfaces())));
+}
+
+/** Sets up the VXLAN device. It is needed only for forwarded ports, so the caller goes on if it fails. */
+export async function syncVxlan(state: NetworkState, { links }: Interfaces): Promise<void> {
+  const list = async (...object: string[]) =>
+    JSON.parse((await run('ip', ['-json', '-Numeric', '-4', ...object])) || '[]');
+  // Listing a table fails until it has had a route.
+  const [routes, rules] = await Promise.all([
+    list('route', 'show', 'table', VXLAN_TABLE).catch(() => []),
+    list('-details', 'rule'),
+  ]);
+  const commands = vxlanChanges(state, { links, routes, rules });
+  if (commands.length > 0) await runBatch(commands);
+  // A strict reverse path filter then looks the source up with the packet's mark.
+  await writeFile(`/proc/sys/net/ipv4/conf/${VXLAN}/src_valid_mark`, '1');
 }
 
 export async function syncBridge(): Promise<void> {

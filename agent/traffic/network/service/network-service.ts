@@ -13,7 +13,7 @@ import type { Log } from '../../../foundation/lib/log.ts';
 import type { BridgePort, BuildGuard } from '../core/build-rules.ts';
 import type { FloatingStatus } from '../core/floating.ts';
 import type { KernelRules } from '../core/kernel-rules.ts';
-import { tunnelMtu } from '../core/link-changes.ts';
+import { type Interfaces, tunnelMtu } from '../core/link-changes.ts';
 import { address, address as checkedAddress, cidr } from '../core/literals.ts';
 import { changedSettings, isEmptyUpdate, NetworkModel } from '../core/network-model.ts';
 import type { NetworkState, NetworkUpdate } from '../core/network-state.ts';
@@ -46,6 +46,7 @@ import {
   syncIptables,
   syncLinks,
   syncTable,
+  syncVxlan,
   usesLegacyIptables,
 } from './kernel.ts';
 import { LoadedState } from './loaded-state.ts';
@@ -360,6 +361,7 @@ export class NetworkService implements Dataplane {
     ]);
     const [optional] = await failuresOf([this.#tunnel.sync(state, endpoints, this.#failures), this.#syncDns(model)]);
     this.#keepalived.update(state.floating);
+    if (state.peers.length > 0) await this.#syncVxlan(state, interfaces);
     // Most containers need neither of these, so a failure must not keep them from starting.
     if (scope === 'all' && required === undefined) {
       await this.#failures.attempt('opening ports for IPv6', syncIpv6Firewall);
@@ -367,6 +369,17 @@ export class NetworkService implements Dataplane {
     }
     if (required !== undefined) throw new ShoalError('not-ready', required);
     return optional;
+  }
+
+  /** Only forwarded ports need it, so a failure is a warning. */
+  async #syncVxlan(state: NetworkState, interfaces: Interfaces): Promise<void> {
+    await this.#failures.attempt('setting up VXLAN', () =>
+      syncVxlan(state, interfaces)
+        .catch(async () => syncVxlan(state, await readInterfaces()))
+        .catch((error: unknown) => {
+          throw new ShoalError('not-ready', msg('dataplane.vxlan-down', { reason: messageOfError(error) }));
+        }),
+    );
   }
 
   async #syncDns(model: NetworkModel): Promise<void> {

@@ -8,6 +8,8 @@ export const dataplane: Record<keyof typeof english, string> = {
   'dataplane.program-timed-out': '未在 {seconds} 秒内结束',
   'dataplane.tunnel-not-configured':
     '无法配置 WireGuard 隧道，容器无法访问其他主机（{reason}）。如果是 AppArmor 或 SELinux 拒绝了操作，内核日志中会有记录：journalctl -k',
+  'dataplane.vxlan-down':
+    '此主机无法设置 VXLAN，因此它与其他主机之间的 TCP 和 UDP 路由不可用：{reason}。请检查其内核是否有 vxlan 模块。',
   'dataplane.tunnel-down':
     'WireGuard 隧道已断开，容器无法访问其他主机（{reason}）。请运行 systemctl status shoal-wireguard 检查。',
   'dataplane.tunnel-rejected':

@@ -40,9 +40,9 @@ export class Apps {
     return this.#operate('POST', `/v1/hosts/${host.name}/drain`, {});
   }
 
-  /** Serves the app's port 80 as `APP.test`. */
-  async route(app: string): Promise<void> {
-    await this.#send('POST', `${STACK}/apps/${app}/routes`, { host: `${app}.test`, targetPort: 80 });
+  /** Adds a route, which by default serves the app's port 80 as `APP.test`. */
+  async route(app: string, route: object = { host: `${app}.test`, targetPort: 80 }): Promise<void> {
+    await this.#send('POST', `${STACK}/apps/${app}/routes`, route);
   }
 
   async #operate(method: string, path: string, body?: object): Promise<void> {

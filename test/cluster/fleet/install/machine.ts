@@ -147,8 +147,10 @@ export class Machine {
 
   /** Lists the interfaces, addresses, routes and firewall rules of the container network. */
   async networkTraces(): Promise<readonly string[]> {
-    const all = await this.sh('ip -oneline link; ip -oneline address; ip route; nft list tables; iptables-save');
-    return all.split('\n').filter((line) => /shoal|blackhole|--mark/i.test(line));
+    const all = await this.sh(
+      'ip -oneline link; ip -oneline address; ip route; ip rule; nft list tables; iptables-save',
+    );
+    return all.split('\n').filter((line) => /shoal|blackhole|proto 211|--mark/i.test(line));
   }
 
   /** Lists the hosts of the mesh, as its agent sees them. */

@@ -122,7 +122,7 @@ describe('firewalls', () => {
   ] as const)('opens ports in the firewalld zone of %s, now and permanently', ([ADVERTISE, zone]) => {
     const machine = machineWith(['firewall-cmd', 'ip'], { rules: '' });
     machine.run('open_firewall', { ADVERTISE });
-    const rules = [...PORTS.map((port) => `${zone} ${port}`), 'trusted shoalwg', 'trusted shoal0+'];
+    const rules = [...PORTS.map((port) => `${zone} ${port}`), 'trusted shoalwg', 'trusted shoalvx', 'trusted shoal0+'];
     expect(machine.lines('rules')).toEqual(rules.flatMap((rule) => [`permanent ${rule}`, `runtime ${rule}`]));
     expect(machine.run('open_firewall', { ADVERTISE })).toEqual(SILENT);
     machine.run('close_firewall');

@@ -13,7 +13,7 @@ const updates = fc.array(networkUpdate, { maxLength: 12 });
 /** The rules of each chain, and the sorted elements of each set and map. */
 type Kernel = Map<string, string[]>;
 
-const referencesOf = (text: string) => text.match(/(?<=@|jump |goto )\w+/g) ?? [];
+const referencesOf = (text: string) => text.match(/(?<=@|jump |goto )(?!th,)\w+/g) ?? [];
 const keyOf = (element: string) => element.split(' : ')[0];
 
 /** Runs a script. Like the kernel, it refuses to use what is missing, and to delete what is in use. */

@@ -210,9 +210,55 @@ describe('a forwarded port', () => {
     await bed.apply({ ...web(a1), portForwards });
     expect(await bed.outside.get(h1.address, 5_432)).toBe(from('a1', OUTSIDE));
     for (const { namespace } of [h1, a1, b1]) expect(await namespace.get(h1.address, 5_432)).toMatch(/^a1 /);
-    for (const namespace of [bed.outside, h2.namespace, b2.namespace])
-      expect(await namespace.get(h2.address, 5_432)).toBe(from('a1', h2.gateway));
+    expect(await b2.namespace.get(h2.address, 5_432)).toBe(from('a1', h2.gateway));
     await expectSilent(internal1.namespace.attempt(h1.address, 5_432));
+  });
+
+  it("keeps the client's address through another host, also if the client is one of the two hosts", async () => {
+    await bed.apply({ ...web(a1), portForwards });
+    for (const [{ namespace }, client] of [
+      [{ namespace: bed.outside }, OUTSIDE],
+      [h2, h2.address],
+      [h1, h1.address],
+      [b1, h1.address],
+    ] as const) {
+      expect(await namespace.get(h2.address, 5_432)).toBe(from('a1', client));
+      expect(await namespace.send(h2.address, 5_353)).toBe(from('a1', client));
+    }
+    // The same client port, through both hosts.
+    for (const { address } of [h1, h2]) expect(await bed.outside.send(address, 5_353)).toBe(from('a1', OUTSIDE));
+  });
+
+  it('carries large packets through another host, while no network service runs', async () => {
+    const echo = (['tcp', 'udp'] as const).map((protocol) => ({
+      protocol,
+      port: 7,
+      appKey: 'shop/web',
+      targetPort: 7,
+    }));
+    a1.namespace.start(['socat', 'UDP-RECVFROM:7,fork', 'PIPE']);
+    await bed.apply({ ...web(a1), portForwards: echo });
+    await Promise.all([h1, h2].map(({ service }) => service.kill()));
+    const echoed = (sizeBytes: number, to: string) =>
+      bed.outside.sh(`head -c ${sizeBytes} /dev/zero | socat -t 1 - ${to} | wc -c`).then(Number);
+    const udp = `UDP:${h2.address}:7,shut-none`;
+    expect(await echoed(3_000_000, `TCP:${h2.address}:7`)).toBe(3_000_000);
+    // The first fills the tunnel's MTU, and may not be fragmented.
+    for (const sizeBytes of [1_392, 8_000]) expect(await echoed(sizeBytes, udp)).toBe(sizeBytes);
+    for (const host of [h1, h2]) host.startService();
+    await Promise.all([h1, h2].map((host) => host.status()));
+  });
+
+  it('fails, and does not hide the client, while its routing rule is missing', async () => {
+    await bed.apply({ ...web(a1), portForwards });
+    await h2.service.kill();
+    await h2.namespace.sh('ip rule delete priority 92');
+    await expectSilent(bed.outside.attempt(h2.address, 5_432));
+    h2.startService();
+    for (const damage of ['true', 'ip rule delete priority 92', 'ip link delete shoalvx']) {
+      await h2.namespace.sh(damage);
+      await eventually(() => bed.outside.attempt(h2.address, 5_432)).toBe(from('a1', OUTSIDE));
+    }
   });
 
   it('takes over a UDP flow that began before it had an endpoint', async () => {
@@ -220,7 +266,7 @@ describe('a forwarded port', () => {
     expect(await bed.outside.get(h1.address, 5_432)).toBe('refused');
     expect(await bed.outside.send(h1.address, 5_353)).toBe('');
     await bed.apply({ ...web(a2), portForwards });
-    await eventually(() => bed.outside.send(h1.address, 5_353)).toBe(from('a2', h1.gateway));
+    await eventually(() => bed.outside.send(h1.address, 5_353)).toBe(from('a2', OUTSIDE));
   });
 });
 

@@ -105,6 +105,7 @@ export class Testbed {
     await namespace.sh(`
       ip address add ${lan}.${number}/24 dev eth0; ip link set eth0 up; ip route add default via ${lan}.254
       echo 1 >/proc/sys/net/ipv4/ip_forward
+      echo 1 >/proc/sys/net/ipv4/conf/all/rp_filter
       echo 0 >/proc/sys/net/bridge/bridge-nf-call-iptables`);
     const host = new Host(number, namespace);
     this.#hosts.push(host);

@@ -109,6 +109,38 @@ describe('root on a worker', () => {
     await Promise.all([member, honest].map((host) => host.status()));
   });
 
+  it('cannot name a client in VXLAN, and neither can a container or a program on a member', async () => {
+    const seen = async () => /packets (\d+)/.exec(await b1.namespace.sh('nft list table ip forged'))?.[1];
+    await b1.namespace.sh(
+      `nft add table ip forged '{ chain in { type filter hook input priority 0; udp dport 9 counter; }; }'`,
+    );
+    // VXLAN, Ethernet, IPv4 from 203.0.113.7 to b1, and UDP to port 9.
+    const frame =
+      '0800000000000100 0273686f616c0673686f616c0800 4500001c00000000401132f7cb0071070ad00103 0009000900080000';
+    const send = ({ namespace }: Pick<Host, 'namespace'>, to = member.gateway) =>
+      namespace.sh(`perl -e 'print pack "H*", "${frame.replaceAll(' ', '')}"' | socat -u - UDP:${to}:7425 || true`);
+    await Promise.all([
+      send(hostile),
+      send(a1),
+      send(a2),
+      send(member),
+      send({ namespace: bed.outside }, member.address),
+    ]);
+    expect(await get(ASSIGNED, a1.address)).toContain(ASSIGNED);
+    expect(await seen()).toBe('0');
+
+    // The same frame passes if its sender counts as a member, but not from a program there.
+    const state = (await member.dataplane.lastState(signal)) ?? expect.unreachable();
+    await member.dataplane.apply(
+      { ...state, peers: state.peers.map((peer) => ({ ...peer, isWorker: false })) },
+      signal,
+    );
+    await send(honest);
+    await send(hostile);
+    await eventually(seen).toBe('1');
+    await configure(member);
+  });
+
   it('loses its open connections with its replica', async () => {
     await a1.namespace.sh(
       `nft add table ip data '{ chain in { type filter hook input priority 0; tcp dport 7 counter; }; }'`,
@@ -131,6 +163,11 @@ it('lets an honest worker probe a member, reach its containers, and serve its ro
     passesFullPackets: true,
     servesDns: true,
   });
+  const portForwards = [{ protocol: 'tcp', port: 8080, appKey: 'shop/b2', targetPort: 80 }] as const;
+  const state = (await member.dataplane.lastState(signal)) ?? expect.unreachable();
+  await member.dataplane.apply({ ...state, apps: [networkAppOf('b2', APP, [b2])], portForwards }, signal);
+  expect(await bed.outside.get(member.address, 8080)).toBe(`b2 ${OUTSIDE}`);
+  await configure(member);
   expect(await b2.namespace.get(APP)).toBe(`b1 ${b2.address}`);
   expect(await b1.namespace.get(b2.address)).toBe(`b2 ${b1.address}`);
   expect(await member.namespace.get(a2.address)).toBe(`a2 ${member.gateway}`);
