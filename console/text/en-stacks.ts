@@ -1,5 +1,6 @@
 /** The messages of the stack screens. They are separate from `en.ts` to keep them out of the first load. */
 export const enStacks = {
+  acceptedNeeds: 'Accepted needs',
   acceptLosses: 'I confirm these changes',
   addFiles: 'Add files',
   all: 'All stacks',

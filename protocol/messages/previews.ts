@@ -37,6 +37,7 @@ export const previews = {
   'previews.partial':
     'Only the {max} pull requests and {forks} unapproved forks that were updated last are listed. You can still approve others by their number.',
   'previews.copy-needs-admin': "Only a team admin can give previews a copy of the stack's data. Ask one to turn it on.",
+  'previews.no-workers': "{name} does not run on workers, because this preview has a copy of its parent's data.",
   'previews.fork-has-no-data': "A pull request from a forked repository never gets a copy of the stack's data.",
   'previews.copy-failed':
     'The data could not be copied. The next push tries again. For the reason, run: shoal op show {id}',

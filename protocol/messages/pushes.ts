@@ -33,8 +33,6 @@ export const pushes = {
   'pushes.dockerfile-unused':
     'The edited Dockerfile of {services} is not used, because the repository has its own or does not build it separately.',
   'pushes.image-gone': 'The built image {image} is not in the registry. If it was deleted, deploy the stack again.',
-  'pushes.needs-admin':
-    'The commit asks for {needs}. The stack has no team, so a mesh admin must allow that. It then applies to everyone who can push to the repository.',
   'pushes.confirm': 'Nothing has changed. Review and confirm the plan with: shoal stack deploy {stack}',
   'pushes.after-operation': 'Waiting for operation {id} to end.',
   'pushes.build-failed': 'Build {id} of {services} failed: {reason}',

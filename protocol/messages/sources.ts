@@ -1,5 +1,15 @@
 /** Messages about the stored sources of stacks: files, variables, options and promotions. */
 export const sources = {
+  'sources.template-need':
+    'Template {name} asks for access beyond its own stack: {need}. Accept it only if you trust its author',
+  'sources.git-need':
+    'Repository {name} asks for access beyond its own stack: {need}. If you accept it, everyone who can push there has it',
+  'sources.needs-not-accepted':
+    'Nothing was deployed, because the source needs access that was not accepted. Review the plan, and pass the ids of these risks in acceptedRisks.',
+  'sources.need-in-copy':
+    '{name} would get access that was not accepted for the original stack: {need}. Free that name in the mesh, or change the setting in the original stack',
+  'sources.too-many-needs':
+    '{name} asks for more than {max} new kinds of access beyond its own stack. Remove some, or deploy them in steps',
   'sources.none':
     'Stack "{stack}" has no stored files, because it was last deployed from a document. Deploy it once from its directory: shoal stack deploy {stack}',
   'sources.not-deployed':

@@ -7,8 +7,6 @@ export const templates = {
   'templates.one-document': 'a template must be one YAML document',
   'templates.invalid-site': 'the port or the path of SERVICE_URL_{name} is not valid in a route',
   'templates.with-files': 'a template replaces the files of a stack, so send it without files or a promotion',
-  'templates.host-access':
-    'Template {id} asks for access beyond its own stack: {needs}. Install it only if you trust its author',
   'templates.replaces-files': 'Template {id} replaces the current files of stack {stack}, including your edits',
   'templates.regenerated':
     'A new value is generated for {names}. A database that has stored the old one will refuse the new one',

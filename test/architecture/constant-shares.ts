@@ -91,7 +91,7 @@ export const notShared = {
     logs/history-reader:POSITIONS_MAX quotas/usage-recorder:SPANS_PER_HOST_MAX
     backups/plan-restore:NOTICES_MAX backups/read-stack:KEPT_BYTES_MAX backups/run-drills:DRILL_HOURS_MAX
     network/respond:ADDRESSES_MAX network/respond:TCP_RECORDS_MAX
-    deploys/lost-variables:LOADS_MAX backups/volume-backups:MISSES_MAX
+    deploys/foreign-source:NEW_NEEDS_MAX deploys/lost-variables:LOADS_MAX backups/volume-backups:MISSES_MAX
     builds/build-limiter:MISSES_MAX runtime/measure-files:SEEN_MAX teams/ceilings:CPU_SHARES_MAX
     teams/ceilings:PIDS_MAX teams/ceilings:TMPFS_BYTES_MAX teams/ceilings:TMPFS_PERCENT_MAX teams/ceilings:ULIMITS_MAX
     apps/deployment-driver:CRASHES_MAX apps/evaluate-moves:CODED_RECORD_BYTES_MAX apps/operation-writer:MAX_DECISIONS

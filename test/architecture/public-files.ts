@@ -69,7 +69,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     resolve-document stack-planner core/inventory core/linked-variables core/release-command-jobs core/stack-actor
     present running-stack source/apply-template core/change-set core/fork-changes core/fork-document
     core/plan-objects core/plan-apps snapshots/core/plan-restore snapshots/core/stack-data
-    deploy-app last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,
+    core/preview-document deploy-app last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,
   'storage/standbys': 'core/sets',
   'tenancy/teams': 'core/acquire-name core/check-fork core/names',
   'storage/volumes': `core/database-owners plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing

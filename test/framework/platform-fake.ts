@@ -191,7 +191,7 @@ export class FakePlatform implements Platform {
     pendingHosts: [],
   });
   gitStacks: Platform['gitStacks'] = {
-    get: (name) => ({ name, settings: { url: 'https://git.test/shop.git' }, pushes: [], allowed: [] }),
+    get: (name) => ({ name, settings: { url: 'https://git.test/shop.git' }, pushes: [] }),
     connectCommands: async (stack) => [{ kind: 'git-stack.put', stack, settings: this.gitStacks.get(stack).settings }],
     plan: async () => ({
       ref: 'refs/heads/main',

@@ -25,7 +25,7 @@ function printRemarks(session: Session, { notices, risks = [] }: StackPlan): voi
 }
 
 /**
- * Asks before a plan removes a route, an app or a mount.
+ * Asks before a plan removes a route, an app or a mount, or gives a foreign source new access.
  *
  * @returns the `acceptedRisks` of the request
  * @throws CliError with exit code 2 if the plan is not confirmed

@@ -135,8 +135,7 @@ export async function confirmPush(
   const { plan, planDigest = '' } =
     shown.planDigest === push.planDigest ? shown : await api.call('getPushPlan', request);
   if (planDigest !== shown.planDigest) printPlanAside(session, plan);
-  const needs = plan.notices.filter(({ codedDetail }) => codedDetail?.code === 'pushes.needs-admin');
-  const reasons = [...needs, ...(plan.risks ?? [])].map(({ detail }) => `  ${printableLine(detail)}`);
+  const reasons = (plan.risks ?? []).map(({ detail }) => `  ${printableLine(detail)}`);
   await confirm(
     session,
     flags,

@@ -39,10 +39,7 @@ export const gitColumns: readonly Column<Stack>[] = [
 ];
 
 /** Returns the fields that `shoal stack show` prints for a repository. */
-export const repositoryFields = (
-  { settings, head, problem, allowed }: GitStack,
-  webhook: BuildWebhook | undefined,
-) => ({
+export const repositoryFields = ({ settings, head, problem }: GitStack, webhook: BuildWebhook | undefined) => ({
   repository: settings.url,
   branch: head && !head.ref.startsWith('refs/heads/') ? head.ref : (settings.branch ?? (head && refName(head.ref))),
   'new commits': webhook && arrivalText(settings, webhook),
@@ -55,7 +52,6 @@ export const repositoryFields = (
     .join(', '),
   login: settings.auth && `${settings.auth.type} in secret ${settings.auth.secret}`,
   'deploy key': publicKeyOf(settings),
-  allowed: allowed.join(', '),
   problem: problem?.detail,
 });
 

@@ -9,6 +9,7 @@ import type { StackNotice } from '../../../protocol/schemas/stacks/stack-documen
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { overlay } from '../../foundation/catalog/core/overlay.ts';
 import { type CatalogView, timestamp } from '../../foundation/catalog/core/verdict.ts';
+import { isBarredWorker } from '../../foundation/hosts/core/worker-rules.ts';
 import { Draft } from '../../stacks/deploys/core/draft.ts';
 import { inventoryOf } from '../../stacks/deploys/core/inventory.ts';
 import { releaseCommandJobOf } from '../../stacks/deploys/core/release-command-jobs.ts';
@@ -175,7 +176,7 @@ export async function planFork(
     ...(healthyDeadlineMs && { healthyDeadlineMs }),
   };
   const { draft, changes, steps, inventory, hosts } = await new StackPlanner(own).draft(
-    { stack, options: request, source: definition.source },
+    { stack, options: request, source: definition.source, inheritedNeeds: running.acceptedNeeds },
     definition.document,
     { ...context, actor },
   );
@@ -204,7 +205,10 @@ export async function planFork(
     const files = readOnlyDirectoriesOf(running.document);
     const fork = {
       ...copy,
-      volumes: copy.volumes.filter(({ volume }) => !files.includes(volume)),
+      // A global app has a volume on each of its hosts, and does not run on the workers among them.
+      volumes: copy.volumes.filter(
+        ({ volume, hostId }) => !files.includes(volume) && !isBarredWorker(view, hostId, stack),
+      ),
       objects,
       settings: [],
     };

@@ -1,7 +1,8 @@
-import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { RestoreSource } from '../../../protocol/schemas/stacks/stack-snapshot.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { definePoint } from '../../foundation/lib/extensions.ts';
+import type { PinnedDocument } from './core/change-set.ts';
 import type { ForkSteps } from './fork-steps.ts';
 import type { RestoreFiller } from './snapshots/restore-parts.ts';
 
@@ -19,7 +20,9 @@ export const isDeployedByBuild = definePoint<(view: CatalogView, stack: string, 
   },
 );
 
-export const stackNeeds = definePoint<(view: CatalogView, stack: string, document: StackDocument) => string[]>({
+export const stackNeeds = definePoint<
+  (view: CatalogView, stack: string, document: PinnedDocument, actor: Actor) => string[]
+>({
   name: 'deploys.stackNeeds',
   description: "Lists the privileges and foreign names that a stack's files use",
   isExclusive: true,

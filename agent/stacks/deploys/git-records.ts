@@ -27,7 +27,6 @@ const GitStackRecord = Type.Object({
   pin: Type.Optional(GitPin),
   /** Encrypted. */
   webhookSecret: Type.Optional(Type.String()),
-  allowed: Type.Array(Type.String()),
   /** Whether a deploy has been asked for. The pushes cannot tell, because they can lose a conflict that this record wins. */
   isStarted: Type.Boolean(),
   createdAt: Timestamp,

@@ -19,6 +19,7 @@ import { chunkRecords, settingsRecords } from './records.ts';
 import { stackRoutes } from './routes.ts';
 import { exportSource, settingsCommand } from './source/load-stack.ts';
 import { sourceRoutes } from './source/routes.ts';
+import { readableChanges } from './source/stored-source.ts';
 import { defineStackControllers } from './stack-controllers.ts';
 import { StackPlanner } from './stack-planner.ts';
 
@@ -46,7 +47,9 @@ export function createDeploysModule(base: DeploysModuleDeps) {
       get(name) {
         const stored = deps.catalog.get(stackRecords.key(name));
         const others = othersOf(deps.records, name);
-        return stored && { item: { ...presentStack(deps, stored.value), others }, revision: stored.revision };
+        const acceptedNeeds = [...(readableChanges(deps, name)?.acceptedNeeds ?? [])];
+        const details = { others, ...(acceptedNeeds.length > 0 && { acceptedNeeds }) };
+        return stored && { item: { ...presentStack(deps, stored.value), ...details }, revision: stored.revision };
       },
       plan: (...args) => planner.plan(...args),
       deployCommand: (...args) => planner.deployCommand(...args),

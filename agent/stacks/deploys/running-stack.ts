@@ -68,6 +68,7 @@ export function readRunningStack(deps: StacksDeps, stack: string) {
   return {
     revision: revision.number,
     source: sourceOf(changes),
+    acceptedNeeds: changes.acceptedNeeds ?? [],
     /** As the source had it, without overrides. */
     document,
     /** Returns an app that was loaded again, with the mounts that it runs with. */

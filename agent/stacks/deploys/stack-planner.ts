@@ -24,6 +24,7 @@ import { gitStackRecords } from './git-records.ts';
 import { reviewInputOf } from './overrides.ts';
 import { describeApp } from './present.ts';
 import { keyedHash, resolveDocument } from './resolve-document.ts';
+import { checkNeeds, type NeedsInput } from './source/foreign-source.ts';
 import type { LoadedRequest, PlanRequest } from './source/plan-request.ts';
 import { readableSource, summaryOf, withoutFiles } from './source/stored-source.ts';
 import { encodeChanges, latestStackApps } from './stored-changes.ts';
@@ -44,6 +45,7 @@ interface Resolved extends Omit<LoadedRequest, 'document'> {
   /** The stack's latest operation before its source was read, so that a change in between is never overwritten. */
   readonly basedOn: Deploy['basedOn'];
   readonly isBusy: boolean;
+  readonly canAsk: boolean;
 }
 
 /** Plans stacks on the member that received the request. It changes nothing. */
@@ -58,12 +60,15 @@ export class StackPlanner {
     return (await this.prepare(stack, request, context)).plan;
   }
 
-  /** Plans a deploy. `command` imports the directories that the plan needs, and throws its errors. */
+  /**
+   * Plans a deploy. `command` imports the directories that the plan needs, and throws its errors. It takes the ids of the risks that a
+   * user has confirmed since, if the request could not have them.
+   */
   async prepare(
     stack: string,
     request: PlanRequest,
     context: PlanContext,
-  ): Promise<{ plan: StackPlan; command(): Promise<Deploy> }> {
+  ): Promise<{ plan: StackPlan; command(confirmed?: readonly string[]): Promise<Deploy> }> {
     return this.#prepare(await this.#resolve(stack, request, context), context, request.document !== undefined);
   }
 
@@ -82,7 +87,7 @@ export class StackPlanner {
     notices.push(...draft.notices, ...seedErrors(document, unlisted));
     return {
       plan: { ...facts, apps, seeds, notices, ...planned.review },
-      command: () => this.#command(resolved, context, planned),
+      command: (confirmed?: readonly string[]) => this.#command(resolved, context, planned, confirmed),
     };
   }
 
@@ -112,7 +117,8 @@ export class StackPlanner {
   #stateOf(stack: string) {
     const deployState = deployStateOf(this.#deps.records, stack);
     const isBusy = runningOperationOf(this.#deps.records, stack) !== undefined;
-    return { stack, isBusy, basedOn: deployState?.operationId, revision: deployState?.revisions.at(-1)?.number };
+    const revision = deployState?.revisions.at(-1)?.number;
+    return { stack, isBusy, canAsk: true, basedOn: deployState?.operationId, revision };
   }
 
   async #resolve(stack: string, request: PlanRequest, context: PlanContext): Promise<Resolved> {
@@ -136,7 +142,12 @@ export class StackPlanner {
     return { ...state, ...loaded, document, notices, options };
   }
 
-  async #command(resolved: Resolved, context: PlanContext, drafted?: Drafted): Promise<Deploy> {
+  async #command(
+    resolved: Resolved,
+    context: PlanContext,
+    drafted?: Drafted,
+    confirmed?: readonly string[],
+  ): Promise<Deploy> {
     const { records } = this.#deps;
     const { stack, document, options: request, notices, basedOn, readDirectory: read } = resolved;
     if (document === undefined || notices.some(isError)) throw invalid(notices);
@@ -159,7 +170,7 @@ export class StackPlanner {
       planned = await this.draft(resolved, seeded, context);
     }
     if (planned.draft.notices.some(isError)) throw invalid(planned.draft.notices);
-    checkAccepted(planned, request);
+    checkAccepted(planned, request, confirmed);
     const { changes, steps, inventory, seeds } = planned;
     if (seeds.length > 0) throw invalid(seedErrors(document, seeds));
     // The user has seen a plan that copies these directories, so the deploy must not succeed without them.
@@ -175,12 +186,9 @@ export class StackPlanner {
     };
   }
 
-  /** Decides all commands of a deploy on a draft of the catalog. */
-  async draft(
-    { stack, options: request, source, risks }: Pick<Resolved, 'stack' | 'options' | 'source' | 'risks'>,
-    document: PinnedDocument,
-    sender: PlanContext,
-  ) {
+  /** Decides all commands of a deploy on a draft of the catalog. Every change set comes from here, so this checks the needs of its source. */
+  async draft(input: NeedsInput & Pick<Resolved, 'options' | 'risks'>, document: PinnedDocument, sender: PlanContext) {
+    const { stack, options: request, source, risks = [] } = input;
     const { records, runner, platform, view, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
     const usedPorts = await findUsedPorts(
       document.apps.flatMap((app) => wantedRoutes(records, stack, app)).flatMap(choicesOf),
@@ -192,12 +200,13 @@ export class StackPlanner {
       runner.authorize(command, actor);
       return predictVerdict(this.#deps, command, drafted, context);
     });
+    const { needs, risks: ofNeeds } = checkNeeds(this.#deps, draft, input, document, actor);
     const planned = planStack(draft, {
       ...request,
       ...reviewInputOf(this.#deps, stack, source),
       document: { ...document, apps: withDeadline(document.apps, request) },
       ...(request.overridden && { overridden: withDeadline(request.overridden, request) }),
-      sourceRisks: risks,
+      sourceRisks: [...ofNeeds, ...risks],
       usedPorts,
       comparisons,
       fleet: {
@@ -221,18 +230,18 @@ export class StackPlanner {
       if (put && refusal)
         draft.report('error', msg('common.labelled', { label: formatRoute(put), text: refusal.codedMessage }));
     }
-    return { ...planned, draft };
+    return { ...planned, changes: { ...planned.changes, acceptedNeeds: needs }, draft };
   }
 }
 
-/** @throws ShoalError conflict if the deploy takes something away that the confirmed plan did not */
-function checkAccepted({ review }: PlannedStack, { acceptedRisks }: Options): void {
-  const others = review.risks.filter(({ id }) => acceptedRisks?.includes(id) === false).slice(0, ERRORS_LISTED_MAX);
-  if (others.length > 0)
-    throw new ShoalError(
-      'conflict',
-      msg('common.lines', { lines: [msg('overrides.not-accepted'), ...others.map(fromDetail)] }),
-    );
+/** @throws ShoalError conflict if the deploy has a risk that the confirmed plan did not. A new need is never accepted by default. */
+function checkAccepted({ review }: PlannedStack, { acceptedRisks }: Options, confirmed: readonly string[] = []): void {
+  const others = review.risks
+    .filter(({ id, kind }) => !confirmed.includes(id) && !(acceptedRisks?.includes(id) ?? kind !== 'access-needed'))
+    .slice(0, ERRORS_LISTED_MAX);
+  if (others.length === 0) return;
+  const reason = acceptedRisks ? msg('overrides.not-accepted') : msg('sources.needs-not-accepted');
+  throw new ShoalError('conflict', msg('common.lines', { lines: [reason, ...others.map(fromDetail)] }));
 }
 
 /** Gives the request's health deadline to all apps but jobs, which have none. */

@@ -1,6 +1,7 @@
 import type { enStacks } from '../en-stacks.ts';
 
 export const zhStacks: Readonly<Record<keyof typeof enStacks, string>> = {
+  acceptedNeeds: '已接受的访问需求',
   acceptLosses: '我确认以上更改',
   addFiles: '添加文件',
   all: '所有堆栈',

@@ -101,7 +101,6 @@ export const Push = Type.Object(
       Type.Array(Type.String(), { description: 'If its plan has errors: the variables without a value.' }),
     ),
     planDigest: Type.Optional(PlanDigest),
-    needs: Type.Optional(Type.Array(Type.String(), { description: 'What a confirmation adds to `allowed`.' })),
     confirmedBy: Type.Optional(Type.String({ maxLength: 128 })),
     operationId: Type.Optional(OperationIdSchema),
     createdAt: Timestamp,
@@ -122,9 +121,6 @@ export const GitStack = Type.Object(
     head: Type.Optional(Type.Object(GitHead.properties, { description: 'The latest commit that Shoal has seen.' })),
     problem,
     pushes: Type.Array(Push, { description: 'The latest pushes, newest first.' }),
-    allowed: Type.Array(Type.String(), {
-      description: 'Only without a team: what mesh admins have allowed its pushes, such as `host-access`.',
-    }),
   },
   { $id: 'GitStack' },
 );

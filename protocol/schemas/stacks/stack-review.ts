@@ -17,7 +17,7 @@ export const StackOverrides = Type.Array(FieldChange, {
   description: "The changes that were made outside the stack's source. `from` is the source's value, and `to` is live.",
 });
 
-/** Something that a deploy takes away. */
+/** Something that a deploy takes away, or that a foreign source asks for. */
 export const StackRisk = Type.Object({
   id: Type.String({ description: 'Pass it in `acceptedRisks`.' }),
   kind: Type.Enum([
@@ -27,7 +27,7 @@ export const StackRisk = Type.Object({
     'mount-replaced',
     'access-loosened',
     'overrides-unknown',
-    'template-access',
+    'access-needed',
     'files-replaced',
     'secret-replaced',
   ]),
@@ -61,7 +61,7 @@ export const acceptedRisks = Type.Optional(
   Type.Array(Type.String({ maxLength: 16 }), {
     maxItems: 16_384,
     description:
-      'The ids of the risks in the plan that was confirmed. Any other risk fails the request with 409. Default: accept all.',
+      'The ids of the risks in the plan that was confirmed. Any other risk fails the request with 409. Default: all but those of the kind `access-needed`.',
   }),
 );
 

@@ -122,6 +122,8 @@ export const Stack = Type.Object(
         urls: Type.Array(Type.String()),
       }),
     ),
+    /** What its template or repository may use outside the stack, such as `pid=host`. Absent in lists. */
+    acceptedNeeds: Type.Optional(Type.Array(Type.String())),
     /** Absent in lists. */
     overrides: Type.Optional(StackOverrides),
     /** What the stack has that its source did not create. Absent in lists. */

@@ -190,6 +190,7 @@ async function showStack(session: Session, _flags: object, args: readonly string
     databases: databasesOf(stack, links).join(', ') || undefined,
     ...(git && repositoryFields(git, webhook)),
     ...(template && { template: template.id }),
+    'accepted needs': stack.acceptedNeeds?.join(', '),
   };
   const revisions = tableLines(
     [

@@ -122,7 +122,7 @@ function definitionOf(deps: StackBackupsDeps, { stack, records }: SavedStack) {
     ...(source && { source: { path: source.path } }),
   }));
   const document = { ...running.document, volumes, apps: apps.map(running.withImages) };
-  return { source: running.source, document, overridden };
+  return { source: running.source, inheritedNeeds: running.acceptedNeeds, document, overridden };
 }
 
 /** Plans a removed stack as a first deploy that, like that of a fork, fills all volumes before it starts anything. */
@@ -139,7 +139,7 @@ export async function planRemoved(
     existingStack({ ...deps, records: old }, stack),
   ];
   const context = { ...sender, actor: actingFor(deps.records, stack, sender.actor) };
-  const { source, document, overridden } = definitionOf(deps, saved);
+  const { source, inheritedNeeds, document, overridden } = definitionOf(deps, saved);
   const base = new Foundation(deps, saved, context);
   base.addStack(stack);
   for (const command of saved.images) base.add(command);
@@ -180,7 +180,7 @@ export async function planRemoved(
   };
   const planner = new StackPlanner({ ...deps, records: base.draft.view });
   const { draft, changes, steps, inventory, hosts } = await planner.draft(
-    { stack, options, source },
+    { stack, options, source, inheritedNeeds },
     document,
     context,
   );

@@ -7,6 +7,7 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { withoutHostAccess } from '../../../stacks/deploys/core/fork-document.ts';
 import { type DraftedApp, draftApp } from '../../../stacks/deploys/core/plan-apps.ts';
+import { avoidWorkers } from '../../../stacks/deploys/core/preview-document.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { deployedVersionOf, fullNameOf, passwordSecretOf } from '../../databases/core/databases.ts';
 import { isolated, withData } from '../../databases/core/specs.ts';
@@ -76,7 +77,7 @@ export function draftDatabases(draft: Draft, links: readonly CopiedLink[], reade
     };
     const copy = draft.apply(create) && readDatabase(draft.view, stack, name);
     if (copy === undefined) continue;
-    const spec = specOf(reader, source, copy, version.spec);
+    const spec = avoidWorkers(draft.view, stack, specOf(reader, source, copy, version.spec), deployment.cluster);
     const images = withoutUndefined({ resolvedImage: version.resolvedImage, platforms: version.platforms });
     const drafted = draftApp(draft, stack, { name, spec, images, cluster: deployment.cluster });
     if (drafted === undefined) continue;

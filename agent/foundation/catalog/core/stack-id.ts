@@ -12,7 +12,9 @@ export const STACK_PREFIX = 'stacks/' as KeyPrefix<StackRecord>;
 
 type Reader = Pick<CatalogView, 'get' | 'list'>;
 
-const stackAt = (view: Reader, name: string) => view.get(`${STACK_PREFIX}${name}` as RecordKey<StackRecord>);
+/** Reads the record of a stack, for the modules that come before `apps`. */
+export const stackAt = (view: Pick<CatalogView, 'get'>, name: string) =>
+  view.get(`${STACK_PREFIX}${name}` as RecordKey<StackRecord>);
 
 /** Returns the ID for a new stack: its name, or `NAME.2`, `NAME.3` and so on if renamed stacks have the earlier ones. */
 export function freeStackId(name: string, taken: { has(id: string): boolean }): StackId {

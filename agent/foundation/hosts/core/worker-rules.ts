@@ -4,6 +4,7 @@ import type { MemberRecord } from '../../../../protocol/schemas/foundation/membe
 import type { PastAssignment } from '../../../../protocol/schemas/foundation/worker.ts';
 import { isUnwantedWorker, WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../access/core/access.ts';
+import { stackAt } from '../../catalog/core/stack-id.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import {
   assignmentRecords,
@@ -34,10 +35,21 @@ export const fullMembersOf = (view: CatalogView): MemberRecord[] =>
 export const workerRoleOf = (view: Pick<CatalogView, 'get'>, hostId: HostId): MemberRecord['worker'] =>
   view.get(memberRecords.key(hostId))?.worker;
 
+/** Checks whether a stack is a preview with a copy of its parent's data. A pull request must not choose who gets that data. */
+export function staysOnMembers(view: Pick<CatalogView, 'get'>, stack: string): boolean {
+  const { preview, fork } = stackAt(view, stack) ?? {};
+  return preview !== undefined && fork !== undefined;
+}
+
+/** Checks whether a host is a worker that gets nothing of a stack, whatever its apps ask for. */
+export const isBarredWorker = (view: Pick<CatalogView, 'get'>, hostId: HostId, stack: string): boolean =>
+  workerRoleOf(view, hostId) !== undefined && staysOnMembers(view, stack);
+
 /** Checks whether a host may be trusted with a workload and its data. It reads only the catalog, and is true for every full member. */
 export function mayRunOn(view: Pick<CatalogView, 'get'>, hostId: HostId, workload: Workload): boolean {
   const worker = workerRoleOf(view, hostId);
   if (worker === undefined) return true;
+  if (staysOnMembers(view, workload.stack)) return false;
   const labels = { ...view.get(hostIntentRecords.key(hostId))?.labels, [WORKER_LABEL]: 'true' };
   if (isUnwantedWorker(labels, workload) || isReservedForOther(labels, workload.cluster)) return false;
   if (worker.team !== undefined && ownerOf(view, 'stack', workload.stack) !== worker.team) return false;

@@ -81,6 +81,28 @@ export function isBeyondPreview(stack: string | undefined, name: string, records
   return IMAGE_ID.test(name) || (owner !== undefined && owner !== ownerOf(records, 'stack', stack));
 }
 
+/**
+ * Checks whether a stack could get an image only through the rights of a mesh admin: a team's private image, any image by its ID,
+ * or, for the stack of a team, an image or a registry login of the mesh admins.
+ *
+ * @param name the repository that the image has resolved to, or else its name
+ */
+export function isForeignImage(
+  { stack, team }: { readonly stack: string; readonly team: string | undefined },
+  name: string,
+  records: Records,
+): boolean {
+  const [namespace, host] = [namespaceOf(name), upstreamOf(name)?.host];
+  if (host === undefined && IMAGE_ID.test(name)) return true;
+  if (host === undefined && mayPull(anonymous, name, records)) return false;
+  const owner = ownerOf(records, 'namespace', namespace);
+  if (owner !== undefined || team === undefined) return owner !== undefined && owner !== team;
+  // The first build of a stack acquires its namespace.
+  if (host === undefined) return namespace !== stack;
+  const upstream = parseCachedName(name) ? undefined : records.get(upstreamRecords.key(host));
+  return upstream?.sealedPassword !== undefined && !upstream.isShared;
+}
+
 /** Decides whether a name without a registry may mean the mesh's repository. Another team's repository never hides Docker Hub's. */
 export function isOwnName(actor: Actor, name: string, records: Records): boolean {
   const owner = ownerOf(records, 'namespace', namespaceOf(name));

@@ -27,8 +27,8 @@ export const createGitStacks = (deps: GitStacksDeps): GitStacksApi['gitStacks'] 
   get(stack) {
     const gitStack = connectedStack(deps.records, stack);
     const { head, problem, pushes } = readPushState(deps.records, gitStack);
-    const { settings, allowed } = gitStack;
-    return { name: stack, settings, allowed, pushes, ...(head && { head }), ...(problem && { problem }) };
+    const { settings } = gitStack;
+    return { name: stack, settings, pushes, ...(head && { head }), ...(problem && { problem }) };
   },
 
   async connectCommands(stack, request, context) {
@@ -75,7 +75,6 @@ function readRequest({ records }: GitStacksDeps, stack: string, request: GitStac
     ...owned,
     settings: { ...merged, ...(key && { auth: key }) },
     ...(before?.pin && { pin: before.pin }),
-    allowed: before?.settings.url === merged.url ? before.allowed : [],
     futureTeam: owned.team || readStack(records, stack) ? undefined : (actor.chosenTeam ?? ownTeam),
   };
   const { composeFiles: _inSettings, ...rest } = request;

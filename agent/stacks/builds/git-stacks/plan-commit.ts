@@ -9,7 +9,6 @@ import type { BuiltImage, StackSettings } from '../../../../protocol/schemas/sta
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { notice } from '../../deploys/core/draft.ts';
 import { suggestRoute } from '../../deploys/core/suggest-route.ts';
-import { stackNeeds } from '../../deploys/extension-points.ts';
 import { pushRecords } from '../../deploys/git-records.ts';
 import { keyedHash } from '../../deploys/resolve-document.ts';
 import { currentSource } from '../../deploys/source/stored-source.ts';
@@ -32,9 +31,8 @@ export interface CommitPlan {
     readonly choices: readonly ImageChoice[];
     /** Why a member must confirm the plan. */
     readonly concerns: readonly Message[];
-    readonly needs: string[];
     readonly planDigest: string;
-    /** Imports the mounted directories. It needs all images. */
+    /** Imports the mounted directories. It needs all images, and a member's confirmation if there are concerns. */
     command(): Promise<CommandOf<'stack.deploy'>>;
   };
 }
@@ -92,12 +90,13 @@ export async function planCommit(
   const { acceptedRisks, ...options } = push.options ?? {};
   const actor = actorOf(records, gitStack);
   const basedOn = deployStateOf(records, stack)?.operationId;
-  const { plan, command } = await new StackPlanner(deps).prepare(
+  const { plan, command: confirmedCommand } = await new StackPlanner(deps).prepare(
     stack,
     {
       ...options,
       ...request,
       compose: { ...request.compose, images },
+      repository: gitStack.settings.url,
       prune: true,
       skipsBuilds: builds.some(({ isNeeded }) => isNeeded),
     },
@@ -106,12 +105,10 @@ export async function planCommit(
 
   // A preview's data is temporary, it keeps its parent's policies, and the isolation guard confines it.
   const { risks = [] } = gitStack.pin ? {} : plan;
-  const used = actor.role === 'admin' && !gitStack.pin ? deps.extensions.one(stackNeeds)(records, stack, document) : [];
-  const needs = used.filter((need) => !gitStack.allowed.includes(need));
-  const ofNeeds = needs.length > 0 ? [msg('pushes.needs-admin', { needs })] : [];
   const blocking = blockingRisks(risks, { acceptedRisks, isTakeover: isTakeover(deps, gitStack, loaded) });
-  const planDigest = keyedHash(deps, [push.commit, basedOn ?? '', risks.map(({ id }) => id).sort(), used]);
-  const all = [...ofTree, ...plan.notices, ...notices, ...ofNeeds.map((message) => notice('warning', message))];
+  const planDigest = keyedHash(deps, [push.commit, basedOn ?? '', risks.map(({ id }) => id).sort()]);
+  const all = [...ofTree, ...plan.notices, ...notices];
+  const command = () => confirmedCommand(risks.map(({ id }) => id));
   return {
     shown: {
       ...facts,
@@ -124,7 +121,7 @@ export async function planCommit(
         risks: (plan.risks ?? []).map(confirmedByHand),
       },
     },
-    work: { choices, needs, planDigest, command, concerns: [...ofNeeds, ...blocking.map(fromDetail)] },
+    work: { choices, planDigest, command, concerns: blocking.map(fromDetail) },
   };
 }
 

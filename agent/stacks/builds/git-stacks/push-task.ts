@@ -1,4 +1,3 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
@@ -81,8 +80,7 @@ export class PushTask {
       await this.#change((state) => withPush(state, id, { ...facts, missingVariables }));
       return this.end('failed', msg('common.lines', { lines: errors.slice(0, LINES_SHOWN).map(lineOf) }));
     }
-    const { choices, concerns, needs, planDigest } = work;
-    if (needs.length > NAMES_KEPT) throw new ShoalError('too-large', msg('stacks.too-large'));
+    const { choices, concerns, planDigest } = work;
     const used = await startBuilds(this.#deps, this.#stack, this.#push, choices, signal);
     const builds = used.map(({ services, build: { buildId } }) => ({ services, buildId }));
     const isBuilding = shown.builds.some(({ isNeeded }) => isNeeded);
@@ -100,7 +98,7 @@ export class PushTask {
         msg('pushes.confirm', { stack: this.#stack.stack }),
       ];
       const reason = msg('common.lines', { lines });
-      if (await this.#change((state) => withPush(state, id, { state: 'waiting', planDigest, needs }, reason)))
+      if (await this.#change((state) => withPush(state, id, { state: 'waiting', planDigest }, reason)))
         this.#report('waiting', reason);
       return;
     }

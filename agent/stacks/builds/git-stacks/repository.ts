@@ -13,7 +13,7 @@ import { pushActor } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
 
 /** A stack's settings, which in a dry run are not stored. */
-export type Connection = Pick<GitStackRecord, 'stack' | 'team' | 'settings' | 'pin' | 'allowed'> & {
+export type Connection = Pick<GitStackRecord, 'stack' | 'team' | 'settings' | 'pin'> & {
   /** The team that will acquire the stack, which does not exist yet. */
   readonly futureTeam?: string | undefined;
 };

@@ -58,7 +58,14 @@ export interface ReleaseCommandChanges extends ReleaseCommandTurn {
 
 type Objects = Pick<StackInventory, 'apps' | 'networks' | 'secrets'>;
 
+/** Where files come from that the stack's users did not write. `name` is the ID of a template, or the URL of a repository. */
+export interface ForeignOrigin {
+  readonly type: 'template' | 'git';
+  readonly name: string;
+}
+
 export type StoredSource = StackSource & {
+  readonly foreign?: ForeignOrigin | undefined;
   readonly promoted?: Promoted | undefined;
   readonly template?: TemplateState | undefined;
 };
@@ -68,6 +75,8 @@ export interface ChangeSet {
   readonly document: PinnedDocument;
   /** What the document was loaded from. */
   readonly source?: StoredSource;
+  /** What a foreign source uses outside its stack. A user has accepted each of these. */
+  readonly acceptedNeeds?: readonly string[];
   /** Present in the first deploy of a fork. */
   readonly fork?: ForkChanges;
   /** Runs in order, before any app is deployed. */

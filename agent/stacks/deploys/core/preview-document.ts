@@ -1,7 +1,10 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { SLEEP_AFTER_MS } from '../../../../protocol/sleep.ts';
+import { WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { staysOnMembers } from '../../../foundation/hosts/core/worker-rules.ts';
 import { ingressSettingsRecord, routeRecords } from '../../../traffic/ingress/records.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
@@ -40,6 +43,15 @@ export function withoutCritical(app: StackApp, notices: StackNotice[]): StackApp
   return { ...app, spec };
 }
 
+/** Makes placement avoid workers, if they may get nothing of the stack. `mayRunOn` is what keeps it from them. */
+export function avoidWorkers(view: CatalogView, stack: string, given: VersionSpec, cluster = 'default'): VersionSpec {
+  if (!staysOnMembers(view, stack)) return given;
+  const { allowWorkers: _, ...spec } = given;
+  // Any other cluster may have workers.
+  if (cluster === 'default') return spec;
+  return { ...spec, constraints: [...(spec.constraints ?? []), { label: WORKER_LABEL, op: '!=', values: ['true'] }] };
+}
+
 /**
  * Adapts a document that was written for production to a preview. Any other stack's document is returned as it is.
  * This only makes ordinary files work: the guard of the `teams` module is what keeps a preview from production.
@@ -67,7 +79,9 @@ export function adaptToPreview(
   const lowered = document.apps.map((app) => withoutCritical(app, notices));
   // A preview deploys unattended, so a canary would never be promoted.
   const apps = lowered.map(({ canary: _, traffic: __, ports = [], ...app }): StackApp => {
-    const { ports: onHost = [], ...spec } = app.spec;
+    const { ports: onHost = [], ...spec } = avoidWorkers(view, stack, app.spec, app.cluster);
+    if (staysOnMembers(view, stack) && (app.spec.allowWorkers || (app.cluster ?? 'default') !== 'default'))
+      notices.push(notice('warning', msg('previews.no-workers', { name: app.name }), app.at));
     if (ports.length + onHost.length > 0)
       notices.push(notice('note', msg('previews.ports-left-out', { name: app.name }), ports[0]?.at ?? app.at));
     const networks = spec.networks?.map((each) => ({ ...each, name: previewNetworkOf(stack, each.name) }));

@@ -4,16 +4,14 @@ import { applySettings } from '../../../../protocol/compose/source/settings.ts';
 import { hasFiles, type StackSource, type StoredVariable } from '../../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
-import type { StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { TemplateChoice } from '../../../../protocol/schemas/stacks/template.ts';
 import { COMPOSE_FILE, convertTemplate } from '../../../../protocol/templates/convert-template.ts';
 import { digestOf } from '../../../../protocol/templates/header.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
-import { declaredDocumentOf } from '../core/change-set.ts';
 import type { Risk } from '../core/review/risk.ts';
 import type { TemplateState } from '../core/template-state.ts';
-import { stackNeeds } from '../extension-points.ts';
 import type { PlanRequest } from './plan-request.ts';
 import { readOrigin } from './promotion-origin.ts';
 import type { LoadedStack, StackLoader } from './stack-loader.ts';
@@ -62,25 +60,10 @@ function convert({ id, text }: TemplateChoice, { compose = {}, promote }: PlanRe
   };
 }
 
-/** Lists what a document uses beyond its own stack. */
-const needsOf = ({ deps, stack }: StackLoader, document: StackDocument): string[] => [
-  ...deps.extensions.one(stackNeeds)(deps.records, stack, document),
-  ...(document.volumes ?? []).flatMap(({ name, external }) => (external ? `volume:${name}` : [])),
-  ...(document.secrets ?? []).flatMap(({ name, valueBase64 }) => (valueBase64 === undefined ? `secret:${name}` : [])),
-];
-
-/** A mesh admin may deploy anything, so the rights of the user alone do not protect a host from a hostile template. */
-function installRisks(loader: StackLoader, id: string, { document }: LoadedStack): Risk[] {
-  const { changes, stack } = loader;
+function installRisks({ changes, stack }: StackLoader, id: string): Risk[] {
   const { source } = changes ?? {};
-  const previous = changes && declaredDocumentOf(changes);
-  const earlier = previous ? needsOf(loader, { ...previous, apps: [...previous.apps] }) : [];
-  const needs = document ? needsOf(loader, document).filter((need) => !earlier.includes(need)) : [];
   const isUnedited = source?.template?.id === id && source.template.filesDigest === filesDigestOf(source);
-  return [
-    ...(needs.length > 0 ? [riskOf('template-access', msg('templates.host-access', { id, needs }))] : []),
-    ...(changes && !isUnedited ? [riskOf('files-replaced', msg('templates.replaces-files', { id, stack }))] : []),
-  ];
+  return changes && !isUnedited ? [riskOf('files-replaced', msg('templates.replaces-files', { id, stack }))] : [];
 }
 
 /** Removing a stack deletes its variables and keeps its volumes. New passwords would lock the apps out of that data. */
@@ -169,7 +152,7 @@ export async function applyTemplate(loader: StackLoader, given: PlanRequest, con
     ];
     const renewed = generated.filter((name) => deployed.has(name));
     const risks = [
-      ...(install ? installRisks(loader, template.id, loaded) : []),
+      ...(install ? installRisks(loader, template.id) : []),
       ...(renewed.length > 0 ? [riskOf('secret-replaced', msg('templates.regenerated', { names: renewed }))] : []),
     ];
     const filesDigest = install && hasFiles(source) ? filesDigestOf(source) : template.filesDigest;

@@ -7,7 +7,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { SeedItem } from '../../../../protocol/seed-archive.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
-import { declaredDocumentOf } from '../core/change-set.ts';
+import { declaredDocumentOf, type ForeignOrigin, type StoredSource } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
 import { containerImagesOf, type ImagePin, pinsOf } from '../core/image-pins.ts';
 import { suggestRoute } from '../core/suggest-route.ts';
@@ -64,6 +64,20 @@ function runningImagesOf(
   });
 }
 
+/**
+ * Returns who wrote the files of a request, unless that is its user. Files stay foreign until a user has replaced them all.
+ *
+ * @param loaded has the origin of the stored or promoted source
+ */
+function foreignOriginOf(request: PlanRequest, stored: StoredSource, loaded: StoredSource): ForeignOrigin | undefined {
+  const { template, tree, repository = '', compose = {} } = request;
+  if (tree) return { type: 'git', name: repository };
+  if (template) return { type: 'template', name: template.id };
+  const old = new Set(stored.files.flatMap((file) => (!file.holds && file.contentBase64) || []));
+  const hasOldFile = loaded.files.some(({ contentBase64 = '' }) => old.has(contentBase64));
+  return !replacesFiles(compose) || loaded.template || hasOldFile ? loaded.foreign : undefined;
+}
+
 /** Loads a request that changes a stack's source. It reads no path on this host. */
 export async function loadRequest(
   deps: StacksDeps,
@@ -104,7 +118,11 @@ export async function loadRequest(
   const readDirectory = promoted?.readDirectory ?? directoriesOf(request, loaded);
   const pins = request.pull && !promoted ? [] : (source.promoted?.images ?? []);
   return {
-    source: { ...source, promoted: source.promoted && { ...source.promoted, images: pins } },
+    source: {
+      ...source,
+      promoted: source.promoted && { ...source.promoted, images: pins },
+      foreign: foreignOriginOf(given, stored, source),
+    },
     notices,
     facts,
     risks: loaded.risks,

@@ -15,6 +15,8 @@ export interface PlanRequest extends StackRequest {
   readonly tree?: ProjectFiles;
   /** The git commit of `tree`. */
   readonly commit?: string;
+  /** The URL of the repository of `tree`. */
+  readonly repository?: string;
   /** Reads the directories of `tree`, by their path from its root. */
   readonly itemsOf?: DirectoryReader;
   /** Plans as if the missing images were built. Such a plan cannot be deployed. */

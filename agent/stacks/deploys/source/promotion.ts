@@ -170,7 +170,7 @@ export function loadPromotion(loader: StackLoader, promotion: Promotion, compose
     throw new ShoalError('invalid-request', msg('sources.invalid-promotion'));
   if (changes && !hasFiles(stored)) throw loader.noFiles();
   const origin = readOrigin(loader.deps, promotion);
-  const { root = DEFAULT_ROOT, images, commit, profiles } = origin.source;
+  const { root = DEFAULT_ROOT, images, commit, profiles, foreign } = origin.source;
   const request = {
     tree: treeOf(origin, privateFilesOf(stored)),
     compose: {
@@ -207,7 +207,7 @@ export function loadPromotion(loader: StackLoader, promotion: Promotion, compose
   ];
   const document = loaded.document && withOwnSettings(loaded.document, promoted);
   return {
-    loaded: { ...loaded, document, notices, source: { ...loaded.source, commit, promoted } },
+    loaded: { ...loaded, document, notices, source: { ...loaded.source, commit, promoted, foreign } },
     promotion: origin.promotion,
     readDirectory: directoriesOf(loader, origin, loaded, context),
   };

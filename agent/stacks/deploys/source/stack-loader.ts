@@ -92,7 +92,7 @@ export class StackLoader {
     return {
       ...loaded,
       ...(document && errors.length === 0 && { document: promoted ? withOwnSettings(document, promoted) : document }),
-      source: { ...loaded.source, promoted, template: stored.template },
+      source: { ...loaded.source, promoted, template: stored.template, foreign: stored.foreign },
       notices: [...loaded.notices, ...changes, ...errors, ...checkLinkedSource(stack, linkedVariables, loaded)],
       unsetVariables: variables.flatMap(({ name, origin }) => (origin === 'unset' ? name : [])),
     };

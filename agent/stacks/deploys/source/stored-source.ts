@@ -34,15 +34,17 @@ export function sourceOf(changes: ChangeSet | undefined): StoredSource {
 /** Returns the source that a stack's next deploy starts from, without its saved settings. @throws ShoalError not-ready */
 export const currentSource = (deps: Reader, stack: string): StoredSource => sourceOf(currentChanges(deps, stack));
 
-/** Like {@link currentSource}, for a rollback or a document. Those must work even if the latest revision is damaged. */
-export function readableSource(deps: Reader, stack: string): StoredSource {
+/** Like {@link currentChanges}, for a rollback or a document. Those must work even if the latest revision is damaged. */
+export function readableChanges(deps: Reader, stack: string): ChangeSet | undefined {
   try {
-    return currentSource(deps, stack);
+    return currentChanges(deps, stack);
   } catch (error) {
-    if (error instanceof ShoalError) return EMPTY_SOURCE;
+    if (error instanceof ShoalError) return undefined;
     throw error;
   }
 }
+
+export const readableSource = (deps: Reader, stack: string): StoredSource => sourceOf(readableChanges(deps, stack));
 
 /** Describes a source to the steward. The digest leaves out what differs between checkouts, so that those add no revision. */
 export function summaryOf(deps: StacksDeps, source: StoredSource, settingsId: string | undefined) {

@@ -6,7 +6,7 @@ import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts'
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';
-import { mayRunOn, workerRoleOf } from '../../../foundation/hosts/core/worker-rules.ts';
+import { mayRunOn, staysOnMembers, workerRoleOf } from '../../../foundation/hosts/core/worker-rules.ts';
 import { memberRecords } from '../../../foundation/hosts/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
@@ -72,6 +72,7 @@ export function trustedOffer(
 export function mayHold(view: CatalogView, hostId: HostId, stack: string, name: string, isNamed: boolean): boolean {
   const worker = workerRoleOf(view, hostId);
   if (worker === undefined) return true;
+  if (staysOnMembers(view, stack)) return false;
   const uses = usesOfAll(view, stack, linkedVolumes(view, stack, name));
   if (uses.length === 0) return worker.team === undefined ? isNamed : worker.team === ownerOf(view, 'stack', stack);
   return uses.every(({ cluster, version: { spec } }) =>

@@ -1,38 +1,86 @@
-import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { extrasOf, fromAllContainers, pinnedImageOf } from '../../../../protocol/extra-containers.ts';
+import { GPU_VARIABLE, hasGpuVariable } from '../../../../protocol/host-grants.ts';
+import { parseImageReference, parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { firstNameOf, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { isForeignImage } from '../../../images/registry/core/image-access.ts';
+import type { PinnedDocument } from '../../../stacks/deploys/core/change-set.ts';
+import { isHarmlessBind } from '../../../stacks/deploys/core/fork-document.ts';
+import { inventoryOf, networksNamedAfter } from '../../../stacks/deploys/core/inventory.ts';
+import { isForkHost } from '../../../stacks/deploys/core/preview-names.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { wildcardOf } from '../../../traffic/certificates/core/names.ts';
 import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
-import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
+import { normalizeAddress, SHOAL_PORTS } from '../../../traffic/ingress/core/route-validation.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
-import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
+import { hostAccessFields } from '../../../workloads/apps/core/capabilities.ts';
+import { forkOf } from '../../../workloads/apps/core/stacks.ts';
+import { candidateTeamsOf } from './acquire-name.ts';
 import { excessesOf } from './ceilings.ts';
-import { gpuVariablesOf, needsOfSpec } from './check-spec.ts';
 import { FIRST_UNPRIVILEGED_PORT } from './grants.ts';
 import { domainOf } from './names.ts';
 
+/** The fields of a container that reach nothing outside its stack, whatever their value. */
+const CONFINED_FIELDS = `
+  name description compose command entrypoint unsetEnv user groupAdd workdir hostname domainname extraHosts dns dnsSearch
+  dnsOptions readOnly capDrop tty interactive init scratch files secrets labels endpointMode zoneRouting memoryBytes
+  memoryReservationBytes cpuMilli cpuReservationMilli cpusetCpus restart restartRules retries timeoutMs health imageHealth
+  roles logFiles devLog constraints allowWorkers spread maxPerHost stopFirst stopSignal stopGraceMs
+`;
+
+/** The fields whose values this file checks, also through `hostAccessFields` and `excessesOf`. */
+const CHECKED_FIELDS = `
+  image env ports networks volumes affinity priority initContainers sidecars capAdd ipc networkMode privileged securityOpt
+  ulimits pidsLimit cpuShares memorySwap shmSizeBytes tmpfs sysctls
+`;
+
+/** Every value of any other field is a need. That includes a field that is added later. */
+const KNOWN_FIELDS = new Set(`${CONFINED_FIELDS} ${CHECKED_FIELDS}`.trim().split(/\s+/));
+
+interface Scope {
+  readonly view: CatalogView;
+  readonly stack: string;
+  readonly team: string | undefined;
+}
+
 /**
- * Lists what a stack without a team uses outside itself: the privileges that a team would need a grant for, and the networks,
- * stacks and domains of others. The isolation guard checks none of this for a mesh admin.
+ * Lists what a document uses outside its stack, such as `pid=host` or `network=bank`. Each need names its value, so that accepting
+ * one host path does not allow another.
+ *
+ * @param actor decides the team of a stack that does not exist yet
  */
-export function needsOfStack(view: CatalogView, stack: string, document: StackDocument): string[] {
-  const { apps, networks = [], volumes = [] } = document;
-  const own = deployStateOf(view, stack)?.inventory.networks ?? [];
-  const prefix = `${firstNameOf(stackIdOf(view, stack))}-`;
-  const isForeign = (name: string) =>
-    !own.includes(name) && (!name.startsWith(prefix) || view.get(networkRecords.key(name)) !== undefined);
+export function needsOfStack(view: CatalogView, stack: string, document: PinnedDocument, actor: Actor): string[] {
+  const scope = { view, stack, team: ownerOf(view, 'stack', stack) ?? candidateTeamsOf(actor, 'stack')[0] };
   const needs = [
-    ...apps.flatMap((app) => needsOfApp(view, stack, app)),
-    ...networks.flatMap(({ macvlan }) => (macvlan ? 'macvlan' : [])),
-    ...networks.flatMap(({ name }) => (isForeign(name) ? `network:${name}` : [])),
-    ...volumes.flatMap(({ nfs }) => (nfs ? 'nfs' : [])),
-    ...volumes.flatMap(({ plugin }) => (Object.keys(plugin?.options ?? {}).length > 0 ? 'driver-options' : [])),
-    ...foreignDomains(view, stack, apps).map((name) => `domain:${name}`),
+    ...document.apps.flatMap((app) => needsOfApp(stack, app)),
+    ...needsOfNetworks(scope, document),
+    ...needsOfVolumes(scope, document),
+    ...foreignImages(scope, document).map((name) => `image=${name}`),
+    ...foreignDomains(scope, document).map((name) => `domain=${name}`),
   ];
   return [...new Set(needs)].sort();
 }
 
-function needsOfApp(view: CatalogView, stack: string, { spec, routes = [], ports = [] }: StackApp): string[] {
+function needsOfContainer(container: VersionSpec | ExtraSpec): string[] {
+  const isNeed = (field: string, value: unknown) => {
+    if (!KNOWN_FIELDS.has(field)) return !(field === 'binds' && isHarmlessBind(String(value)));
+    const isList = Array.isArray(Reflect.get(container, field));
+    return hostAccessFields({ image: '', [field]: isList ? [value] : value }).length > 0;
+  };
+  const ofFields = Object.entries(container).flatMap(([field, values]) =>
+    [values ?? []].flat().flatMap((value: unknown) => (isNeed(field, value) ? `${field}=${textOf(value)}` : [])),
+  );
+  return [...ofFields, ...(hasGpuVariable(container) ? [`gpus=${container.env?.[GPU_VARIABLE]}`] : [])];
+}
+
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+
+function needsOfApp(stack: string, { spec, routes = [], ports = [] }: StackApp): string[] {
+  const onHost = (spec.ports ?? []).flatMap(({ host }) => host ?? []);
   // Published ports 80 and 443 go through the HTTP proxy, or get a free port.
   const opened = [
     ...ports.flatMap(({ published }) => (published === 80 || published === 443 ? [] : (published ?? []))),
@@ -45,22 +93,67 @@ function needsOfApp(view: CatalogView, stack: string, { spec, routes = [], ports
     ...routes.flatMap(({ options }) => options?.policies ?? []).flatMap(({ forwardAuth }) => forwardAuth?.stack ?? []),
   ];
   return [
-    ...needsOfSpec(view, spec, stack).map(({ privilege }) => privilege),
-    ...gpuVariablesOf(spec).map(() => 'gpus'),
-    ...excessesOf(spec, undefined).map(() => 'kernel-tuning'),
-    ...opened.flatMap((port) => (port < FIRST_UNPRIVILEGED_PORT ? 'low-ports' : [])),
-    ...stacks.flatMap((other) => (other === stack ? [] : `stack:${other}`)),
+    ...[spec, ...extrasOf<ExtraSpec>(spec)].flatMap(needsOfContainer),
+    ...excessesOf(spec, undefined).map(({ setting }) => setting.replace(' ', '=')),
+    ...(spec.priority === 'critical' ? ['priority=critical'] : []),
+    ...[...onHost, ...opened].flatMap((port) => (port < FIRST_UNPRIVILEGED_PORT ? `port=${port}` : [])),
+    ...onHost.flatMap((port) => (SHOAL_PORTS.includes(port) ? `port=${port}` : [])),
+    ...stacks.flatMap((other) => (other === stack ? [] : `stack=${other}`)),
   ];
 }
 
+/** A network that is not named after the stack stays a need after the stack has created it, because others may join it by that name. */
+function needsOfNetworks({ view, stack }: Scope, { apps, networks = [] }: PinnedDocument): string[] {
+  const own = [...inventoryOf(view, stack).networks, ...networksNamedAfter(view, stack)];
+  const prefixes = [stack, firstNameOf(stackIdOf(view, stack))].map((name) => `${name}-`);
+  const isOwn = (name: string) =>
+    prefixes.some((prefix) => name.startsWith(prefix)) &&
+    (own.includes(name) || view.get(networkRecords.key(name)) === undefined);
+  const used = [...networks, ...apps.flatMap(({ spec }) => spec.networks ?? [])];
+  return [
+    ...used.flatMap(({ name }) => (name === 'default' || isOwn(name) ? [] : `network=${name}`)),
+    ...networks.flatMap(({ name, macvlan }) =>
+      (macvlan ?? view.get(networkRecords.key(name))?.macvlan) ? `macvlan=${name}` : [],
+    ),
+  ];
+}
+
+/** Covers the volumes that the document creates, and the existing ones that it mounts. */
+function needsOfVolumes({ view, stack }: Scope, { apps, volumes = [] }: PinnedDocument): string[] {
+  const stored = apps
+    .flatMap(({ spec }) => fromAllContainers(spec, (container) => container.volumes))
+    .flatMap(({ name }) => view.get(volumeRecords.key(stack, name)) ?? []);
+  const withOptions = [
+    ...volumes.filter(({ plugin }) => Object.keys(plugin?.options ?? {}).length > 0),
+    ...stored.filter(({ plugin }) => plugin?.encryptedOptions),
+  ];
+  return [
+    ...[...volumes, ...stored].flatMap(({ nfs }) => (nfs ? `nfs=${nfs.server}:${nfs.path}` : [])),
+    ...withOptions.map(({ name }) => `driver-options=${name}`),
+  ];
+}
+
+function foreignImages({ view, stack, team }: Scope, { apps }: PinnedDocument): string[] {
+  return apps
+    .flatMap(({ spec, images }) => [
+      { image: spec.image, resolvedImage: images.resolvedImage },
+      ...extrasOf(spec).map(({ name, image }) => ({ image, resolvedImage: pinnedImageOf(images, name) })),
+    ])
+    .map(
+      ({ image, resolvedImage = '' }) =>
+        parseResolvedImage(resolvedImage)?.repository ?? parseImageReference(image)?.name ?? image,
+    )
+    .filter((name) => isForeignImage({ stack, team }, name, view));
+}
+
 /** Returns the names in the files that could get requests meant for others. A route that a user has given has no place in a file. */
-function foreignDomains(view: CatalogView, stack: string, apps: readonly StackApp[]): string[] {
+function foreignDomains({ view, stack, team }: Scope, { apps }: PinnedDocument): string[] {
   const { all, settings } = readRouteTable(view);
   const taken = new Set(all.flatMap((route) => (route.stack === stack ? [] : (nameOf(route, settings.domain) ?? []))));
+  const isForeign = (name: string) =>
+    name.startsWith('*') || domainOf(view, name)?.team !== team || taken.has(name) || taken.has(wildcardOf(name) ?? '');
   return apps
     .flatMap(({ routes = [] }) => routes)
     .flatMap((route) => (route.at && !route.internal && normalizeAddress(route).host) || [])
-    .filter(
-      (name) => name.startsWith('*') || domainOf(view, name) || taken.has(name) || taken.has(wildcardOf(name) ?? ''),
-    );
+    .filter((name) => isForeign(name) && !(forkOf(view, stack) && isForkHost(stack, settings.domain, name)));
 }

@@ -44,6 +44,7 @@ export function SettingsTab({ stack }: Props) {
         <Facts
           facts={[
             [t('column.description'), stack.description || '–'],
+            [stackText('acceptedNeeds'), stack.acceptedNeeds?.join(', ')],
             [t('stack.memory'), formatSize(stack.defaultMemoryBytes)],
             [t('stack.reservation'), formatSize(stack.defaultMemoryReservationBytes)],
             [t('column.created'), <Age key="created" at={stack.createdAt} />],

@@ -29,6 +29,7 @@ export const previews = {
   'previews.no-revision': '“{stack}”首次成功部署后，预览才会启动。',
   'previews.partial': '仅列出最近更新的 {max} 个拉取请求和 {forks} 个未批准的复刻。仍可按编号批准其他拉取请求。',
   'previews.copy-needs-admin': '只有团队管理员才能让预览使用堆栈数据的副本。请联系团队管理员开启。',
+  'previews.no-workers': '此预览含有父堆栈数据的副本，因此 {name} 不会在工作主机上运行。',
   'previews.fork-has-no-data': '来自复刻仓库的拉取请求永远不会获得堆栈数据的副本。',
   'previews.copy-failed': '无法复制数据。下次推送时会重试。查看原因：shoal op show {id}',
   'previews.copy-refused': '无法复制数据。查看原因：shoal stack fork {stack} NAME --empty-volumes --dry-run',

@@ -25,8 +25,6 @@ export const pushes = {
   'pushes.dockerfile-unused':
     '未使用为 {services} 编辑的 Dockerfile，因为仓库有自己的 Dockerfile，或不单独构建该服务。',
   'pushes.image-gone': '镜像仓库中没有已构建的镜像 {image}。如果它已被删除，请重新部署堆栈。',
-  'pushes.needs-admin':
-    '该提交需要 {needs}。此堆栈不属于任何团队，因此须由 mesh 管理员允许。允许后，对所有能向该仓库推送的人都有效。',
   'pushes.confirm': '尚未做任何更改。查看并确认计划：shoal stack deploy {stack}',
   'pushes.after-operation': '正在等待操作 {id} 结束。',
   'pushes.build-failed': '{services} 的构建 {id} 失败：{reason}',

@@ -1,4 +1,10 @@
 export const sources = {
+  'sources.template-need': '模板 {name} 要求访问其堆栈之外的资源：{need}。请仅在信任其作者时接受',
+  'sources.git-need': '仓库 {name} 要求访问其堆栈之外的资源：{need}。接受后，所有能向该仓库推送的人都将拥有此权限',
+  'sources.needs-not-accepted':
+    '来源需要尚未被接受的访问权限，因此未部署。请查看计划，并在 acceptedRisks 中传入以下风险的 ID。',
+  'sources.need-in-copy': '{name} 将获得原堆栈未接受的访问权限：{need}。请在网格中释放该名称，或在原堆栈中更改该设置',
+  'sources.too-many-needs': '{name} 新要求的堆栈外访问权限超过 {max} 项。请删除一部分，或分步部署',
   'sources.none':
     '堆栈“{stack}”没有已存储的文件，因为它上次通过 document 部署。请在其目录中部署一次：shoal stack deploy {stack}',
   'sources.not-deployed': '堆栈“{stack}”尚未部署。要为首次部署保存变量，请使用 shoal stack env set {stack} --no-deploy',

@@ -7,7 +7,6 @@ export const templates: Record<keyof typeof english, string> = {
   'templates.one-document': '模板必须是单个 YAML 文档',
   'templates.invalid-site': 'SERVICE_URL_{name} 的端口或路径不能用于路由',
   'templates.with-files': '模板会替换堆栈的文件，因此请求中不能同时包含文件或晋级',
-  'templates.host-access': '模板 {id} 要求访问其堆栈之外的资源：{needs}。请仅在信任其作者时安装',
   'templates.replaces-files': '模板 {id} 会替换堆栈 {stack} 当前的文件，包括你的修改',
   'templates.regenerated': '将为 {names} 生成新值。已保存旧值的数据库会拒绝新值',
   'templates.old-volumes':

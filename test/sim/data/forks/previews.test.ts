@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { push as pushImage, testImage } from '../../images/registry/image-scenario.ts';
 import { linksOn } from '../links/link-scenario.ts';
-import { withPreviews } from '../previews/preview-scenario.ts';
+import { composeOf, withPreviews } from '../previews/preview-scenario.ts';
 import { filesOf } from './fork-scenario.ts';
 
 const as = (role: 'developer' | 'admin') => ({
@@ -9,7 +9,7 @@ const as = (role: 'developer' | 'admin') => ({
 });
 
 it('gives new previews a copy of the data once an admin asks for it, but never those of forked repositories', () =>
-  withPreviews({ team: 'red' }, async ({ mesh, push, shows, edit, removed, envOf, previews }) => {
+  withPreviews({ team: 'red' }, async ({ mesh, push, shows, edit, removed, envOf, specOf, previews }) => {
     const db = linksOn(mesh);
     const { platform, proxy } = mesh.host(1);
     await pushImage(mesh, 1, testImage('17', 10), 'shop/server', '17');
@@ -33,8 +33,8 @@ it('gives new previews a copy of the data once an admin asks for it, but never t
       { teamOnly: { team: 'red' } },
     ]);
     filesOf(mesh, 'shop-pr-1/web').set('row', 'tested');
-    await shows(push(1), 'succeeded');
-    expect(rowsOf('shop-pr-1')).toEqual(['tested', 'live']);
+    await shows(push(1, { 'compose.yaml': composeOf('x-shoal: { allowWorkers: true }') }), 'succeeded');
+    expect([rowsOf('shop-pr-1'), specOf('shop-pr-1')?.allowWorkers]).toEqual([['tested', 'live'], undefined]);
 
     const commit = push(2, {}, true);
     await mesh.until('the pull request', () => previews().items.length === 2);

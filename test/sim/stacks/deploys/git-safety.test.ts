@@ -101,7 +101,7 @@ it('stops deploying when the stack changes owner, until the new one connects it'
 
 describe('a stack without a team', () => {
   it('waits for a mesh admin the first time that it reaches beyond its stack', () =>
-    onShop(async ({ mesh, ...shop }) => {
+    onShop(async ({ mesh, platform, ...shop }) => {
       await shop.run({ kind: 'network.create', network: 'bank' });
       await giveTo(mesh, 'bank', 'vault');
       await shop.run({ kind: 'owner.set', type: 'domain', name: 'bank.test', team: 'bank', from: null });
@@ -118,16 +118,22 @@ describe('a stack without a team', () => {
       );
       expect(await shop.push(foreign)).toMatchObject({
         state: 'waiting',
-        needs: ['domain:www.bank.test', 'network:bank'],
+        detail: expect.stringMatching(/domain=www.bank.test.*network=bank/s),
       });
       const image = await shop.push(api({ build: undefined, image: '127.0.0.1:5000/vault/core:1' }));
       expect(image).toMatchObject({ state: 'failed', detail: expect.stringContaining('vault/core:1 was not found') });
 
       const waiting = await shop.push(api({ privileged: true }));
-      expect([waiting.needs, shop.spec('api')?.privileged]).toEqual([['host-access'], undefined]);
+      expect([waiting.state, shop.spec('api')?.privileged]).toEqual(['waiting', undefined]);
       expect(await shop.confirm(waiting)).toMatchObject(succeeded);
       expect(await shop.push({ 'api/code': '2' })).toMatchObject(succeeded);
-      expect(shop.git().allowed).toEqual(['host-access']);
+      expect(platform.stacks.get('shop')?.item.acceptedNeeds).toEqual(['privileged=true']);
+
+      // A mesh admin's own request gives the commit no more than a push would.
+      expect(await shop.push(api({ privileged: true, pid: `\${MAIL:+host}` }))).toMatchObject(succeeded);
+      await shop.run({ kind: 'git-stack.delete', stack: 'shop' });
+      const request = { compose: { set: { MAIL: 'on' } } };
+      await expect(mesh.settle(platform.stacks.deployCommand('shop', request, asAdmin))).rejects.toThrow('pid=host');
     }));
 });
 

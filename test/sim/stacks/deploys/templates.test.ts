@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { startStackCli } from '../../../framework/stack-cli.ts';
 
-const { mesh, cli, fails, json, envOf, hostsOf, version, pushImage } = await startStackCli();
+const { mesh, cli, fails, json, envOf, hostsOf, version, pushImage, commandOf } = await startStackCli();
 const { platform } = mesh.host(1);
 
 /** `%` stands for `$`. */
@@ -153,9 +153,34 @@ it("gives a hostile template nothing of the user's machine, and asks before it r
   expect(version('curious').spec.hostname).toBe('a');
   await cli('secret set curious/key', { input: 'value' });
   const files = { 't.yaml': `${templateOf('secrets: [key]')}\nsecrets: { key: { external: true } }` };
-  expect(await fails('stack deploy curious --template t.yaml', { files })).toContain('secret:key');
+  expect(await fails('stack deploy curious --template t.yaml', { files })).toContain('secret=key');
   await cli('stack deploy curious --template t.yaml --yes', { files });
   await cli('stack deploy curious --template t.yaml', { files });
+  await cli('volume create curious/uploads');
+  const taker = { 't.yaml': templateOf().replace('data:', 'uploads:') };
+  expect(await fails('stack deploy curious --template t.yaml', { files: taker })).toContain('volume=uploads');
+});
+
+it('asks about each new need of a template on every path, also through the API', async () => {
+  const text = `services:
+  web: { image: "test:1", cap_add: [NET_ADMIN], pid: "%{MAIL:+host}", sysctls: ["%{TUNE:-net.core.somaxconn=1}"] }
+  debug: { image: "test:1", privileged: true, profiles: [debug] }`.replaceAll('%', '$');
+  await expect(commandOf('wiki', { template: { id: 'wiki', text } })).rejects.toThrow(/acceptedRisks.*NET_ADMIN/s);
+  await cli('stack deploy wiki --template t.yaml --yes', { files: { 't.yaml': text } });
+  expect(await fails('stack env set wiki MAIL=on')).toContain('pid=host');
+  await expect(commandOf('wiki', { compose: { profiles: ['debug'] } })).rejects.toThrow('privileged=true');
+  const edit = { files: { 'compose.yaml': `${text}\n# edited` }, keepFiles: true, set: { MAIL: 'on' } };
+  await expect(commandOf('wiki', { compose: edit })).rejects.toThrow('pid=host');
+  await expect(commandOf('wiki2', { promote: { from: 'wiki' } })).rejects.toThrow('capAdd=NET_ADMIN');
+
+  await cli('stack env set wiki MAIL=on TUNE=net.ipv4.ip_forward=1 --yes');
+  expect(await cli('stack show wiki')).toContain('capAdd=NET_ADMIN, pid=host, sysctls=net.ipv4.ip_forward=1');
+  await cli('stack fork wiki wiki3');
+  await cli('stack rollback wiki');
+  expect(await fails('stack rollback wiki')).toContain('pid=host');
+  await commandOf('wiki', {
+    compose: { files: { 'compose.yaml': 'services: { web: { image: "test:1", pid: host } }' } },
+  });
 });
 
 it('says what it skips in a library, and keeps a library if its update fails', async () => {

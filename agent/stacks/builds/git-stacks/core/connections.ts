@@ -64,7 +64,6 @@ export function connect(
     settings,
     ...(pin && { pin }),
     ...(before?.webhookSecret && { webhookSecret: before.webhookSecret }),
-    allowed: before?.settings.url === settings.url && owned.team === undefined ? before.allowed : [],
     isStarted: before?.isStarted || (head ?? pin) !== undefined,
     createdAt: before?.createdAt ?? timestamp(context),
     updatedAt: timestamp(context),

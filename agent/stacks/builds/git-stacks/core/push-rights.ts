@@ -6,7 +6,7 @@ import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts
 import type { GitStackRecord } from '../../../deploys/git-records.ts';
 import { buildActor } from '../../core/rights.ts';
 
-/** Returns the actor of a stack's pushes, regardless of who connected it. Without a team, `needsOfStack` limits what it may do. */
+/** Returns the actor of a stack's pushes, regardless of who connected it. The planner also limits it to the accepted needs. */
 export function pushActor(view: CatalogView, stack: Pick<GitStackRecord, 'stack' | 'team'>): Actor {
   const owner = ownerOf(view, 'stack', stack.stack);
   return buildActor(view, stack, owner === undefined ? TEAMLESS_PUSH : teamPushActor(owner).id);

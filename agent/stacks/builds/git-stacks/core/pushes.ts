@@ -13,13 +13,7 @@ import {
 } from '../../../../foundation/catalog/core/verdict.ts';
 import type { Context } from '../../../../foundation/lib/core/context.ts';
 import { isOpen, withPush } from '../../../deploys/core/push-states.ts';
-import {
-  type GitStackRecord,
-  gitStackRecords,
-  type PushState,
-  pushStateWrite,
-  readPushState,
-} from '../../../deploys/git-records.ts';
+import { type GitStackRecord, type PushState, pushStateWrite, readPushState } from '../../../deploys/git-records.ts';
 
 const PUSHES_KEPT = 10;
 const TRIES_PER_COMMIT = 3;
@@ -58,7 +52,7 @@ export function addPush(
   const reason = msg('pushes.superseded', { commit: shortCommit(push) });
   const older = (open ? endPush(state, open.id, 'superseded', context.nowMs, reason) : state).pushes
     .filter((each, index) => index < PUSHES_KEPT - 1 || each.state === 'deploying')
-    .map(({ options: _options, needs: _needs, missingVariables: _missing, ...each }) => ({ ...each, notices: [] }));
+    .map(({ options: _options, missingVariables: _missing, ...each }) => ({ ...each, notices: [] }));
   // New variables apply to the commit that runs, which after a rollback is not the head.
   return { ...state, ...(origin.trigger !== 'variables' && { head: { ref, commit } }), pushes: [push, ...older] };
 }
@@ -117,8 +111,5 @@ export function confirmPush(
   const push = state.pushes.find((each) => each.id === id);
   if (push?.state !== 'waiting') return refuse('conflict', msg('pushes.not-waiting', { stack }));
   const confirmed = withPush(state, id, { state: 'queued', planDigest, confirmedBy: actor.id });
-  const write = pushStateWrite(confirmed);
-  if (!push.needs?.length) return accept({}, write);
-  const allowed = [...new Set([...gitStack.allowed, ...push.needs])];
-  return accept({}, write, { key: gitStackRecords.key(stack), value: { ...gitStack, allowed } });
+  return accept({}, pushStateWrite(confirmed));
 }

@@ -38,7 +38,7 @@ export function RepositoryPanels({ name }: { readonly name: string }) {
   );
 }
 
-function SettingsPanel({ git: { name, settings, head, allowed } }: { readonly git: GitStack }) {
+function SettingsPanel({ git: { name, settings, head } }: { readonly git: GitStack }) {
   const { url, branch, auth, composeFiles = [] } = settings;
   const facts = [
     [buildText('git'), url],
@@ -47,7 +47,6 @@ function SettingsPanel({ git: { name, settings, head, allowed } }: { readonly gi
     [buildText('authSecret'), auth?.secret],
     [sourceText('composeFiles'), composeFiles.join(', ')],
     [buildText('trigger.poll'), pollingText(settings)],
-    [sourceText('allowed'), allowed.join(', ')],
   ] as const;
   const disconnect = (
     <DialogButton permission="git-stack.delete" label={sourceText('disconnect')}>
