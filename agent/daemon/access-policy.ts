@@ -1,4 +1,5 @@
-import { hideConfig } from '../foundation/access/core/hide-config.ts';
+import { guestView, hideConfig } from '../foundation/access/core/hide-config.ts';
+import { roleAllows } from '../foundation/access/core/roles.ts';
 import { type Actor, appResource, type Resource } from '../foundation/catalog/core/permission.ts';
 import type { AccessPolicy } from '../foundation/http/permission.ts';
 import { resourceOfOperation } from '../foundation/operations/resource-of-operation.ts';
@@ -26,10 +27,14 @@ export function accessPolicyOf(platform: Pick<Platform, 'access' | 'container' |
     may: (actor, action, resource) => platform.access.may(actor, action, resolve(actor, resource)),
     authorize: (actor, action, resource) => platform.access.authorize(actor, action, resolve(actor, resource)),
     tenantOf: (actor) => platform.access.tenantOf(actor),
-    visibleTo(actor, body, resource) {
+    visibleTo(actor, body, { action, resource }) {
+      // Any other request is refused to a guest. It may also be about a stack that does not belong to the sender's team yet.
+      if (!roleAllows('guest', action)) return body;
       if (platform.access.may(actor, 'config.read', { type: 'mesh' })) return body;
       const mayRead = (stack: string) => platform.access.may(actor, 'config.read', { type: 'stack', stack });
-      return hideConfig(body, mayRead, 'stack' in resource && resource.stack !== undefined && mayRead(resource.stack));
+      const subject = parentOf(resource) ?? resource;
+      if ('stack' in subject && subject.stack !== undefined) return mayRead(subject.stack) ? body : guestView(body);
+      return hideConfig(body, { mayRead, isMeshGuest: actor.role === 'guest' });
     },
   };
 }

@@ -1,7 +1,7 @@
 import { Turn } from './actions/action.ts';
 import { actions } from './actions/index.ts';
 import { ContainerWatch } from './checks/containers.ts';
-import { browseAsOutsider, checkLog } from './checks/responses.ts';
+import { browseAsGuest, browseAsOutsider, checkLog } from './checks/responses.ts';
 import { watchQuietStacks } from './checks/settled.ts';
 import { Visitors } from './checks/visitors.ts';
 import { cleanUp } from './clean-up.ts';
@@ -67,6 +67,7 @@ async function playPhases(run: Run, steps: readonly Step[], { lastPhase, onProgr
     repeat(LOOK_MS / 4, () => visitors.write()),
     repeat(LOOK_MS * 5, async () => onProgress?.(journal.outcome())),
     repeat(BROWSE_MS, () => browseAsOutsider(run)),
+    repeat(BROWSE_MS, () => browseAsGuest(run)),
     repeat(LOOK_MS * 6, watchQuietStacks(run)),
   ]);
   const playing = async () => {

@@ -47,7 +47,7 @@ export const isTemporary = (stack: string): boolean => !stacks.some((name) => na
 export function releaseOf(name: string, dice: Dice, { features }: Layout): Release {
   if (!features.includes('crashes') || !dice.chance('crashes', 0.3)) return { name };
   const seconds = dice.pick('seconds until the crash', [0, 3, 12, 25]);
-  return { name: `${name}-crash`, command: ['sh', '-c', `sleep ${seconds}; exit 1`] };
+  return { name: `${name}-crash`, command: ['sh', '-c', `sleep ${seconds}; exit 1`, VALUE_MARK] };
 }
 
 /** Returns the volume to which a replica writes its rows. A database changes its volume, so its own name stands for it. */
@@ -68,6 +68,7 @@ export function specOf(app: string, release: Release, dice: Dice, { features, wo
     memoryBytes: 16 * MiB,
     stopGraceMs: 1_000,
     env: { RELEASE: release.name, TOKEN: VALUE_MARK },
+    labels: { token: VALUE_MARK },
     command: release.command,
     allowWorkers: (workers > 0 && dice.chance('on workers', 0.7)) || undefined,
     networks:
@@ -94,6 +95,8 @@ export function filesOf(release: Release, dice: Dice, layout: Layout, isBuilt = 
     stop_grace_period: '1s',
     // biome-ignore lint/suspicious/noTemplateCurlyInString: Compose interpolates it
     environment: { RELEASE: release.name, TOKEN: '${TOKEN:-none}' },
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: Compose interpolates it
+    labels: { token: '${TOKEN:-none}' },
     ...settings,
     'x-shoal': { allowWorkers, ...own },
   });

@@ -17,6 +17,7 @@ import { resolveTime } from '../http/resolve-time.ts';
 import type { Routes } from '../http/route-context.ts';
 import { eventStream, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { EventsApi } from './api.ts';
+import { matchesEvent } from './event-filter.ts';
 import { eventSeverity } from './event-severity.ts';
 
 const time = (description: string) =>
@@ -106,12 +107,18 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
 
 const withSeverity = (event: Event): Event => ({ ...event, severity: eventSeverity(event) });
 
-const filterOf = (request: FastifyRequest, { since, until, ...filter }: NonNullable<Filter>): Filter => ({
-  ...filter,
-  isVisible: ({ stack }) => request.may('read', stack === undefined ? { type: 'mesh' } : { type: 'stack', stack }),
-  ...(since === undefined ? {} : { since: resolveTime(since, Date.now()) }),
-  ...(until === undefined ? {} : { until: resolveTime(until, Date.now()) }),
-});
+function filterOf(request: FastifyRequest, { since, until, text, ...filter }: NonNullable<Filter>): Filter {
+  // A search in the stored message would reveal its hidden parts, letter by letter.
+  const hasText = matchesEvent({ text });
+  const mayRead = ({ stack }: Event) =>
+    request.may('read', stack === undefined ? { type: 'mesh' } : { type: 'stack', stack });
+  return {
+    ...filter,
+    isVisible: (event) => mayRead(event) && (text === undefined || hasText(request.redact(event) as Event)),
+    ...(since === undefined ? {} : { since: resolveTime(since, Date.now()) }),
+    ...(until === undefined ? {} : { until: resolveTime(until, Date.now()) }),
+  };
+}
 
 /** Events arrive out of order when clocks differ. An event is still sent if at most this many later ones arrived before it. */
 const LATE_EVENTS_MAX = 256;

@@ -9,14 +9,19 @@ import type { Api } from './typed.ts';
 /** What a caller needs in order to use a route. `public` routes need no API token. */
 export type RoutePermission = { readonly action: AccessAction; readonly resource: ResourceType } | 'public';
 
+interface NeededPermission {
+  readonly action: AccessAction;
+  readonly resource: Resource;
+}
+
 /** Decides what an actor may do and see. The `access` module provides it. */
 export interface AccessPolicy {
   may(actor: Actor, action: AccessAction, resource: Resource): boolean;
   /** @throws ShoalError forbidden, not-found */
   authorize(actor: Actor, action: AccessAction, resource: Resource): void;
   tenantOf(actor: Actor): Tenant;
-  /** Hides the fields of a body that the actor may not see. `resource` is what the request is about. */
-  visibleTo(actor: Actor, body: unknown, resource: Resource): unknown;
+  /** Hides the fields of a body that the actor may not see. `needed` is the permission of the request. */
+  visibleTo(actor: Actor, body: unknown, needed: NeededPermission): unknown;
 }
 
 declare module 'fastify' {
@@ -60,8 +65,9 @@ export function registerPermissions(app: Api, policy: AccessPolicy): void {
     return policy.tenantOf(actorOf(this));
   });
   app.decorateRequest('redact', function (body) {
-    if (this.actor === undefined) return body;
-    return policy.visibleTo(this.actor, body, permissionOf(this)?.resource ?? { type: 'mesh' });
+    const needed = permissionOf(this);
+    if (this.actor === undefined || needed === undefined) return body;
+    return policy.visibleTo(this.actor, body, needed);
   });
   app.addHook('onRoute', ({ method, url, config }) => {
     if (config?.permission === undefined) throw new Error(`${method} ${url} states no permission`);
@@ -70,7 +76,10 @@ export function registerPermissions(app: Api, policy: AccessPolicy): void {
     const needed = permissionOf(request);
     if (needed !== undefined) request.authorize(needed.action, needed.resource);
   });
-  app.addHook('preSerialization', async (request, _reply, body) => request.redact(body));
+  // The response to an invalid request quotes only that request.
+  app.addHook('preSerialization', async (request, reply, body) =>
+    reply.statusCode === 400 ? body : request.redact(body),
+  );
 }
 
 /** Returns the items that belong to stacks that the sender may read. */
@@ -80,9 +89,7 @@ export const inReadableStacks = <T extends { readonly stack: string }>(
 ): T[] => items.filter(({ stack }) => request.may('read', { type: 'stack', stack }));
 
 /** Returns the permission that a request needs, or undefined for a public route or an unknown path. */
-export function permissionOf(
-  request: FastifyRequest,
-): { readonly action: AccessAction; readonly resource: Resource } | undefined {
+export function permissionOf(request: FastifyRequest): NeededPermission | undefined {
   const { permission } = request.routeOptions.config;
   if (permission === undefined || permission === 'public') return undefined;
   return { action: permission.action, resource: resourceOf(permission.resource, request) };

@@ -13,7 +13,6 @@ import {
 } from '../../../protocol/schemas/stacks/stack.ts';
 import { RevisionDiff, StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import { StackChange } from '../../../protocol/schemas/workloads/stack.ts';
-import { HIDDEN } from '../../foundation/access/core/hide-config.ts';
 import { actorOf, run, sendItem } from '../../foundation/http/command.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
 import { requires } from '../../foundation/http/permission.ts';
@@ -64,12 +63,7 @@ export const stackRoutes: Routes<StacksPlatform> = (app, { platform }) => {
     (request, reply) => {
       const { stack } = request.params;
       const found = platform.stacks.get(stack);
-      const mayRead = request.may('config.read', { type: 'stack', stack });
-      const overrides = platform.stacks
-        .overrides(stack)
-        .map((each) =>
-          mayRead ? each : { ...each, ...(each.from && { from: HIDDEN }), ...(each.to && { to: HIDDEN }) },
-        );
+      const overrides = platform.stacks.overrides(stack);
       return sendItem(reply, found && { ...found, item: { ...found.item, overrides } }, notFound(stack));
     },
   );

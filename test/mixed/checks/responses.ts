@@ -47,6 +47,23 @@ export function checkLog(journal: Journal, host: string, level: string, text: st
   if (bug !== undefined) journal.fail('no defect', bug.replace(/\s+at .*/, ''), `${host}: ${text}`);
 }
 
+/** Reads what a guest may. Each response is searched for the value that variables, labels and commands have. */
+export async function browseAsGuest(run: Run): Promise<void> {
+  if (!run.tokens.has('gus')) return;
+  const gus = run.client('gus', run.admin().host);
+  const dice = run.dice.of(`guest ${run.journal.elapsedMs()}`);
+  const params = { stack: dice.pick('stack', stacks), app: dice.pick('app', ['web', 'api']), from: 1, to: 2 };
+  // Other steps change his roles, and can make him a developer.
+  const me = await gus.get('getMe');
+  if (me === undefined || me.actions.includes('config.read')) return;
+  const ofMesh = ['listStacks', 'listContainers', 'listOperations', 'listEvents', 'listRuns'] as const;
+  for (const name of ['listVersions', dice.pick('read', ['getStack', 'diffVersions', ...ofMesh])] as const) {
+    const text = JSON.stringify(await gus.send(name, { params }));
+    if (text.includes(VALUE_MARK) && (await gus.get('getMe'))?.actions.includes('config.read') === false)
+      run.journal.fail('no leak', `a guest reads a value in ${name}`, around(text, VALUE_MARK));
+  }
+}
+
 /** Reads the events as the mesh admin. As a user of another team, it tries to read and to delete a stack. */
 export async function browseAsOutsider(run: Run): Promise<void> {
   const admin = run.admin();

@@ -1,40 +1,98 @@
+import { fromDetail, toDetail } from '../../../../protocol/messages/message.ts';
+import { isMessage, type Message } from '../../../../protocol/messages/template.ts';
+import { isGuestField, isGuestParam } from './guest-fields.ts';
+
 /** Replaces a value that the actor may not see. */
 export const HIDDEN = '(hidden)';
-/** Replaces the digest of a file, and still matches its schema. */
-const HIDDEN_DIGEST = '0'.repeat(64);
-/** Matches the `path` of a `VersionChange` that is about one environment variable. */
-const VARIABLE_POINTER = /\/env\/[^/]+$/;
 
-/** An inline Dockerfile can contain the values of a stack's variables. */
-const HIDDEN_TEXTS = ['specHash', 'dockerfileInline'];
+/** The fields with the English text of a message, and those with its coded form. */
+const messageFields = [
+  ['detail', 'codedDetail'],
+  ['message', 'codedMessage'],
+  ['why', 'codedWhy'],
+  ['stopFirst', 'codedStopFirst'],
+] as const;
 
-const isDigest = (key: string, parent: object) => key === 'inputHash' || (key === 'sha256' && 'sizeBytes' in parent);
+type Fields = Readonly<Record<string, unknown>>;
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null;
+const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
 
 const mapValues = (object: object, change: (key: string, value: unknown) => unknown) =>
   Object.fromEntries(Object.entries(object).map(([key, value]) => [key, change(key, value)]));
 
-/**
- * Hides the values of environment variables and build arguments, and the hashes with which a guess of a value or a file could be confirmed.
- * It goes by field names at any depth, so that a route that returns a spec is covered without doing anything.
- *
- * @param mayRead says whether the configuration of a stack may be shown. The nearest enclosing `stack` field names the stack.
- * @param isReadable applies outside any such field
- */
-export function hideConfig(body: unknown, mayRead: (stack: string) => boolean, isReadable: boolean): unknown {
-  if (Array.isArray(body)) return body.map((item) => hideConfig(item, mayRead, isReadable));
+interface Reader {
+  /** Says whether the configuration of a stack may be shown. */
+  readonly mayRead: (stack: string) => boolean;
+  /** A mesh guest also gets the messages of hosts and of the mesh, which can quote those of any stack. */
+  readonly isMeshGuest: boolean;
+}
+
+/** Finds the parts of a response that belong to a stack, and gives the guest's view of those whose configuration may not be shown. */
+export function hideConfig(body: unknown, reader: Reader): unknown {
+  if (Array.isArray(body)) return body.map((item) => hideConfig(item, reader));
   if (!isObject(body)) return body;
-  const stack = typeof body.stack === 'string' ? body.stack : undefined;
-  if (stack !== undefined && mayRead(stack)) return body;
-  if (stack === undefined && isReadable) return mapValues(body, (_key, value) => hideConfig(value, mayRead, true));
-  const isVariableChange = typeof body.path === 'string' && VARIABLE_POINTER.test(body.path);
-  return mapValues(body, (key, value) => {
-    if (value === undefined) return undefined;
-    if ((key === 'env' || key === 'requestHeaders' || (key === 'args' && !Array.isArray(value))) && isObject(value))
-      return mapValues(value, () => HIDDEN);
-    if (HIDDEN_TEXTS.includes(key) || (isVariableChange && (key === 'from' || key === 'to'))) return HIDDEN;
-    return isDigest(key, body) ? HIDDEN_DIGEST : hideConfig(value, mayRead, false);
+  const stack = 'revisions' in body ? body.name : body.stack;
+  if (typeof stack === 'string') return reader.mayRead(stack) ? body : guestView(body);
+  // A label or a parameter can be called `stack` too.
+  const isLeaf = (key: string) => key === 'labels' || key === 'params';
+  const shown = mapValues(body, (key, value) => (isLeaf(key) ? value : hideConfig(value, reader)));
+  return reader.isMeshGuest ? { ...shown, ...messagesOf(body) } : shown;
+}
+
+/**
+ * Returns what a guest sees of something in a stack: the texts that `guest-fields.ts` lists, and all numbers, flags and keys.
+ * The shape stays the same, so clients need no second type.
+ */
+export function guestView(value: unknown, path: readonly string[] = ['$']): unknown {
+  if (Array.isArray(value)) return value.map((item) => guestView(item, path));
+  if (!isObject(value)) return value;
+  if (path.at(-1) === 'changes') return changeView(value);
+  const shown = mapValues(value, (key, part) => {
+    const at = key === 'items' ? ['$'] : [...path, key];
+    return key === 'items' || isGuestField(at) ? guestView(part, at) : hideTexts(part);
   });
+  return { ...shown, ...messagesOf(value) };
+}
+
+function hideTexts(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(hideTexts);
+  if (isObject(value)) return mapValues(value, (_key, part) => hideTexts(part));
+  return typeof value === 'string' ? HIDDEN : value;
+}
+
+/** Shows a `VersionChange` like the field of the spec that it points to. */
+function changeView({ path, ...sides }: Fields): Fields {
+  const pointer = String(path);
+  const field = pointer.replace(/^\/(sidecars|initContainers)\/[^/]+/, '').split('/');
+  const at = ['$', 'spec', ...field.slice(1)];
+  const isShown = at.every((_, index) => index === 0 || isGuestField(at.slice(0, index + 1)));
+  return {
+    path: field[1] === 'files' ? pointer.replace(/[^/]+$/, HIDDEN) : pointer,
+    ...mapValues(sides, (_side, value) => (isShown ? guestView(value, at) : hideTexts(value))),
+  };
+}
+
+/** Writes the messages of an object again, from their code and the listed parameters. One without a known code is hidden. */
+function messagesOf(object: Fields): Fields {
+  const entries = messageFields.flatMap(([textField, codedField]) => {
+    const [detail, coded] = [object[textField], object[codedField]];
+    if (typeof detail !== 'string') return [];
+    const shown = toDetail(messageView(fromDetail({ detail, codedDetail: isMessage(coded) ? coded : undefined })));
+    return [
+      [textField, shown.detail],
+      [codedField, shown.codedDetail],
+    ];
+  });
+  return Object.fromEntries(entries);
+}
+
+function messageView({ code, params }: Message): Message {
+  const shown = Object.entries(params).map(([name, param]) => {
+    const view = (item: string | number | Message) => {
+      if (typeof item === 'object') return messageView(item);
+      return typeof item === 'number' || isGuestParam(code, name) ? item : HIDDEN;
+    };
+    return [name, typeof param !== 'object' || 'code' in param ? view(param) : param.map(view)];
+  });
+  return { code, params: Object.fromEntries(shown) };
 }

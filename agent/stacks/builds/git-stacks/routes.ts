@@ -40,12 +40,7 @@ export const gitStackRoutes: Routes<GitStacksApi & CatalogApi> = (app, { platfor
         response: withStack,
       },
     },
-    (request) => {
-      const { stack } = request.params;
-      const gitStack = platform.gitStacks.get(stack);
-      const { compose: _compose, dockerfiles: _dockerfiles, ...settings } = gitStack.settings;
-      return request.may('config.read', { type: 'stack', stack }) ? gitStack : { ...gitStack, settings };
-    },
+    (request) => platform.gitStacks.get(request.params.stack),
   );
 
   app.put(

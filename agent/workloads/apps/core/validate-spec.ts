@@ -39,13 +39,13 @@ export function validateSpec(spec: VersionSpec, stackDefaultMemoryBytes: number 
     ...validateAffinity(spec),
     ...validateSpread(spec),
     ...validateLabels(spec),
+    ...validateNotHidden(spec),
   ];
 }
 
 /** Validates the fields that the main container has in common with sidecars and init containers. */
 const validateContainer = (spec: VersionSpec): FieldError[] => [
   ...validateImage(spec),
-  ...validateEnv(spec),
   ...validateContainerOptions(spec),
   ...validateMounts(spec),
   ...validateFilePaths(spec),
@@ -98,14 +98,13 @@ function validateImage({ image }: VersionSpec): FieldError[] {
   return [{ pointer: '/spec/image', detail: msg('apps.field-invalid-image') }];
 }
 
-/** A spec that a guest exported has placeholders instead of its environment values. */
-function validateEnv({ env = {} }: VersionSpec): FieldError[] {
-  return Object.keys(env)
-    .filter((name) => env[name] === HIDDEN)
-    .map((name) => ({
-      pointer: `/spec/env/${pointerPart(name)}`,
-      detail: msg('apps.field-hidden-value', { value: HIDDEN }),
-    }));
+/** A spec that a guest exported has placeholders. Shoal itself puts one in a Traefik label that had a password hash. */
+function validateNotHidden(value: unknown, pointer = '/spec'): FieldError[] {
+  if (value === HIDDEN) return [{ pointer, detail: msg('apps.field-hidden-value', { value: HIDDEN }) }];
+  if (typeof value !== 'object' || value === null) return [];
+  return Object.entries(value)
+    .filter(([key]) => !/^traefik\./i.test(key))
+    .flatMap(([key, part]) => validateNotHidden(part, `${pointer}/${pointerPart(key)}`));
 }
 
 const protocolOf = (port: PortSpec): string => port.protocol ?? 'tcp';

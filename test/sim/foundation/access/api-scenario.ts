@@ -48,19 +48,47 @@ export async function createThings(
   await create('PUT', 'stacks/*/secrets/*', { value: 'secret' });
   const service = {
     image: 'test:1',
-    environment: { NAME: VARIABLE },
-    volumes: [`${VICTIM}:/data`],
+    environment: { NAME: VARIABLE, name: VARIABLE },
+    labels: { app: VARIABLE },
+    entrypoint: ['sh', '-c', 'sleep 100000', VARIABLE],
+    command: [VARIABLE],
+    user: VARIABLE,
+    group_add: [VARIABLE],
+    working_dir: `/${VARIABLE}`,
+    hostname: VARIABLE,
+    domainname: VARIABLE,
+    extra_hosts: [`${VARIABLE}:192.0.2.1`],
+    dns_search: [VARIABLE],
+    tmpfs: [`/tmp/${VARIABLE}`],
+    volumes: [`${VICTIM}:/data/${VARIABLE}`],
     'x-shoal': { metrics: 9_090 },
   };
   const compose = { services: { [VICTIM]: service, web: { image: 'test:1' } }, volumes: { [VICTIM]: {} } };
   const operation = await create('PUT', 'stacks/*', {
     compose: { files: { 'compose.yaml': JSON.stringify(compose) } },
   });
-  const route = await create('POST', 'stacks/*/apps/*/routes', { host: `${VICTIM}.test`, targetPort: 80 });
+  const check = { http: { port: 80, path: `/${VARIABLE}`, host: VARIABLE, bodyIncludes: VARIABLE } };
+  const container = { image: 'test:1', command: [VARIABLE], files: [{ path: `/${VARIABLE}`, content: VARIABLE }] };
+  await create('POST', 'stacks/*/apps/*/versions', {
+    spec: {
+      ...container,
+      description: VARIABLE,
+      health: { command: [VARIABLE] },
+      roles: [{ name: 'primary', ...check }],
+      sidecars: [{ name: 'side', ...container }],
+    },
+  });
+  const route = await create('POST', 'stacks/*/apps/*/routes', {
+    host: `${VICTIM}.test`,
+    targetPort: 80,
+    options: { policies: [{ requestHeaders: { token: VARIABLE }, responseHeaders: { name: VARIABLE } }] },
+  });
   await create('PUT', 'stacks/*/apps/web/deployments/default/autoscaler', { max: 2, cpuPercent: 80 });
   await create('PUT', 'stacks/*/volumes/*/schedule', { schedule: { expression: '@daily' }, keep: 1 });
   await create('POST', 'stacks/*/volumes/*/snapshots');
-  await create('POST', 'stacks/*/apps/job/runs', { spec: { image: 'test:1' } });
+  await create('POST', 'stacks/*/apps/job/runs', {
+    spec: { image: 'test:1', command: ['sh', '-c', `echo ${VARIABLE}; exit 1`] },
+  });
   await create('PUT', 'notification-channels/*?team=*', { url: `https://${VICTIM}.test/hook` });
   const git = { url: 'https://git.test/app.git' };
   mesh.git.repository(git.url).commit({ Dockerfile: 'FROM scratch' });
@@ -81,7 +109,7 @@ export async function createThings(
     action: 'pause',
     number: '1',
     from: '1',
-    to: '1',
+    to: '2',
     repository: `${VICTIM}%2Fapp`,
     container: platform.containers({ app: VICTIM })[0]?.id,
     snapshot: platform.snapshots.list(VICTIM, undefined)[0]?.id,

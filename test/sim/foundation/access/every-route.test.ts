@@ -5,7 +5,7 @@ import type { Actor } from '../../../../agent/foundation/catalog/core/permission
 import type { Api } from '../../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { verbatim } from '../../../../protocol/messages/message.ts';
+import { msg, verbatim } from '../../../../protocol/messages/message.ts';
 import openApi from '../../../../protocol/openapi.json' with { type: 'json' };
 import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -127,9 +127,22 @@ it('does not name the owner of a container or an operation in a refusal', () => 
   expect(routesOf(byId.filter(({ text }) => text.includes(VICTIM)))).toEqual([]);
 });
 
-it('shows variables only to developers and admins', () => {
-  const seenBy = new Set(attempts.filter(({ text }) => text.includes(VARIABLE)).map(({ caller }) => caller));
-  expect([...seenBy]).toEqual(['developer', 'team-admin', 'mesh-admin']);
+it('shows the values in a spec only to developers and admins', () => {
+  // Guests may read what an app prints.
+  const showing = attempts.filter(({ route, text }) => text.includes(VARIABLE) && !route.endsWith('/logs'));
+  expect(routesOf(showing.filter(({ caller }) => caller.endsWith('guest')))).toEqual([]);
+  expect(new Set(showing.map(({ caller }) => caller))).toEqual(new Set(['developer', 'team-admin', 'mesh-admin']));
+});
+
+it('lets only developers search the parts of events that a guest does not see', async () => {
+  const message = msg('terminal.shell-opened', { container: 'web', command: VARIABLE });
+  mesh.host(1).services.events.record({ kind: 'shell.opened', message, stack: VICTIM });
+  await mesh.advance(1_000);
+  const search = async (caller: Caller, text: string) =>
+    JSON.parse((await send(caller, 'GET', `/v1/events?kind=shell.opened&text=${text}`)).text).items;
+  expect(await search('developer', VARIABLE)).toHaveLength(1);
+  expect(await search('team-guest', VARIABLE)).toEqual([]);
+  expect(await search('team-guest', 'in+web')).toMatchObject([{ message: 'Opened a shell in web: (hidden)' }]);
 });
 
 it('lets guests and other teams change nothing', () => {

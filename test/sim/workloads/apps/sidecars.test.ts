@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hideConfig } from '../../../../agent/foundation/access/core/hide-config.ts';
+import { guestView } from '../../../../agent/foundation/access/core/hide-config.ts';
 import { diffVersions } from '../../../../agent/workloads/apps/core/version-diff.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -87,7 +87,7 @@ it("keeps a sidecar's digest in an upgrade of the main image, checks its secrets
     const versions = platform.versions('team', 'web');
     const seen = [versions, versions.map((version) => diffVersions(versions[0] ?? version, version))];
     expect(JSON.stringify(seen)).toContain('hunter2');
-    expect(JSON.stringify([hideConfig(seen, () => false, false), engine.containers])).not.toContain('hunter2');
+    expect(JSON.stringify([guestView(seen), engine.containers])).not.toContain('hunter2');
 
     const sidecars = [{ ...extra('tail', 'true'), secrets: [{ name: 'missing' }] }];
     await expect(mesh.run(1, deployOf('web', 1, { sidecars }))).rejects.toMatchObject({

@@ -15,15 +15,18 @@ describe('the network fields of a spec', () => {
   });
 });
 
-it('refuses the placeholder that guests see as an environment value, in every container', () => {
+it('refuses the placeholder that guests see in any field of every container', () => {
   const container = { image: 'nginx', env: { A: '(hidden)', B: 'not (hidden)' } };
   const spec = {
     ...container,
+    health: { command: ['(hidden)'] },
+    labels: { 'traefik.users': '(hidden)' },
     initContainers: [{ name: 'init', ...container }],
     sidecars: [{ name: 'side', ...container }],
   };
   expect(validateSpec(spec, 1).map(({ pointer }) => pointer)).toEqual([
     '/spec/env/A',
+    '/spec/health/command/0',
     '/spec/initContainers/0/env/A',
     '/spec/sidecars/0/env/A',
   ]);
