@@ -14,8 +14,6 @@ export const http = {
   'http.console-file-not-found': 'The console has no file {name}.',
   'http.stopping': 'This member is stopping. Use another member.',
   'http.token-revoked': 'The API token was revoked.',
-  'http.too-many-streams':
-    'This member has too many open streams (limit: {max}, half of that for guests). Use another member.',
   'http.invalid-cursor': 'The cursor must be the nextCursor of a previous page.',
   'http.route-not-found': 'No route matches {method} at this path. See /v1/openapi.json for all routes.',
   'http.url-too-long': 'The URL is longer than {max} characters.',

@@ -35,7 +35,7 @@ export const hostLimits: Readonly<Record<string, string>> = {
   'agent/inspection/logs/forwarding/log-forwarding.ts': 'logForward.spoolBytes',
   'agent/daemon/config.ts': 'logHistoryBytes',
   'agent/inspection/logs/history/history-source.ts': 'logSearches',
-  'agent/inspection/logs/reader-limit.ts': 'logStreams',
+  'agent/inspection/logs/log-source.ts': 'logStreams',
   'agent/foundation/mesh/call-slots.ts': 'callsPerPeer',
   'agent/health/notifications/alerts/host-monitor.ts': 'alert.perHost alert.routesPerHost',
   'agent/inspection/metrics/history-store.ts': 'metricsFiles',

@@ -38,7 +38,7 @@ export interface DatabasesApi {
       name: string,
       id: string,
       file: AsyncIterable<Uint8Array>,
-      signal: AbortSignal,
+      context: Pick<CommandContext, 'actor'> & { readonly signal: AbortSignal },
     ): Promise<void>;
   };
 }

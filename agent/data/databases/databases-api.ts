@@ -79,10 +79,10 @@ export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): Datab
         }
       })();
     },
-    async upload(stack, name, id, file, signal) {
+    async upload(stack, name, id, file, { actor, signal }) {
       const operation = databaseOperationOf(records, find(stack, name));
       if (operation?.id !== id) throw new ShoalError('conflict', msg('databases.not-waiting', { id }));
-      await uploads.send(operation, file, signal);
+      await uploads.send(operation, file, deps.access.tenantOf(actor, stack), signal);
     },
   };
   return { databases };

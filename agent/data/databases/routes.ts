@@ -189,7 +189,8 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
     },
     async (request, reply) => {
       const { stack, database, operation: id } = request.params;
-      await platform.databases.upload(stack, database, id, uploadOf(request, reply), untilClosed(reply));
+      const context = { actor: actorOf(request), signal: untilClosed(reply) };
+      await platform.databases.upload(stack, database, id, uploadOf(request, reply), context);
       const operation = platform.operation(id);
       if (operation === undefined) throw new ShoalError('not-found', msg('operations.not-found', { id }));
       return reply.code(202).header('location', `/v1/operations/${id}`).send(operation);

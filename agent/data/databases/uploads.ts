@@ -3,7 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import type { DatabaseOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
+import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../../foundation/mesh/byte-streams.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
@@ -28,11 +28,11 @@ export interface Slot {
 
 /** Passes an uploaded file from the member that receives it to the steward that performs the import. */
 export class Uploads {
-  readonly #deps: Pick<DatabasesDeps, 'records' | 'calls' | 'view'>;
+  readonly #deps: Pick<DatabasesDeps, 'calls' | 'view'>;
   readonly #limit = new SharedLimit('database-dumps', UPLOADS_MAX);
   readonly #slots = new Map<string, (file: Bytes) => Promise<void>>();
 
-  constructor(deps: Pick<DatabasesDeps, 'records' | 'calls' | 'view'>) {
+  constructor(deps: Pick<DatabasesDeps, 'calls' | 'view'>) {
     this.#deps = deps;
     deps.calls.serveStream(uploadStream, ({ operationId }) => (stream) => {
       const answer = async function* (uploads: Uploads) {
@@ -66,7 +66,7 @@ export class Uploads {
   }
 
   /** Resolves when the steward has read the whole file. @throws ShoalError conflict, or why the import has failed */
-  async send({ id, stack }: DatabaseOperationRecord, body: Bytes, signal: AbortSignal): Promise<void> {
+  async send({ id, stack }: DatabaseOperationRecord, body: Bytes, tenant: Tenant, signal: AbortSignal): Promise<void> {
     const file = (async function* () {
       try {
         yield* body;
@@ -74,9 +74,9 @@ export class Uploads {
         throw new ShoalError('host-unreachable', msg('mesh.broken-off'), { cause });
       }
     })();
-    const { records, calls, view } = this.#deps;
+    const { calls, view } = this.#deps;
     const steward = view.stewardOf(stewardKeyOf(stack)) ?? calls.hostId;
-    const { release } = this.#limit.take(tenantOfStack(records, stack));
+    const { release } = this.#limit.take(tenant);
     try {
       if (steward === calls.hostId) await this.#deliver(id, file);
       else

@@ -158,18 +158,15 @@ export class EventStreams {
     };
   }
 
-  /** Enforces the stream limit, of which guests may use half. Also catches a token that was revoked after authentication. */
+  /** Enforces the stream limit. Also catches a token that was revoked after authentication. */
   #checkCanOpen(request: FastifyRequest): void {
     const { actor } = request;
     if (this.#isClosed) throw new ShoalError('not-ready', msg('http.stopping'));
     if (actor !== undefined && this.#platform.isRevoked(actor)) {
       throw new ShoalError('unauthenticated', msg('http.token-revoked'));
     }
-    const guests = () => [...this.#open.values()].filter((other) => other.actor?.role === 'guest').length;
     const tenant = actor && request.tenant();
     if (!this.#limit.hasRoomFor(tenant)) throw new ShoalError('rate-limited', this.#limit.refusalOf(tenant));
-    if (actor?.role !== 'guest' || guests() < limits.apiStreams / 2) return;
-    throw new ShoalError('rate-limited', msg('http.too-many-streams', { max: limits.apiStreams }));
   }
 }
 

@@ -1,8 +1,16 @@
 import type { Socket } from 'node:net';
 import { limits } from '../../../protocol/limits.ts';
+import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import { ConnectionLimit } from '../lib/connection-limit.ts';
 import { type LimitSlot, SharedLimit } from '../lib/shared-limit.ts';
 import type { Api } from './typed.ts';
+
+declare module 'fastify' {
+  interface FastifyReply {
+    /** Counts the connection towards a share until the response ends. Only a public route calls it. @throws ShoalError rate-limited */
+    countFor(tenant: Tenant): void;
+  }
+}
 
 /**
  * Limits the connections. Only an authenticated request protects its connection from being closed for a new one, and it counts
@@ -21,17 +29,20 @@ export function limitConnections(app: Api): void {
     });
     return slots;
   };
-  app.addHook('onRequest', async (request, reply) => {
-    const { actor, socket } = request;
-    if (actor === undefined || socket.destroyed) return;
-    const slot = limit.take(request.tenant());
+  app.decorateReply('countFor', function (tenant) {
+    const { socket } = this.request;
+    if (socket.destroyed) return;
+    const slot = limit.take(tenant);
     const slots = (slotsBySocket.get(socket) ?? watch(socket)).add(slot);
     const endHold = connections.hold(socket);
-    reply.raw.once('close', () => {
+    this.raw.once('close', () => {
       slots.delete(slot);
       slot.release();
       endHold();
     });
+  });
+  app.addHook('onRequest', async (request, reply) => {
+    if (request.actor !== undefined) reply.countFor(request.tenant());
   });
   // A WebSocket route checks its ticket before the upgrade. On any other route, the WebSocket is closed immediately.
   app.websocketServer.on('connection', (socket, request) => {

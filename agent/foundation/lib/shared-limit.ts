@@ -2,14 +2,14 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostLimitName } from '../../../protocol/messages/host-limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
-import { shareOf } from './core/share.ts';
+import { isDivided, shareOf } from './core/share.ts';
 
 const NAMED_USERS_MAX = 3;
 /** Stands for the agent itself, and for a request without a tenant. */
 const unknownTenant: Tenant = { teams: [], isAdmin: false, teamCount: 0 };
 
 interface SharedLimitOptions {
-  /** A limit for each user, which also applies to mesh admins and in a mesh with one team. */
+  /** A limit for each user, which also applies to mesh admins. */
   readonly perUser?: number;
   /** Something else limits the total, so only shares are enforced. */
   readonly hasOuterLimit?: boolean;
@@ -58,6 +58,11 @@ export class SharedLimit {
     return { release, [Symbol.dispose]: release };
   }
 
+  /** Takes a slot until the signal aborts. @throws ShoalError rate-limited */
+  takeUntil(signal: AbortSignal, tenant?: Tenant): void {
+    if (!signal.aborted) signal.addEventListener('abort', this.take(tenant).release, { once: true });
+  }
+
   /** Explains why there is no room. Only a mesh admin learns the names of users outside their own team. */
   refusalOf(tenant = unknownTenant): Message {
     const reached = this.#reachedLimit(tenant);
@@ -83,23 +88,24 @@ export class SharedLimit {
 
   #reachedLimit(tenant: Tenant): 'total' | 'team' | 'user' | undefined {
     const { perUser = Infinity, hasOuterLimit = false, adminSlots = 0 } = this.#options;
-    const { isAdmin, teamCount, user } = tenant;
+    const { isAdmin, user } = tenant;
     const [capacity, total] = [this.#capacity, this.#holders.size];
-    if (total >= capacity + (isAdmin && teamCount > 1 ? adminSlots : 0) && !hasOuterLimit) return 'total';
+    if (total >= capacity + (isAdmin && isDivided(tenant) ? adminSlots : 0) && !hasOuterLimit) return 'total';
     if (user !== undefined && this.#usedBy('user', user) >= perUser) return 'user';
-    if (isAdmin || teamCount <= 1) return undefined;
+    if (isAdmin || !isDivided(tenant)) return undefined;
     const names = this.#holderOf(tenant);
     return (['team', 'user'] as const).find((holder) => {
       const name = names[holder];
       if (name === undefined) return false;
       const used = this.#usedBy(holder, name);
-      return used >= shareOf({ capacity, usedByOthers: total - used, holder, teamCount });
+      return used >= shareOf({ capacity, usedByOthers: total - used, holder, teamCount: Infinity });
     });
   }
 
-  #holderOf({ user, teams, isAdmin, teamCount }: Tenant): Holder {
+  #holderOf(tenant: Tenant): Holder {
+    const { user, teams, isAdmin } = tenant;
     const [team = ''] = teams.toSorted((a, b) => this.#usedBy('team', a) - this.#usedBy('team', b));
-    return { user, team: isAdmin || teamCount === 0 ? undefined : team };
+    return { user, team: isAdmin || (tenant.teamCount === 0 && user === undefined) ? undefined : team };
   }
 
   #usedBy(kind: keyof Holder, name: string): number {

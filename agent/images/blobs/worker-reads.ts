@@ -64,7 +64,9 @@ export class WorkerReads {
     if (blob === undefined) throw notFound(request.digest);
     const { digest, sizeBytes } = blob;
     const teams = [workerRoleOf(records, worker)?.team ?? []].flat();
-    using _slot = this.#limit.take({ user: worker, teams, isAdmin: false, teamCount: teamCountOf(records) });
+    const teamCount = teamCountOf(records);
+    // With fewer than two teams, only the limit for each worker applies.
+    using _slot = this.#limit.take({ user: worker, teams, isAdmin: teamCount <= 1, teamCount });
     const download = localIndex.sizeOf(digest) === sizeBytes ? undefined : swarm.download(blob, signal);
     await (download?.opened ?? blobs.touch([digest]));
     const done = download?.done ?? Promise.resolve();

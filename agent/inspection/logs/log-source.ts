@@ -1,5 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { selectContainer } from '../../../protocol/extra-containers.ts';
+import { limits } from '../../../protocol/limits.ts';
 import { timestampKey } from '../../../protocol/log-position.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
@@ -7,6 +8,7 @@ import { type LogRecord, LogRequest } from '../../../protocol/schemas/inspection
 import type { Engine, LogRange } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { pause } from '../../foundation/lib/pause.ts';
+import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
 import { type Line, LineJoiner } from './core/line-joiner.ts';
@@ -16,7 +18,6 @@ import { hasText } from './has-text.ts';
 import type { HistorySource } from './history/history-source.ts';
 import type { LoggingContainer } from './history/log-sink.ts';
 import { MergedLogs } from './merged-logs.ts';
-import { ReaderLimit } from './reader-limit.ts';
 import { sendRecords } from './record-stream.ts';
 import { tailLines } from './tail-lines.ts';
 
@@ -43,7 +44,7 @@ export interface LogSourceDeps {
 /** Serves the logs of this host's containers to this member and to others. It reads from Docker on demand, and adds the lines of other sources from the history. */
 export class LogSource {
   readonly #deps: LogSourceDeps;
-  readonly #readers = new ReaderLimit('log-streams');
+  readonly #readers = new SharedLimit('log-streams', limits.logStreams);
 
   constructor(deps: LogSourceDeps) {
     this.#deps = deps;
@@ -64,7 +65,7 @@ export class LogSource {
     if (request.previous !== true && this.#find(request) === undefined) {
       throw new ShoalError('not-found', msg('logs.container-gone'));
     }
-    this.#readers.add(request, signal);
+    this.#readers.takeUntil(signal, request.tenant);
     return request.previous === true ? history.previous(request, signal) : this.#records(request, signal);
   }
 

@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { ShellRequest, ShellSession, ShellTicket } from '../../../protocol/schemas/inspection/shell.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 
@@ -22,8 +23,12 @@ export interface ShellPlatform {
   ticket(container: string, sessionId: string, actor: Actor): Promise<ShellTicket>;
   list(container: string, actor: Actor): Promise<readonly ShellSession[]>;
   close(container: string, sessionId: string, actor: Actor): Promise<ShellSession>;
-  /** Returns a stream of length-prefixed frames (`protocol/shell-frames.ts`). The ticket is the only credential. */
-  attach(container: string, sessionId: string, attach: ShellAttach): Promise<Duplex>;
+  /**
+   * Returns a stream of length-prefixed frames (`protocol/shell-frames.ts`). The ticket is the only credential.
+   *
+   * @param admit is told whose shares a valid ticket uses, and throws to refuse the connection
+   */
+  attach(container: string, sessionId: string, attach: ShellAttach, admit: (tenant: Tenant) => void): Promise<Duplex>;
 }
 
 /** What routes use of the terminal module. */

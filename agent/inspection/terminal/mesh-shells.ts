@@ -3,6 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
+import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { ShellRequest, ShellSession, ShellTicket } from '../../../protocol/schemas/inspection/shell.ts';
 import type { AccessControl } from '../../foundation/access/access-control.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
@@ -21,8 +22,8 @@ export class MeshShells implements ShellPlatform {
   readonly #find: (container: string) => Container | undefined;
   readonly #access: AccessControl;
   readonly #connections = new SharedLimit('shell-connections', CONNECTIONS_MAX, { hasOuterLimit: true });
-  /** The latest tickets of mesh admins. A connection carries no token, so any other counts for the container's team. */
-  readonly #adminTickets = new Set<string>();
+  /** The holders of the latest tickets that this member has handed out, because a connection carries no token. */
+  readonly #tenants = new Map<string, Tenant>();
 
   constructor(calls: ShellCalls, find: (container: string) => Container | undefined, access: AccessControl) {
     this.#access = access;
@@ -60,13 +61,23 @@ export class MeshShells implements ShellPlatform {
     return this.#calls.close(hostId, sessionId, this.#access.ownerOf('stack', stack));
   }
 
-  async attach(container: string, sessionId: string, attach: ShellAttach): Promise<Duplex> {
+  async attach(
+    container: string,
+    sessionId: string,
+    attach: ShellAttach,
+    admit: (tenant: Tenant) => void,
+  ): Promise<Duplex> {
     const { hostId, stack } = this.#get(container);
     // The ticket is checked first, so that a stranger cannot use a team's share.
     const stream = await this.#calls.attach(hostId, { sessionId, ...attach });
-    if (this.#adminTickets.delete(attach.ticket) || stream.destroyed) return stream;
+    const ofStack = this.#access.tenantOfStack(stack);
+    // All of a team's tickets from other members count as one user, so that asking there does not avoid the share.
+    const tenant = this.#tenants.get(attach.ticket) ?? { ...ofStack, user: `${ofStack.teams.join()}/*` };
+    this.#tenants.delete(attach.ticket);
+    if (stream.destroyed) return stream;
     try {
-      return stream.once('close', this.#connections.take(this.#access.tenantOfStack(stack)).release);
+      admit(tenant);
+      return stream.once('close', this.#connections.take(tenant).release);
     } catch (error) {
       stream.destroy();
       throw error;
@@ -76,8 +87,8 @@ export class MeshShells implements ShellPlatform {
   async #ticket({ id, hostId, stack }: Pick<Container, 'id' | 'hostId' | 'stack'>, sessionId: string, actor: Actor) {
     const tenant = this.#access.tenantOf(actor, stack);
     const issued = await this.#calls.ticket(hostId, sessionId, pathOf(id), actor, tenant);
-    if (tenant.isAdmin) this.#adminTickets.add(issued.ticket);
-    dropOldest(this.#adminTickets, limits.shells);
+    this.#tenants.set(issued.ticket, tenant);
+    dropOldest(this.#tenants, limits.apiConnections);
     return issued;
   }
 

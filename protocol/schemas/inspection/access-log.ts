@@ -97,7 +97,6 @@ export const AccessLogRequest = Type.Object({
   /** Continues an earlier read. */
   cursor: Type.Optional(AccessLogCursor),
   follow: Type.Boolean(),
-  isGuest: Type.Boolean(),
   tenant: Type.Optional(Tenant),
 });
 export type AccessLogRequest = Type.Static<typeof AccessLogRequest>;

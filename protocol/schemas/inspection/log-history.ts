@@ -8,7 +8,7 @@ const Cursors = Type.Record(
   Type.Object({ segment: Type.Integer({ minimum: 0 }), offset: Type.Integer({ minimum: 0 }) }),
 );
 
-const { since, until, tail, stream, grep, isGuest, tenant } = LogRequest.properties;
+const { since, until, tail, stream, grep, tenant } = LogRequest.properties;
 
 /** A request to a host for its part of an app's log history. */
 export const HistoryRequest = Type.Object({
@@ -27,7 +27,6 @@ export const HistoryRequest = Type.Object({
   grep,
   /** Continues an earlier search. */
   cursors: Type.Optional(Cursors),
-  isGuest,
   tenant,
 });
 export type HistoryRequest = Type.Static<typeof HistoryRequest>;

@@ -1,3 +1,5 @@
+import type { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
+
 /** The part of every limit that only mesh admins can use. */
 const ADMIN_RESERVE = 0.1;
 /** A user gets less than a team, so that one user leaves room for the rest of the team. */
@@ -11,6 +13,9 @@ interface ShareInput {
   /** The number of teams in the mesh. With fewer than two, limits are not divided. */
   readonly teamCount: number;
 }
+
+/** Checks whether a host's limits are divided for a tenant. They always are for a user, but a single team's own work has no rival. */
+export const isDivided = ({ user, teamCount }: Tenant): boolean => user !== undefined || teamCount > 1;
 
 /**
  * Returns the most that one holder may have of a shared limit: a fixed part of what the others and the reserve leave. Idle teams

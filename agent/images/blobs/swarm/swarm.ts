@@ -167,7 +167,8 @@ export class Swarm {
   #begin(blob: DownloadRequest): Download {
     const tenant = blob.repository === undefined ? undefined : tenantOfRepository(this.#deps.records, blob.repository);
     const download = new Download(blob, this.#deps.clock.monotonicMs());
-    const { release } = this.#limit.take(tenant);
+    // Any guest's pull starts downloads, so even a single team leaves room for the mesh admins, who count as one more.
+    const { release } = this.#limit.take(tenant && { ...tenant, teamCount: tenant.teamCount + 1 });
     download.done.promise.then(release, release);
     this.#downloads.set(blob.digest, download);
     this.#open(download).catch((error: unknown) => this.#end(blob.digest, download, asShoalError(error)));

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import {
   type AccessLogCursor,
@@ -8,13 +9,13 @@ import {
 } from '../../../../protocol/schemas/inspection/access-log.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { Limiter } from '../../../foundation/lib/limiter.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { defineStream } from '../../../foundation/mesh/define-call.ts';
 import { type AccessFilter, accessLineOf, LINE_FEED, type Page, scanPage } from '../core/access-lines.ts';
 import { logKeyOf } from '../core/log-keys.ts';
 import type { StoredSegment } from '../core/segment-files.ts';
 import type { SegmentStore } from '../history/segment-store.ts';
-import { ReaderLimit } from '../reader-limit.ts';
 import { sendRecords } from '../record-stream.ts';
 
 export const accessLogStream = defineStream('logs.access', { request: AccessLogRequest, timeoutMs: 5_000 });
@@ -44,7 +45,7 @@ export interface AccessSourceDeps {
 export class AccessSource {
   readonly #deps: AccessSourceDeps;
   readonly #scans = new Limiter(1);
-  readonly #readers = new ReaderLimit('access-log-streams');
+  readonly #readers = new SharedLimit('access-log-streams', limits.logStreams);
 
   constructor(deps: AccessSourceDeps) {
     this.#deps = deps;
@@ -61,7 +62,7 @@ export class AccessSource {
    */
   read(request: AccessLogRequest, signal: AbortSignal): AsyncIterable<Records> {
     if (signal.aborted) throw new ShoalError('cancelled', msg('logs.request-cancelled'));
-    this.#readers.add(request, signal);
+    this.#readers.takeUntil(signal, request.tenant);
     return this.#records(request, signal);
   }
 

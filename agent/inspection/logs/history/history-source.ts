@@ -15,10 +15,10 @@ import {
 import { dropOldest } from '../../../foundation/lib/core/drop-oldest.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { tryJson } from '../../../foundation/lib/core/try-json.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { defineStream } from '../../../foundation/mesh/define-call.ts';
 import { isKind, keyPrefixOf, later } from '../core/log-keys.ts';
-import { ReaderLimit } from '../reader-limit.ts';
 import { sendRecords } from '../record-stream.ts';
 import {
   endOf,
@@ -57,7 +57,7 @@ export interface HistorySourceDeps extends HistorySearchDeps {
 export class HistorySource {
   readonly #deps: HistorySourceDeps;
   readonly #search: HistorySearch;
-  readonly #readers = new ReaderLimit('log-searches', limits.logSearches);
+  readonly #readers = new SharedLimit('log-searches', limits.logSearches);
   readonly #listed = new Map<string, LastOutput>();
 
   constructor(deps: HistorySourceDeps) {
@@ -89,7 +89,7 @@ export class HistorySource {
     const prefix = keyPrefixOf({ ...request, ...scope, stack: this.#deps.stackIdOf(request.stack) });
     const keys = (await writer.keys()).filter((key) => key.startsWith(prefix) && !isKind(key, 'removed'));
     // A host without the app's logs does no work, so a search of the mesh takes no slot on it.
-    if (keys.length > 0 && !signal.aborted) this.#readers.add(request, signal);
+    if (keys.length > 0) this.#readers.takeUntil(signal, request.tenant);
     const end: Required<HistoryRecord>['end'] = { cursors: {}, positions: {} };
     const [parts, notices] = [[] as Part[], new Map<string, LogEntry>()];
     for (const key of keys) {

@@ -58,7 +58,6 @@ export const accessLogRoutes: Routes<LogsPlatform & IngressApi> = (app, { platfo
         ...(since !== undefined && { sinceMs: timeOf('since', since) }),
         ...(until !== undefined && { untilMs: timeOf('until', until) }),
         follow: follow === 'true',
-        isGuest: request.actor?.role !== 'admin',
         tenant: request.tenant(),
       };
       return sendEntries(streams, reply, options.follow, (signal) => platform.accessLog(options, signal));

@@ -105,7 +105,8 @@ function openShell(
     if (!Check(ShellRequest, request)) throw new ShoalError('invalid-request', msg('ssh.request-invalid'));
     const { sessionId, ticket } = await shells.open(id, request, { actor, signal });
     return {
-      attach: () => shells.attach(id, sessionId, { ticket, offset: 0 }),
+      // The SSH connection already counts for its user.
+      attach: () => shells.attach(id, sessionId, { ticket, offset: 0 }, () => {}),
       // If this fails, the container's host closes the shell as revoked or abandoned.
       close: () => void shells.close(id, sessionId, actor).catch(() => {}),
     };

@@ -118,7 +118,7 @@ export const shellRoutes: Routes<TerminalApi> = (app, { platform }) => {
       const { container, session } = request.params;
       const { ticket, offset = 0, client } = request.query;
       const attach = { ticket, offset, ...(client === undefined ? {} : { client }) };
-      const stream = await platform.shells.attach(container, session, attach);
+      const stream = await platform.shells.attach(container, session, attach, (tenant) => reply.countFor(tenant));
       // `wsHandler` is never called if the client disconnects during the upgrade, so clean up here.
       const { socket } = reply.raw;
       if (socket === null || socket.destroyed) stream.destroy();

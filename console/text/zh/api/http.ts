@@ -14,7 +14,6 @@ export const http: Record<keyof typeof english, string> = {
   'http.console-file-not-found': '控制台中没有文件 {name}。',
   'http.stopping': '此成员正在停止。请改用其他成员。',
   'http.token-revoked': '该 API 令牌已被吊销。',
-  'http.too-many-streams': '此成员打开的流过多（上限 {max}，访客为其一半）。请改用其他成员。',
   'http.invalid-cursor': '游标必须是上一页返回的 nextCursor。',
   'http.route-not-found': '此路径没有 {method} 路由。全部路由见 /v1/openapi.json。',
   'http.url-too-long': 'URL 超过 {max} 个字符。',

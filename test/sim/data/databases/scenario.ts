@@ -143,7 +143,7 @@ export class Databases {
   async import(file: AsyncIterable<Uint8Array> | undefined): Promise<string> {
     const id = await begin(this.mesh, this.other, { kind: 'database.import', ...onDb });
     await this.reaches(id, 'waiting');
-    if (file !== undefined) this.api.upload('team', 'db', id, file, context.signal).catch(() => {});
+    if (file !== undefined) this.api.upload('team', 'db', id, file, context).catch(() => {});
     return id;
   }
 

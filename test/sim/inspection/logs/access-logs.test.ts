@@ -36,7 +36,7 @@ async function request(mesh: MemoryMesh, host: number, routeId: string, target: 
 
 const optionsOf = (mesh: MemoryMesh, follow: boolean) => {
   const appUid = mesh.host(1).platform.app('team', 'web')?.item.uid ?? '';
-  return { ...web, appUid, follow, isGuest: false };
+  return { ...web, appUid, follow };
 };
 
 const summary = (entry: AccessLogEntry): string =>

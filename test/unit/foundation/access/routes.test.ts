@@ -108,7 +108,7 @@ describe('a guest', () => {
     const address = await app.listen({ port: 0, host: '127.0.0.1' });
     const gone = new AbortController();
     const stream = () => fetch(`${address}/v1/events/stream`, { headers: asGuest, signal: gone.signal });
-    const responses = await Promise.all(Array.from({ length: limits.apiStreams / 2 }, stream));
+    const responses = await Promise.all(Array.from({ length: Math.ceil((limits.apiStreams * 0.9) / 3) }, stream));
     expect(new Set(responses.map(({ status }) => status))).toEqual(new Set([200]));
     expect((await stream()).status).toBe(429);
     const admins = await ask({ url: '/v1/events/stream', payloadAsStream: true });

@@ -35,8 +35,15 @@ it('counts users without a team together', () => {
   expect(['a', 'b', 'c'].flatMap((user) => fill(limit, member(user)))).toHaveLength(45);
 });
 
-it('gives a single team everything, and frees a slot only once', () => {
-  const [limit, tenant] = [new SharedLimit('shells', 100), { ...member('ann', 'red'), teamCount: 1 }];
+it.each([0, 1])('keeps shares and the reserve in a mesh with %i teams', (teamCount) => {
+  const limit = new SharedLimit('shells', 100);
+  const teams = ['red'].slice(0, teamCount);
+  const tenants = [member('ann', ...teams), member('bob', ...teams), member('cy', ...teams), admin];
+  expect(tenants.map((tenant) => fill(limit, { ...tenant, teamCount }).length)).toEqual([30, 15, 0, 55]);
+});
+
+it("gives a single team's own work everything, and frees a slot only once", () => {
+  const [limit, tenant] = [new SharedLimit('shells', 100), { teams: ['red'], isAdmin: false, teamCount: 1 }];
   const slots = fill(limit, tenant);
   expect(slots).toHaveLength(100);
   slots[0]?.release();

@@ -41,7 +41,7 @@ describe('a stored line', () => {
 
 describe.each([false, true])("a host's log of several files (compressed: %s)", (isCompressed) => {
   const key = logKeyOf('uid');
-  const base = { stack: 'shop', appUid: 'uid', follow: false, isGuest: false };
+  const base = { stack: 'shop', appUid: 'uid', follow: false };
 
   /** Stores 3,000 lines with the times 0 to 2,999, in three files. */
   async function setUp() {
@@ -96,10 +96,11 @@ describe.each([false, true])("a host's log of several files (compressed: %s)", (
     expect(await read({ tail: 2 })).toEqual(from(2_998));
   });
 
-  it('has readers left for admins when a team has used its share', async () => {
+  it('has readers left for admins when a user has used their share', async () => {
     const { open } = await setUp();
-    for (let count = 0; count < 64; count++) open({ isGuest: true });
-    expect(() => open({ isGuest: true })).toThrow(/No more access log streams/);
+    const tenant = { user: 'gus', teams: [], isAdmin: false, teamCount: 0 };
+    for (let count = 0; count < 39; count++) open({ tenant });
+    expect(() => open({ tenant })).toThrow('gus already uses 39 of the 128 access log streams');
     expect(() => open({})).not.toThrow();
   });
 });
