@@ -41,7 +41,7 @@ export class FakeAcme implements Acme {
         return { ...failed, reason: msg('certificates.dns-challenge-failed', { name, reason: 'no TXT record' }) };
     } else if (!isValid) {
       return { ...failed, reason: msg('certificates.challenge-failed', { name, reason: 'status 404' }) };
-    }
+    } else await order.publishToken?.(value, signal);
     const nowMs = this.#clock.nowMs() + this.skewMs;
     const validity = { notBeforeMs: nowMs, notAfterMs: nowMs + this.lifetimeMs };
     return { ok: true, certificate: fakeCertificate(name, 'Fake ACME', validity) };

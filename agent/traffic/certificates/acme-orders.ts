@@ -11,6 +11,7 @@ import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Result } from '../../foundation/lib/controllers/controller.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
+import { pause } from '../../foundation/lib/pause.ts';
 import { hlcMs } from '../../foundation/mesh/core/records/hlc.ts';
 import type { Acme, AcmeOrder, AcmeOutcome } from './acme.ts';
 import type { ChallengeDnsZones, ChallengeTarget } from './challenge-dns-zones.ts';
@@ -32,6 +33,8 @@ import { issuedRecords, orderRecords, stewardKeyOf } from './records.ts';
  * time, and so does an attempt by the previous steward.
  */
 const PROPAGATION_MS = 10_000;
+/** The time in which a token reaches the proxies. One that lacks it still responds, unless the app answers every token. */
+const TOKEN_PROPAGATION_MS = 3_000;
 /** How often a name that waits looks for a new delegation or CNAME. This contacts only DNS servers, never the ACME server. */
 const DNS_POLL_MS = 60_000;
 /** Repaired DNS ends a name's back-off at most this often, so that flapping records cannot use up the account's rate limit. */
@@ -119,11 +122,16 @@ export class AcmeOrders {
     const request = { name: order.name, directory, caPem, email, accountKeyPem };
     // Stored first, so that neither a restart nor the next steward repeats the attempt before its back-off ends.
     await this.#storeOrder(order);
+    const publishToken = async (token: string, timeout: AbortSignal): Promise<void> => {
+      // Most challenges succeed without it, so a failed write does not end the order.
+      await this.#storeOrder({ ...order, token: token.slice(0, 256) }).catch(() => undefined);
+      await pause(this.#deps.clock, TOKEN_PROPAGATION_MS, timeout);
+    };
     let failure: Failure | undefined;
     for (const challenge of challenges) {
       const outcome = await (challenge === 'dns-01' && target
         ? this.#orderByDns(request, target, signal)
-        : acme.order(request, signal));
+        : acme.order({ ...request, publishToken }, signal));
       if (outcome.ok) return this.#succeed(order.name, directory, challenge, outcome.certificate);
       if (signal.aborted) return;
       failure = { ...outcome, reason: failure ? joined(failure.reason, outcome.reason) : outcome.reason };

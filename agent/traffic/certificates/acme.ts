@@ -10,6 +10,8 @@ export interface AcmeOrder {
   readonly accountKeyPem: string;
   /** Selects DNS-01 instead of HTTP-01. It resolves when the name servers answer with the TXT value. A rejection ends the order. */
   readonly publishTxt?: ((value: string, signal: AbortSignal) => Promise<void>) | undefined;
+  /** Gets the token of an HTTP-01 challenge. The server is asked to validate it when this resolves. */
+  readonly publishToken?: (token: string, signal: AbortSignal) => Promise<void>;
 }
 
 export type AcmeOutcome =

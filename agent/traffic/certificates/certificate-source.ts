@@ -23,6 +23,7 @@ export interface CertificateSource {
   served(): {
     readonly certificates: readonly ServedCertificate[];
     readonly acmeThumbprint?: string;
+    readonly acmeTokens?: readonly string[];
     /** True if ACME must validate a name even though there may be no route. */
     readonly isChallengePortNeeded?: boolean;
   };

@@ -67,6 +67,7 @@ async function obtain(library: Library, request: AcmeOrder, keyPem: string, sign
     await publishTxt?.(await client.getChallengeKeyAuthorization(challenge), signal).catch((error: unknown) => {
       throw new ChallengeError(messageOfError(error));
     });
+    if (!publishTxt) await request.publishToken?.(challenge.token, signal);
     await client.completeChallenge(challenge);
   }
   if ((await waitWhile('pending', client, order, signal)).status === 'invalid') {

@@ -16,6 +16,7 @@ import {
 } from './core/inventory.ts';
 import { usesAcme } from './core/renewal.ts';
 import { isSelfSigned } from './pem.ts';
+import { orderRecords } from './records.ts';
 
 export interface ServedCertificatesDeps {
   readonly inventory: () => Inventory;
@@ -59,10 +60,15 @@ export class ServedCertificates {
     const certificates = [...this.#decrypted.values()].filter((certificate) => certificate !== undefined);
     const acmeThumbprint = inventory.acme?.account.thumbprint;
     const isChallengePortNeeded = inventory.names.values().some((name) => usesAcme(inventory, name));
+    const acmeTokens = inventory.view
+      .list(orderRecords.prefix())
+      .flatMap(({ value }) => value.token ?? [])
+      .sort();
     const before = this.#current;
     const isSame =
       isChallengePortNeeded === (before.isChallengePortNeeded ?? false) &&
       acmeThumbprint === before.acmeThumbprint &&
+      acmeTokens.join() === (before.acmeTokens ?? []).join() &&
       certificates.length === before.certificates.length &&
       certificates.every((certificate, index) => certificate === before.certificates[index]);
     if (isSame) return result;
@@ -70,6 +76,7 @@ export class ServedCertificates {
       certificates,
       isChallengePortNeeded,
       ...(acmeThumbprint === undefined ? {} : { acmeThumbprint }),
+      ...(acmeTokens.length > 0 && { acmeTokens }),
     };
     this.changed.emit();
     return result;

@@ -92,6 +92,8 @@ export const OrderRecord = Type.Object({
   settingsAt: Timestamp,
   ...orderProgress,
   nextAttemptAt: Timestamp,
+  /** The HTTP-01 token of the running attempt. */
+  token: Type.Optional(Type.String({ maxLength: 256 })),
 });
 export type OrderRecord = Type.Static<typeof OrderRecord>;
 

@@ -18,7 +18,9 @@ export interface DesiredProxyInput {
   readonly apps: ReadonlyMap<string, NetworkApp>;
   /** By `stack/app`. */
   readonly sleepers?: ReadonlyMap<string, Sleeper>;
-  readonly tls: Pick<ProxyState, 'certificates' | 'acmeThumbprint'> & { readonly isChallengePortNeeded?: boolean };
+  readonly tls: Pick<ProxyState, 'certificates' | 'acmeThumbprint' | 'acmeTokens'> & {
+    readonly isChallengePortNeeded?: boolean;
+  };
   /** This host's address on the container network. */
   readonly gateway: string;
   /** Whether the selector matches this host. Other hosts serve only internal routes. */

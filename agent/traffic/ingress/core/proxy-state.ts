@@ -10,6 +10,8 @@ export interface ProxyState {
   readonly certificates: readonly ProxyCertificate[];
   /** The thumbprint of the mesh's ACME account. With it, every host can respond to any HTTP-01 challenge. */
   readonly acmeThumbprint?: string;
+  /** The tokens of the mesh's running orders. For any other token, the proxy asks the app first. */
+  readonly acmeTokens?: readonly string[];
   /** The peers whose `X-Forwarded-For`, `X-Forwarded-Proto` and PROXY protocol are believed. */
   readonly trustedProxies?: readonly string[];
   /** Ports that act as 80 and 443 for connections with the PROXY protocol. */

@@ -1,6 +1,7 @@
 -- The paths that the proxy answers for every name, before any route or policy.
 local policies = require("policies")
 local reply = require("reply")
+local router = require("router")
 local subrequest = require("subrequest")
 local team_sign_in = require("team-sign-in")
 
@@ -22,9 +23,9 @@ end
 --- Returns the app's response to a challenge for a certificate of its own. A protected app is not asked.
 local function own_authorization(ctx, route, token, backend)
   local path = ACME_PATH .. token
-  local is_open = route and not route.is_skipped and route.prefix == ""
-    and not policies.has(policies.covering(route, path), "allow", "deny", "basicAuth", "forwardAuth", "teamOnly")
-  if not is_open then return nil end
+  if not route or route.is_skipped then return nil end
+  if policies.has(policies.covering(route, path), "allow", "deny", "basicAuth", "forwardAuth", "teamOnly") then return nil end
+  if route.stripsPrefix then path = "/" .. path:sub(#route.prefix + 2) end
   local response = subrequest.get(ctx, backend or route.backend, path, ACME_TIMEOUT_S, function(status) return status == 200 end)
   local body = response and response.status == 200 and response.body or ""
   return body:sub(1, #token + 1) == token .. "." and body:match("^[%w_-]+%.[%w_-]+%s*$")
@@ -39,6 +40,13 @@ local function ask_unready(ctx, route, token)
   if authorization then return reply.send(200, authorization) end
 end
 
+--- The app of the default route must not get a certificate for the console, or for a name that the mesh may give to another app.
+local function may_answer(ctx)
+  local host, domain = ctx.host, ctx.state.domain
+  if ctx.is_named then return true end
+  return not router.by_name(ctx.state.certificates, host) and not (domain and host:sub(-#domain - 1) == "." .. domain)
+end
+
 local reserved_paths = {}
 
 --- Ends the request if its path is reserved. `route` is the one that would serve it, if any.
@@ -49,8 +57,10 @@ function reserved_paths.serve(ctx, path, route, serves_names)
   ctx.is_challenge = token
   if token and ctx.passthrough then return ask_unready(ctx, route, token) end
   if not (token and serves_names and ctx.state.acme_thumbprint) then return end
+  -- Some apps answer every token, so they are not asked for those of the mesh's orders.
+  local own = not ctx.state.acme_tokens[token] and may_answer(ctx) and own_authorization(ctx, route, token)
   -- Stateless HTTP-01 (RFC 8555, section 8.3): the response depends only on the token and the mesh's account key.
-  return reply.send(200, ctx.is_named and own_authorization(ctx, route, token) or token .. "." .. ctx.state.acme_thumbprint)
+  return reply.send(200, own or token .. "." .. ctx.state.acme_thumbprint)
 end
 
 --- Makes the health URL fail. Returns whether it was requested in the last minute.

@@ -54,6 +54,10 @@ local function compile(text)
   for _, passthrough in ipairs(decoded.passthroughs or {}) do
     passthroughs[passthrough.host] = passthrough
   end
+  local acme_tokens = {}
+  for _, token in ipairs(decoded.acmeTokens or {}) do
+    acme_tokens[token] = true
+  end
   local certificates = {}
   for _, certificate in ipairs(decoded.certificates) do
     for _, name in ipairs(certificate.names) do
@@ -65,6 +69,7 @@ local function compile(text)
     digest = decoded.digest,
     latency_buckets_ms = decoded.latencyBucketsMs,
     acme_thumbprint = decoded.acmeThumbprint,
+    acme_tokens = acme_tokens,
     routes = routes,
     index = router.index(list),
     certificates = certificates,

@@ -16,7 +16,8 @@ end
 
 --- Returns the host that the backend decides on. A client must not choose it, as it can on a default route or a route's own port.
 local function authority_of(ctx)
-  if ctx.is_named then return ctx.host end
+  -- An ACME challenge is asked for before the request has a route, and is for the name that was sent.
+  if ctx.is_named or not ctx.route then return ctx.host end
   local name = ctx.route.host
   if name and not name:find("^%*") then return name end
   local address = var.proxy_protocol_server_addr or var.server_addr

@@ -98,7 +98,13 @@ describe('an ACME certificate', () => {
       await addRoute(mesh, NAME);
       await addRoute(mesh, 'shop.internal');
       await setAcme(mesh, true);
+      await mesh.until(
+        'every proxy knows the token',
+        () => mesh.running.every(({ proxy }) => proxy.state?.acmeTokens),
+        60_000,
+      );
       await served(mesh, NAME, by('Fake ACME'));
+      expect(mesh.host(1).proxy.state).not.toHaveProperty('acmeTokens');
       await served(mesh, 'shop.internal', by('Shoal CA'));
       const steward = mesh.stewardOf(stewardKeyOf(NAME));
       const first = certPemOn(mesh.host(1));

@@ -171,6 +171,30 @@ it("answers an ACME challenge with the app's own response if it has one, and els
   expect(app.requests).toBe(2);
 });
 
+it("asks the app of a path or of the default route for a challenge, but not for the mesh's tokens or names", async () => {
+  const path = '/.well-known/acme-challenge';
+  const answering = (prefix: string) =>
+    world.backend(({ url = '', headers }, response) =>
+      response.end(`${url.replace(`${prefix}/`, '')}.${headers.host?.split('.')[0]}`),
+    );
+  const [app, stripped] = [backendOf(await answering(path)), backendOf(await answering(''))];
+  const routes = [
+    route('mail', app, { pathPrefix: path, redirectsToHttps: true }),
+    route('locked', app, { host: 'mail.test', policies: [{ allow: ['192.0.2.1'] }] }),
+    route('strip', stripped, { pathPrefix: path, stripsPrefix: true }),
+    route('part', app, { pathPrefix: '/api' }),
+    route('default', app, { isDefault: true }),
+  ];
+  const certificates = [certificate('console', 'console.test')];
+  await world.apply(routes, { acmeThumbprint: 'print', acmeTokens: ['mesh'], domain: 'apps.test', certificates });
+  const answer = async (name: string, token: string) => (await world.fetch(`${name}.test${path}/${token}`)).body;
+  for (const name of ['mail', 'strip', 'other']) {
+    expect(await answer(name, 'own')).toBe(`own.${name}`);
+    expect(await answer(name, 'mesh')).toBe('mesh.print');
+  }
+  for (const name of ['part', 'console', 'web.apps']) expect(await answer(name, 'own')).toBe('own.print');
+});
+
 it.each([
   { limit: 1_500, size: 1_500, isChunked: false, status: 200 },
   { limit: 1_500, size: 1_501, isChunked: false, status: 413 },
