@@ -1,5 +1,6 @@
 /** Facts about route policies that the agent and its clients share. */
 import { type Message, msg } from './messages/message.ts';
+import type { RouteRequest } from './schemas/traffic/route.ts';
 import type { RoutePolicy } from './schemas/traffic/route-policy.ts';
 
 /** A bcrypt hash of this cost takes about 0.1 s to verify, during which a proxy worker serves nothing else. */
@@ -38,4 +39,23 @@ export function describeRemovedRules(
     const rules = ruleNamesOf(policy).filter((name) => !kept.includes(name));
     return rules.length === 0 ? [] : msg('policy-settings.removed', { route, path: path || '/', rules });
   });
+}
+
+/** An access rule outside Shoal: the app checks the `address` of its clients, or relies on a `proxy` to check them. */
+export type OwnRuleKind = 'address' | 'proxy';
+/** Lists the kinds of such rules that an app's Compose file shows, separated by commas. */
+export const OWN_RULES_LABEL = 'stack.shoal.access-rules';
+
+/** Checks whether a route leaves such a rule in force, or has a policy for all its requests in place of it. */
+export function keepsOwnRule(kind: OwnRuleKind, route: RouteRequest): boolean {
+  const { protocol, internal, proxyProtocol, options } = route;
+  const path = policyPathOf(route);
+  if (protocol === 'tcp' || protocol === 'udp' || internal || path === '/.well-known/acme-challenge') return true;
+  if (kind === 'address' && proxyProtocol) return true;
+  return (options?.policies ?? [])
+    .filter((policy) => isWithin(path, policyPathOf(policy)))
+    .some(
+      ({ redirect, allow, basicAuth, forwardAuth, teamOnly }) =>
+        redirect ?? allow ?? (kind === 'proxy' && (basicAuth ?? forwardAuth ?? teamOnly)),
+    );
 }

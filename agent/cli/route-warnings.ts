@@ -10,8 +10,8 @@ function warn({ io }: Session, lines: readonly string[]): void {
   for (const line of new Set(lines)) io.err.write(`warning: ${printableLine(line)}\n`);
 }
 
-/** Prints the ways around the access policies of these routes. */
-export function warnOfBypasses(session: Session, routes: readonly Route[]): void {
+/** Prints the ways around the access policies of these routes, or of the whole ingress. */
+export function warnOfBypasses(session: Session, routes: readonly Pick<Route, 'warnings'>[]): void {
   warn(
     session,
     routes.flatMap(({ warnings = [] }) => warnings.map(({ detail }) => detail)),

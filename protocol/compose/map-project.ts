@@ -5,7 +5,9 @@ import { priorities } from '../priority.ts';
 import { readRole } from '../role-settings.ts';
 import type { StackApp, StackDocument, StackNotice } from '../schemas/stacks/stack-document.ts';
 import type { RoleSpec } from '../schemas/workloads/version.ts';
+import { type AccessRules, findAccessRules } from './mapping/access-rules.ts';
 import { groupApps, isDisabled, mapDependencies, mapRestartRules, mapRetries } from './mapping/apps.ts';
+import { checkAccess } from './mapping/check-access.ts';
 import { checkDifferences } from './mapping/check-differences.ts';
 import { checkKeys } from './mapping/check-keys.ts';
 import { compact, uniqueBy } from './mapping/compact.ts';
@@ -35,6 +37,7 @@ import type { Project } from './project.ts';
 export type { Build };
 
 const MOUNTS_MAX = 1_024;
+const SEARCHED_BYTES_MAX = 32 * 1_024 * 1_024;
 
 /**
  * Converts a Compose project to a stack, by the rules in docs/reference/compose.md. `document` is absent if a notice is an error.
@@ -47,10 +50,12 @@ export function mapProject(
   const notices = new Notices();
   const root = new Field(project, notices, project.model);
   const services = root.get('services').entries();
-  const context: Context = { ...options, project, root, services, budget: { bytes: limits.appFileBytes } };
+  const budget = { bytes: limits.appFileBytes, searchedBytes: SEARCHED_BYTES_MAX };
+  const context: Context = { ...options, project, root, services, budget };
   checkKeys(root);
   if (!checkSize(context)) return { builds: [], notices: notices.list() };
-  const document = mapDocument(context, mapRoutes(context, options.routes ?? [], notices));
+  const { routes, traefikRules } = mapRoutes(context, options.routes ?? [], notices);
+  const document = mapDocument(context, { routes, rules: findAccessRules(context, traefikRules) });
   checkFixedAddresses(context);
   const builds = services.flatMap((service) => mapBuild(context, service) ?? []);
   checkDifferences(context);
@@ -74,11 +79,11 @@ function checkSize({ root, services }: Context): boolean {
   );
 }
 
-function mapDocument(context: Context, routes: ReadonlyMap<Field, Route[]>): StackDocument {
+function mapDocument(context: Context, access: Pick<Layout, 'routes' | 'rules'>): StackDocument {
   const apps = groupApps(context);
   const enabled = apps.filter((app) => !isDisabled(app));
   const mounts = resolveMounts(context, enabled);
-  const mapped = enabled.map((app) => mapApp(context, app, { apps, mounts, routes }));
+  const mapped = enabled.map((app) => mapApp(context, app, { apps, mounts, ...access }));
   const byName = <T extends { name: string }>(items: readonly T[]) =>
     uniqueBy(items, ({ name }) => name).sort((a, b) => (a.name < b.name ? -1 : 1));
   return {
@@ -99,6 +104,7 @@ interface Layout {
   readonly apps: readonly App[];
   readonly mounts: readonly Mount[];
   readonly routes: ReadonlyMap<Field, Route[]>;
+  readonly rules: ReadonlyMap<Field, AccessRules>;
 }
 
 function mapApp(context: Context, app: App, layout: Layout) {
@@ -122,6 +128,7 @@ function mapApp(context: Context, app: App, layout: Layout) {
     app,
     network.networkMode,
     routes.filter(({ isFromLabels }) => !isFromLabels),
+    networks.every(({ internal }) => internal),
   );
   const check = app.main.get('healthcheck');
   const health = mapHealth(check);
@@ -162,6 +169,7 @@ function mapApp(context: Context, app: App, layout: Layout) {
         labels: Object.fromEntries([
           ...[...app.sidecars, app.main].flatMap(labelsOf).map((label) => [label.key, label.text() ?? '']),
           ...certificateLabel,
+          ...checkAccess(app, layout.rules, routes, ports.onMesh),
         ]),
         sidecars: sidecars.map(({ key, spec }) => ({ name: sidecarNameOf(key), ...spec })),
       }),

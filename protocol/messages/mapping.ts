@@ -81,7 +81,21 @@ export const mapping = {
   'mapping.traefik-port':
     'No route is created: the labels name no plain HTTP port of this service. Add a route with --route or x-shoal.',
   'mapping.traefik-guarded':
-    'No route is created: Shoal cannot apply {names}, which may restrict access to this name. To serve it without that, use --route or x-shoal.',
+    'No route is created: Shoal cannot apply {names}, which may restrict access to this name. To serve it, add a route with an access policy to x-shoal.routes. To serve it to everyone, add a route and set x-shoal.checkAccessRules to false.',
+  'mapping.traefik-private':
+    'No route is created: Traefik may not serve this rule to everyone, because of its entry point, its ports, exposedByDefault or its constraints. To serve it, add a route with an access policy to x-shoal.routes. To serve it to everyone, add a route and set x-shoal.checkAccessRules to false.',
+  'mapping.address-rule':
+    "{source} may admit or refuse clients by their address. But the ingress serves {ways}, so this service would see a private address for every client. Choose one: (1) Publish a TCP port other than 80 and 443, which keeps the address. (2) Give each route an allow policy in x-shoal.routes, or remove Traefik and let the ingress apply its labels. (3) Make the service read the client's address from X-Forwarded-For, or from the PROXY protocol on a TLS route, and set x-shoal.checkAccessRules to false.",
+  'mapping.address-range':
+    "The ingress serves {ways}, so this service sees a private address in place of each client's address. If the address range in {source} is an access rule, it may admit everyone. Then publish another TCP port, give the route an allow policy in x-shoal.routes, or read X-Forwarded-For. To hide this warning, set x-shoal.checkAccessRules to false.",
+  'mapping.address-hidden':
+    "The ingress serves {ways}, so this service sees a private address in place of each client's address. Its own address rules must use X-Forwarded-For, or the PROXY protocol on a TLS route.",
+  'mapping.proxy-rule':
+    '{source} may restrict access to this service, but {ways} would serve it without that rule. Choose one: (1) Give each route an access policy in x-shoal.routes. (2) Route the name to the proxy that applies the rule. (3) To serve it to everyone, set x-shoal.checkAccessRules to false.',
+  'mapping.bound-port-routed':
+    'This port is published only on {address}, but the route {route} serves it to everyone. To restrict that, give the route a policy in x-shoal.routes.',
+  'mapping.search-ended':
+    'The mounted files are too large to search them all for access rules and fixed addresses. Check them yourself.',
   'mapping.traefik-extras': 'The route does not apply this Traefik middleware: {names}.',
   'mapping.traefik-left':
     'Shoal creates no route from this rule, because "{proxy}" gets the requests for {host}. Through the Docker socket, it sees this service only if both run on the same host.',
@@ -97,6 +111,8 @@ export const mapping = {
   'mapping.socket-one-host':
     'If it must discover services, give it and them the placement constraint node.hostname == HOST, or configure it with their service names.',
   'mapping.socket-global': 'Each replica discovers only the containers on its host.',
+  'mapping.why-internal-ports':
+    'Docker publishes no port of a service that is only on internal networks. To serve it, add another network, or a route in x-shoal.routes.',
   'mapping.why-http3': 'The ingress passes only TCP through, so clients use HTTP/2 in place of HTTP/3.',
   'mapping.why-ingress-port': "The ingress needs this port of the host for the service's TLS routes.",
   'mapping.why-address-unused':

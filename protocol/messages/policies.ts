@@ -28,6 +28,15 @@ export const policies = {
     'The authentication app {stack}/{app} does not exist in the team of this route. Deploy it first.',
   'policies.bypassed':
     'The access policy of the route {route} can be bypassed: {way} reaches port {port} of {app} without it. Remove that way in, or protect it too.',
+  'policies.own-address-rule':
+    'The Compose file of {app} shows a rule about client addresses, but on the route {route} the app sees a private address for every client. Give the route an allow list. If the app reads X-Forwarded-For, set x-shoal.checkAccessRules to false.',
+  'policies.own-proxy-rule':
+    'The Compose file of {app} shows an access rule that the route {route} does not apply. Give the route an access policy, or set x-shoal.checkAccessRules to false.',
+  'policies.trusts-everyone':
+    'The trusted proxy range {range} is so wide that visitors can claim any address, and so pass the address lists and rate limits of routes. A mesh admin should list only the load balancers, with shoal ingress set --trusted-proxy.',
+  'policies.trusts-containers':
+    'The trusted proxy range {range} includes addresses from which containers connect, so they can claim any address, and pass the address lists and rate limits of routes. A mesh admin should list only the load balancers, with shoal ingress set --trusted-proxy.',
+  'policies.way-macvlan': 'the macvlan network {name}',
   'policies.way-route': 'the route {route}',
   'policies.way-published': 'the published port {port}',
   'policies.way-host-network': "the host's network",

@@ -85,7 +85,8 @@ export const stacks = {
   'stacks.protected-route-removed':
     'The route {route} of {app} is removed, and its access policy with it. Check that no open route serves its requests.',
   'stacks.free-port': '{app} is published on port {port} in place of {address}.',
-  'stacks.default-route': '{app} is the default route of the ingress, over HTTP and HTTPS.',
+  'stacks.default-route':
+    "{app} is the default route of the ingress, over HTTP and HTTPS. It sees a private address in place of each client's address, so its own address rules must use X-Forwarded-For.",
   'stacks.together': '{names} run together on {host}, because they share volume "{volume}".',
   'stacks.pinned':
     '{name} is pinned to {host}, because it uses {paths} there. If the data is on another host, add the constraint node.hostname == HOST.',

@@ -15,7 +15,7 @@ import type { Locality } from '../network/core/prefer-zone.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
 import type { IngressReader } from './api.ts';
 import { awaitedPortsField, portsToAwait, routesOfApp } from './core/awaited-ports.ts';
-import { findBypasses } from './core/bypasses.ts';
+import { findBypasses, trustWarnings } from './core/bypasses.ts';
 import { routedEndpoints } from './core/desired-proxy.ts';
 import { withInherited } from './core/inherited-policies.ts';
 import { reportsOf, routeFindings } from './core/proxy-reports.ts';
@@ -218,7 +218,15 @@ export function createIngressReader({
           ...(warnings.length > 0 && { warnings }),
         };
       });
-      return { ...settings, hosts };
+      const warnings = trustWarnings(
+        catalog,
+        hosts.flatMap(({ address }) => address ?? []),
+      );
+      return {
+        ...settings,
+        hosts,
+        ...(warnings.length > 0 && { warnings: warnings.map((each) => toDetail(each, 1_024)) }),
+      };
     },
   };
 }

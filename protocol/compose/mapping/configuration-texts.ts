@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { msg } from '../../messages/message.ts';
 import type { Json } from '../project.ts';
 import type { Context } from './context.ts';
 import type { Field } from './field.ts';
@@ -27,14 +28,24 @@ function* filesAt(context: Context, paths: readonly string[]): Generator<Configu
     if (stat?.kind === 'directory' && queue.size < PATHS_MAX)
       for (const name of files.list(path).slice(0, PATHS_MAX / 8)) queue.add(posix.join(path, name));
     if (stat?.kind !== 'file' || stat.sizeBytes > Math.min(FILE_BYTES_MAX, leftBytes)) continue;
+    if (context.budget.searchedBytes < 0) return context.root.get('services').warn(msg('mapping.search-ended'));
     leftBytes -= stat.sizeBytes;
+    context.budget.searchedBytes -= stat.sizeBytes;
     const text = new TextDecoder().decode(files.read(path));
     if (!text.includes('\0')) yield { source: projectPathOf(context, path), text: text.replace(/^[ \t]*#.*/gm, '') };
   }
 }
 
-/** Returns the texts that configure some services: their keys apart from `networks`, their configs, and the project files that they mount. */
-export function configurationTextsOf(context: Context, services: readonly Field[]): ConfigurationText[] {
+/**
+ * Returns the texts that configure some services: their keys, their configs, and the project files that they mount.
+ *
+ * @param keys default: all but `networks`
+ */
+export function configurationTextsOf(
+  context: Context,
+  services: readonly Field[],
+  keys?: readonly string[],
+): ConfigurationText[] {
   const names = services
     .flatMap((service) => service.get('configs').items())
     .flatMap((item) => item.get('source').texts());
@@ -47,7 +58,7 @@ export function configurationTextsOf(context: Context, services: readonly Field[
   );
   const paths = [...configs.map((config) => config.get('file')), ...binds.map((mount) => mount.get('source'))];
   const fields = [
-    ...services.flatMap((service) => service.entries()).filter(({ key }) => key !== 'networks'),
+    ...services.flatMap((service) => service.entries()).filter(({ key }) => keys?.includes(key) ?? key !== 'networks'),
     ...configs,
   ];
   return [

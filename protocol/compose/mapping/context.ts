@@ -7,7 +7,7 @@ export interface MapOptions {
   /** Starts the names of the stack's networks, so that a rename keeps them. Default: its name. */
   readonly stackId?: string | undefined;
   readonly files: ProjectFiles;
-  /** The files that are searched only to give advice. Default: `files`. */
+  /** The files that are only searched, and so need not be stored. Default: `files`. */
   readonly searchedFiles?: ProjectFiles;
   /** Additional routes, as `APP=NAME:PORT`. */
   readonly routes?: readonly string[] | undefined;
@@ -20,8 +20,8 @@ export interface Context extends MapOptions {
   readonly project: Project;
   readonly root: Field;
   readonly services: readonly Field[];
-  /** How much more file content the stack may ship. */
-  readonly budget: { bytes: number };
+  /** How much more file content the stack may ship, and how much more is searched. */
+  readonly budget: { bytes: number; searchedBytes: number };
 }
 
 /** A service, with the services that share its network and so become its sidecars. */

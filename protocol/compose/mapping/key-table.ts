@@ -163,7 +163,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
     ],
     'services.*.x-shoal': [
       supported(
-        'routes roles canary traffic autoscale sleepAfter alerts metrics schedule timeZone cluster releaseCommand releaseCommandTimeout releaseCommandSnapshot restartUnhealthy buildVariables logFiles devLog allowWorkers affinity zoneRouting priority',
+        'routes roles canary traffic autoscale sleepAfter alerts metrics schedule timeZone cluster releaseCommand releaseCommandTimeout releaseCommandSnapshot restartUnhealthy buildVariables logFiles devLog allowWorkers affinity zoneRouting priority checkAccessRules',
       ),
     ],
     'networks.*': [

@@ -30,17 +30,16 @@ function readPort(field: Field) {
 }
 type Port = ReturnType<typeof readPort>;
 
-/** Returns the TCP port that a service publishes as 80 or 443 on all addresses. */
-export function publicPortOf(service: Field, published: 80 | 443): Port | undefined {
-  if (/^(host|none|service:|container:)/.test(service.get('network_mode').text() ?? '')) return undefined;
-  return service
-    .get('ports')
-    .items()
-    .slice(0, limits.ports)
-    .filter((item) => item.get('published').text() === String(published))
-    .map(readPort)
-    .find(({ protocol, address }) => protocol === 'tcp' && address === undefined);
+/** Returns the TCP ports that a service publishes. */
+export function portsOf(service: Field): Port[] {
+  if (/^(host|none|service:|container:)/.test(service.get('network_mode').text() ?? '')) return [];
+  const items = service.get('ports').items().slice(0, limits.ports);
+  return items.map(readPort).filter(({ protocol }) => protocol === 'tcp');
 }
+
+/** Returns the TCP port that a service publishes as 80 or 443 on all addresses. */
+export const publicPortOf = (service: Field, published: 80 | 443): Port | undefined =>
+  portsOf(service).find((port) => port.published === published && port.address === undefined);
 
 /** Removes the ports that TLS routes replace. Port 80 stays the default route, unless it would take the host's port from the ingress. */
 function withoutPassedThrough(service: Field, ports: Port[], routes: readonly RouteRequest[]): Port[] {
@@ -56,13 +55,19 @@ function withoutPassedThrough(service: Field, ports: Port[], routes: readonly Ro
 }
 
 /** Splits a service's ports into those that every host serves, and those that only the host of a replica publishes. */
-export function mapPorts(app: App, mode: VersionSpec['networkMode'], routes: readonly RouteRequest[]) {
+export function mapPorts(
+  app: App,
+  mode: VersionSpec['networkMode'],
+  routes: readonly RouteRequest[],
+  isInternal: boolean,
+) {
   const field = app.main.get('ports');
   const items = field.items();
   if (items.length === 0) return {};
-  if (mode !== undefined || items.length > limits.ports) {
-    if (mode === undefined) field.error(msg('mapping.too-many', { max: limits.ports }));
-    else field.ignore(msg('mapping.why-network-mode', { mode }));
+  if (mode !== undefined || isInternal || items.length > limits.ports) {
+    if (mode !== undefined) field.ignore(msg('mapping.why-network-mode', { mode }));
+    else if (isInternal) field.ignore(msg('mapping.why-internal-ports'));
+    else field.error(msg('mapping.too-many', { max: limits.ports }));
     return {};
   }
   const listed = uniqueBy(items.map(readPort), (port) =>

@@ -35,7 +35,7 @@ function extensionRoutesOf(service: Field): Route[] {
 }
 
 /** Returns the routes of each service. For the same address, `--route` wins over `x-shoal`, and that over Traefik's labels. */
-export function mapRoutes(context: Context, flags: readonly string[], notices: Notices): ReadonlyMap<Field, Route[]> {
+export function mapRoutes(context: Context, flags: readonly string[], notices: Notices) {
   const given = flags.flatMap((text) => {
     const service = context.services.find(({ key }) => isRouteOf(text, key));
     const read = readRoute(text.slice(text.indexOf('=') + 1));
@@ -61,8 +61,8 @@ export function mapRoutes(context: Context, flags: readonly string[], notices: N
     }),
   );
   const findProxy = proxyFinderOf(explicit);
-  const labelled = mapTraefikLabels(context, findProxy);
-  const merged = new Map(
+  const { routes: labelled, traefikRules } = mapTraefikLabels(context, findProxy);
+  const merged = new Map<Field, Route[]>(
     [...explicit].map(([service, own]) => {
       const all = [...impliedHttpRoutesOf(service, own), ...(labelled.get(service) ?? []), ...own];
       const routes = uniqueBy(all, addressOf);
@@ -75,5 +75,5 @@ export function mapRoutes(context: Context, flags: readonly string[], notices: N
     }),
   );
   suggestPassThrough(context, merged, findProxy);
-  return merged;
+  return { routes: merged, traefikRules };
 }

@@ -11,6 +11,7 @@ import { publicPortOf } from './ports.ts';
 import type { AppFinder } from './traefik-middleware.ts';
 import { definitionsOf, type Router, routersOf } from './traefik-routers.ts';
 import type { Match } from './traefik-rule.ts';
+import { traefikSetupOf } from './traefik-setup.ts';
 import { isRestrictive, type Target, targetOf, widerThan, withWiderGuards } from './traefik-targets.ts';
 
 export type Route = NonNullable<StackApp['routes']>[number];
@@ -20,17 +21,23 @@ export type ProxyFinder = (host: string) => Field | undefined;
 /** Limits the work of comparing the routers of a service with each other. */
 const MATCHES_MAX = 256;
 
-/** Finds the settings of a Traefik in the stack that apply to every router of an entry point. */
-const entryPointGuardsOf = (service: Field): string[] =>
-  [
-    ...service.get('entrypoint').texts(),
-    ...service.get('command').texts(),
-    ...Object.keys(service.get('environment').record()),
-  ].flatMap(
-    (text) =>
-      /entrypoints[._][\w-]{1,64}[._]http[._](middlewares|tls[._]options)/i.exec(text)?.[0] ??
-      (/^--entrypoints=.*(auth\.|whitelist)/i.test(text) ? '--entrypoints' : []),
-  );
+/** The matchers that choose among clients. */
+const CLIENT_MATCHER = /ClientIP|Header|Method|Query|!/;
+
+const isRestricted = ({ rule, middleware }: Router): boolean =>
+  CLIENT_MATCHER.test(rule.text() ?? '') ||
+  middleware.some(({ effect }) => !effect || hasAccessRule(effect.policy ?? {}));
+
+/** A path that leads to Traefik's empty backend is blocked. */
+const isBlocking = ({ otherBackend, matches = [] }: Router): boolean =>
+  otherBackend === 'noop@internal' && matches.some(({ path }) => path);
+
+/** Checks for a router that takes some clients away from an open one. */
+const divertsClients = ({ rule, otherBackend }: Router): boolean =>
+  (otherBackend === undefined ? /![\s(]{0,8}ClientIP/ : /ClientIP/).test(rule.text() ?? '');
+
+const namesHostOf = ({ rule }: Router, { matches = [] }: Router): boolean =>
+  matches.some(({ host = '' }) => rule.text()?.toLowerCase().includes(host));
 
 function onlyPortOf(service: Field): string | undefined {
   const targets = service
@@ -72,9 +79,8 @@ function targetsOf(routers: readonly Router[]): Target[] {
 /** Returns the middleware of a router that gets no route, if that keeps requests from the app. */
 function lostGuardsOf(router: Router): string[] {
   const redirectsAway = () => targetsOf([router]).some(({ policy, guards }) => policy.redirect || guards.length > 0);
-  // A path that leads to Traefik's empty backend is blocked.
-  const isBlocking = router.otherBackend === 'noop@internal' && router.matches?.some(({ path }) => path);
-  if (isBlocking) return ['noop@internal'];
+  if (isBlocking(router)) return ['noop@internal'];
+  if (divertsClients(router)) return ['ClientIP'];
   return router.middleware
     .filter(
       ({ effect }) =>
@@ -191,30 +197,40 @@ function withoutProxied(service: Field, router: Router, findProxy: ProxyFinder):
   return matches?.length === 0 ? [] : [{ ...router, matches }];
 }
 
-/** Converts the Traefik labels of every service to routes. */
-export function mapTraefikLabels(context: Context, findProxy: ProxyFinder): ReadonlyMap<Field, readonly Route[]> {
+/** Converts the Traefik labels of every service to routes. `traefikRules` has a router of each service that not everyone may use. */
+export function mapTraefikLabels(context: Context, findProxy: ProxyFinder) {
   const { services } = context;
   const findApp = appFinderOf(context);
   const definitions = services.map((service) => [...definitionsOf(service, findApp)]);
-  const entryPointGuards = services.flatMap(entryPointGuardsOf);
+  const setup = traefikSetupOf(context);
   const routersByService = services.map((service, index) =>
     routersOf(service, new Map([...definitions.flat(), ...(definitions[index] ?? [])]), findApp),
   );
   const crossing = routersByService
     .flat()
-    .filter(({ otherBackend }) => otherBackend !== undefined && !otherBackend.endsWith('@internal'));
-  return new Map(
+    .filter((router) => router.otherBackend?.endsWith('@internal') === false || isBlocking(router));
+  const diverting = routersByService.flat().filter(divertsClients).slice(0, MATCHES_MAX);
+  const traefikRules = new Map<Field, Field>();
+  const routesByService = new Map<Field, readonly Route[]>(
     services.map((service, index) => {
       const all = routersByService[index] ?? [];
-      const foreign = all.length === 0 ? [] : crossing.filter((router) => !all.includes(router));
+      const related = [...crossing, ...diverting.filter((router) => all.some((own) => namesHostOf(router, own)))];
+      const foreign = all.length === 0 ? [] : related.filter((router) => !all.includes(router));
       if ([...all, ...foreign].flatMap(({ matches = [{}] }) => matches).length > MATCHES_MAX)
         return [service, service.get('labels').error(msg('mapping.too-many', { max: MATCHES_MAX })) ?? []];
-      const routers = usableRouters(
-        service,
+      const restricted =
+        all.find(
+          (router) =>
+            setup.guards.length > 0 || isRestricted(router) || isBlocking(router) || !setup.isPublic(service, router),
+        ) ?? foreign.find((router) => isRestricted(router) && all.some((own) => namesHostOf(router, own)));
+      if (restricted) traefikRules.set(service, restricted.rule);
+      const { reachable = [], hidden = [] } = Object.groupBy(
         all.flatMap((router) => withoutProxied(service, router, findProxy)),
-        foreign,
-        entryPointGuards,
+        (router) => (setup.isPublic(service, router) ? 'reachable' : 'hidden'),
       );
+      for (const { rule } of hidden) rule.warn(msg('mapping.traefik-private'));
+      // A hidden router may be public after all, and then its middleware guards a part of an open one.
+      const routers = usableRouters(service, reachable, [...foreign, ...hidden], setup.guards);
       const routes = [
         ...httpRoutesOf(
           service,
@@ -222,8 +238,8 @@ export function mapTraefikLabels(context: Context, findProxy: ProxyFinder): Read
         ),
         ...routers.flatMap((router) => (router.protocol === 'tls' ? tlsRoutesOf(service, router) : [])),
       ];
-      const isNew = routes.some(({ protocol, options }) => protocol === 'tls' || options?.policies);
-      return [service, isNew ? routes.map((route) => ({ ...route, isFromLabels: true })) : routes];
+      return [service, routes.map((route) => ({ ...route, isFromLabels: true }))];
     }),
   );
+  return { routes: routesByService, traefikRules };
 }

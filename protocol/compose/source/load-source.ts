@@ -118,7 +118,8 @@ export function loadSource(stored: StackSource, change: SourceChange, target: Ta
   const { project, usage, notices } = outdated.size > 0 ? load(current) : first;
 
   const routes = project && selectRoutes(project, base, change);
-  const mapped = project && mapProject(project, { ...target, files, searchedFiles: given, routes: routes?.active });
+  const searchedFiles = new FileRecorder(root, given, spare);
+  const mapped = project && mapProject(project, { ...target, files, searchedFiles, routes: routes?.active });
   const { document, builds = [] } = mapped ?? {};
   if (project && document && !change.tree) readDirectories(files, project, document);
   const source = {

@@ -63,7 +63,7 @@ const StackPort = Type.Object(
 const StackRoute = Type.Object(
   {
     ...RouteRequest.properties,
-    /** Set if Traefik's labels imply the route. A mesh that cannot apply its policies yet then warns, and does not fail the deploy. */
+    /** Set if Traefik's labels imply the route. */
     isFromLabels: Type.Optional(Type.Boolean()),
     at,
   },

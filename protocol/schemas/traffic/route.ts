@@ -346,7 +346,13 @@ export const IngressHost = Type.Object(
 export type IngressHost = Type.Static<typeof IngressHost>;
 
 export const Ingress = Type.Object(
-  { ...IngressSettings.properties, hosts: Type.Array(IngressHost) },
+  {
+    ...IngressSettings.properties,
+    hosts: Type.Array(IngressHost),
+    warnings: Type.Optional(
+      Type.Array(detailOf(1_024), { description: 'The settings that weaken the policies of routes.' }),
+    ),
+  },
   { $id: 'Ingress' },
 );
 export type Ingress = Type.Static<typeof Ingress>;

@@ -5,6 +5,7 @@ import { forFlag, usageError } from '../../cli-error.ts';
 import type { CommandModule, Handle } from '../../command-module.ts';
 import { option, repeatable } from '../../flags/option.ts';
 import { parseConstraint } from '../../parse/container.ts';
+import { warnOfBypasses } from '../../route-warnings.ts';
 import type { Session } from '../../session.ts';
 import { ignoreRefusal } from '../../storage-problems.ts';
 import { selectorText } from '../../view/format.ts';
@@ -97,6 +98,7 @@ async function showIngress(session: Session): Promise<void> {
   ] as const;
   session.lines([...fieldLines(fields, session.paint), '', ...tableLines(hostColumns, ingress.hosts, session.paint)]);
   warnIfUnserved(session, ingress);
+  warnOfBypasses(session, [ingress]);
 }
 
 async function setIngress(session: Session, flags: IngressFlags): Promise<void> {
@@ -122,6 +124,7 @@ async function setIngress(session: Session, flags: IngressFlags): Promise<void> 
   const ingress = await api.call('setIngress', { body: { ...body, proxyProtocolPorts } });
   session.done('ingress updated', ingress);
   warnIfUnserved(session, ingress);
+  warnOfBypasses(session, [ingress]);
   if (typeof domain !== 'string') return;
   const dnsZones = (await api.list('listDnsZones').catch(ignoreRefusal)) ?? [];
   if (dnsZones.some(({ name }) => `.${ingress.domain}`.endsWith(`.${name}`))) return;

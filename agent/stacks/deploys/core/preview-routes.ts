@@ -1,5 +1,5 @@
 import { msg } from '../../../../protocol/messages/message.ts';
-import { ruleNamesOf } from '../../../../protocol/route-policies.ts';
+import { OWN_RULES_LABEL, ruleNamesOf } from '../../../../protocol/route-policies.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { StackApp, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
@@ -43,7 +43,9 @@ function copyOf(record: RouteRecord): Route {
 }
 
 /** Returns the route that stands in for a published port. Any port but 80 becomes public only if the preview would have no URL. */
-function portEntryOf({ name: app, ports = [] }: StackApp, routed: readonly Entry[]): Entry[] {
+function portEntryOf({ name: app, spec, ports = [] }: StackApp, routed: readonly Entry[]): Entry[] {
+  // Unlike the port, a route would hide the addresses that the app checks.
+  if (spec.labels?.[OWN_RULES_LABEL]?.includes('address')) return [];
   const usable = ports.filter(({ protocol, target }) => protocol === 'tcp' && !NON_HTTP_PORTS.includes(target));
   const port = usable.find(({ published }) => published === 80) ?? (routed.length === 0 ? usable[0] : undefined);
   if (port === undefined || routed.some((entry) => entry.app === app)) return [];

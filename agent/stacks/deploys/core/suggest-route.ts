@@ -1,6 +1,7 @@
 import { appNameOf } from '../../../../protocol/compose/mapping/names.ts';
 import type { Project } from '../../../../protocol/compose/project.ts';
 import { exposedPort } from '../../../../protocol/detect/exposed-port.ts';
+import { OWN_RULES_LABEL } from '../../../../protocol/route-policies.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
@@ -45,7 +46,8 @@ export function suggestRoute(
   const built = new Map([...dockerfiles].map(([key, text]) => [appNameOf(key), text]));
   const candidates = apps.flatMap((app) => {
     const { name, spec, ports = [], schedule } = app;
-    if (isJob(app) || schedule) return [];
+    // A route would get around the access rules that the file shows.
+    if (isJob(app) || schedule || spec.labels?.[OWN_RULES_LABEL]) return [];
     const isNamed = WEB_NAME.test(name);
     const published = ports.flatMap(({ protocol, target }) => (protocol === 'tcp' ? target : [])).find(isHttpPort);
     if (published !== undefined) return { app: name, port: published, rank: isNamed ? 0 : 1 };

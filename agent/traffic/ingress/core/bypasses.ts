@@ -1,12 +1,23 @@
+import { overlaps } from '../../../../protocol/ipv4.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { isWithin, policyPathOf } from '../../../../protocol/route-policies.ts';
+import {
+  isWithin,
+  keepsOwnRule,
+  OWN_RULES_LABEL,
+  type OwnRuleKind,
+  policyPathOf,
+} from '../../../../protocol/route-policies.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import { DEFAULT_NETWORK_RANGE } from '../../../../protocol/schemas/traffic/network.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import { accessRules, type RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { networkSettingsRecord } from '../../../foundation/hosts/records.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { versionRecords } from '../../../workloads/apps/records.ts';
+import { networkRecords } from '../../network/records.ts';
+import { ingressSettingsRecord } from '../records.ts';
 import { appKeyOf } from './route-table.ts';
 
 /** A way to reach a container port that avoids the access policy of a route. */
@@ -15,6 +26,9 @@ export interface Bypass {
   readonly routeIds: readonly string[];
   readonly message: Message;
 }
+
+/** No load balancer needs a shorter prefix. That of the private IPv6 addresses has this length. */
+const TRUSTED_PREFIX_MIN = 7;
 
 type Target = Pick<RouteRecord, 'stack' | 'app' | 'targetPort'>;
 
@@ -50,12 +64,18 @@ function avoids(other: RouteRecord, route: RouteRecord, policy: RoutePolicy): bo
   );
 }
 
-function* publishedWays(view: CatalogView, { stack, app, targetPort }: RouteRecord): Generator<Message> {
-  for (const { version } of readApp(view, stack, app)?.deployments ?? []) {
-    const { ports = [], networkMode } = view.get(versionRecords.key(stack, app, version))?.spec ?? {};
+const specsOf = (view: CatalogView, { stack, app }: RouteRecord) =>
+  (readApp(view, stack, app)?.deployments ?? []).flatMap(
+    ({ version }) => view.get(versionRecords.key(stack, app, version))?.spec ?? [],
+  );
+
+function* publishedWays(view: CatalogView, route: RouteRecord): Generator<Message> {
+  for (const { ports = [], networkMode, networks = [] } of specsOf(view, route)) {
     if (networkMode === 'host') yield msg('policies.way-host-network');
+    for (const { name } of networks)
+      if (view.get(networkRecords.key(name))?.macvlan) yield msg('policies.way-macvlan', { name });
     for (const { container, host, protocol = 'tcp', address = '' } of ports)
-      if (container === targetPort && protocol === 'tcp' && !address.startsWith('127.'))
+      if (container === route.targetPort && protocol === 'tcp' && !address.startsWith('127.'))
         yield msg('policies.way-published', { port: host === undefined ? String(container) : `${host}:${container}` });
   }
 }
@@ -64,8 +84,33 @@ function* publishedWays(view: CatalogView, { stack, app, targetPort }: RouteReco
 export const isProtectedPort = (routes: readonly RouteRecord[], target: Target): boolean =>
   routes.some((route) => policiesOf(route).some((policy) => rulesOf(policy).length > 0) && reaches(route, target));
 
-/** Finds the routes and published ports that lead to a protected container port without its policy. `routes` are those of one stack. */
-export function findBypasses(routes: readonly RouteRecord[], view: CatalogView): Bypass[] {
+/** Warns of the trusted proxies that let others claim any address. A container reaches other hosts from its host's address. */
+export function trustWarnings(view: CatalogView, hostAddresses: readonly string[] = []): Message[] {
+  const own = [view.get(networkSettingsRecord.key())?.range ?? DEFAULT_NETWORK_RANGE, ...hostAddresses];
+  return (view.get(ingressSettingsRecord.key())?.trustedProxies ?? []).flatMap((range) => {
+    if (Number(range.split('/')[1]) < TRUSTED_PREFIX_MIN) return msg('policies.trusts-everyone', { range });
+    const isOwn = own.some((each) => !`${each}${range}`.includes(':') && overlaps(range, each));
+    return isOwn ? msg('policies.trusts-containers', { range }) : [];
+  });
+}
+
+/** Finds the rules of the app's Compose file that a route gets around, and the settings that weaken its address lists. */
+function* weakenedRules(view: CatalogView, route: RouteRecord): Generator<Message> {
+  const kinds = specsOf(view, route).flatMap(({ labels }) => labels?.[OWN_RULES_LABEL]?.split(',') ?? []);
+  const isLost = (kind: OwnRuleKind) => kinds.includes(kind) && !keepsOwnRule(kind, route);
+  if (isLost('address')) yield msg('policies.own-address-rule', { route: formatRoute(route), app: appKeyOf(route) });
+  if (isLost('proxy')) yield msg('policies.own-proxy-rule', { route: formatRoute(route), app: appKeyOf(route) });
+  if (policiesOf(route).some(({ allow, deny }) => allow ?? deny)) yield* trustWarnings(view).slice(0, 1);
+}
+
+/** Finds the ways around the access rules of one stack's routes and apps. */
+export const findBypasses = (routes: readonly RouteRecord[], view: CatalogView): Bypass[] => [
+  ...findOtherWays(routes, view),
+  ...routes.flatMap((route) => [...weakenedRules(view, route)].map((message) => ({ routeIds: [route.id], message }))),
+];
+
+/** Finds the routes and published ports that lead to a protected container port without its policy. */
+function findOtherWays(routes: readonly RouteRecord[], view: CatalogView): Bypass[] {
   return routes.flatMap((route) => {
     const restricting = route.internal === true ? [] : policiesOf(route).filter((policy) => rulesOf(policy).length > 0);
     if (restricting.length === 0) return [];

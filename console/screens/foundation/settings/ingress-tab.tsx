@@ -42,6 +42,11 @@ export function IngressTab() {
                 {t('ingress.noHost')}
               </p>
             )}
+            {ingress.warnings?.map((warning) => (
+              <p key={warning.detail} class="note" role="status">
+                {detailText(warning)}
+              </p>
+            ))}
             <Panel
               title={t('ingress.settings')}
               actions={

@@ -65,7 +65,20 @@ export const mapping = {
     '未创建路由：Traefik 规则必须有有效的 Host，且最多再带一个 PathPrefix。请用 --route 或 x-shoal 添加路由。',
   'mapping.traefik-port': '未创建路由：标签未指明该服务的明文 HTTP 端口。请用 --route 或 x-shoal 添加路由。',
   'mapping.traefik-guarded':
-    '未创建路由：Shoal 无法应用 {names}，而它可能限制对该名称的访问。如需在没有它的情况下提供服务，请使用 --route 或 x-shoal。',
+    '未创建路由：Shoal 无法应用 {names}，而它可能限制对该名称的访问。如需提供服务，请在 x-shoal.routes 中添加带访问策略的路由。如需向所有人开放，请添加路由并将 x-shoal.checkAccessRules 设为 false。',
+  'mapping.traefik-private':
+    '未创建路由：由于入口点、端口、exposedByDefault 或 constraints 的设置，Traefik 可能不会向所有人提供此规则。如需提供服务，请在 x-shoal.routes 中添加带访问策略的路由。如需向所有人开放，请添加路由并将 x-shoal.checkAccessRules 设为 false。',
+  'mapping.address-rule':
+    '{source} 可能按地址允许或拒绝客户端。但 {ways} 由入口提供服务，因此该服务看到的每个客户端都是私有地址。请选择其一：(1) 发布 80 和 443 以外的 TCP 端口，以保留地址。(2) 在 x-shoal.routes 中为每条路由设置 allow 策略，或移除 Traefik，由入口应用其标签。(3) 让服务从 X-Forwarded-For 或 TLS 路由的 PROXY 协议读取客户端地址，并将 x-shoal.checkAccessRules 设为 false。',
+  'mapping.address-range':
+    '{ways} 由入口提供服务，因此该服务看到的是私有地址，而不是客户端的地址。如果 {source} 中的网段是访问规则，它可能会放行所有人。此时请发布其他 TCP 端口、在 x-shoal.routes 中为路由设置 allow 策略，或读取 X-Forwarded-For。要隐藏此警告，请将 x-shoal.checkAccessRules 设为 false。',
+  'mapping.address-hidden':
+    '{ways} 由入口提供服务，因此该服务看到的是私有地址，而不是客户端的地址。它自己的地址规则必须使用 X-Forwarded-For，或 TLS 路由的 PROXY 协议。',
+  'mapping.proxy-rule':
+    '{source} 可能限制对该服务的访问，但 {ways} 会在没有该规则的情况下提供它。请选择其一：(1) 在 x-shoal.routes 中为每条路由设置访问策略。(2) 将该域名路由到应用该规则的代理。(3) 如需向所有人开放，请将 x-shoal.checkAccessRules 设为 false。',
+  'mapping.bound-port-routed':
+    '此端口只发布在 {address} 上，但路由 {route} 会向所有人提供它。如需限制，请在 x-shoal.routes 中为该路由设置策略。',
+  'mapping.search-ended': '挂载的文件太大，无法全部搜索其中的访问规则和固定地址。请自行检查。',
   'mapping.traefik-extras': '该路由不会应用以下 Traefik 中间件：{names}。',
   'mapping.traefik-left':
     'Shoal 不会根据此规则创建路由，因为 {host} 的请求由“{proxy}”接收。只有两者在同一主机上运行时，它才能通过 Docker 套接字发现此服务。',
@@ -79,6 +92,8 @@ export const mapping = {
   'mapping.socket-one-host':
     '如果它需要发现服务，请为它和这些服务设置放置约束 node.hostname == HOST，或在其配置中直接使用服务名。',
   'mapping.socket-global': '每个副本只能发现其所在主机上的容器。',
+  'mapping.why-internal-ports':
+    'Docker 不会发布只连接内部网络的服务的端口。如需提供服务，请添加其他网络，或在 x-shoal.routes 中添加路由。',
   'mapping.why-http3': '入口只直通 TCP，因此客户端将使用 HTTP/2 而非 HTTP/3。',
   'mapping.why-ingress-port': '入口需要使用主机的此端口来提供该服务的 TLS 路由。',
   'mapping.why-address-unused':

@@ -180,7 +180,7 @@ describe('Traefik middleware', () => {
   it.each([
     [[], undefined],
     [['priority=1'], [{ basicAuth }]],
-    [['entrypoints=lan'], [{ basicAuth }]],
+    [['entrypoints=web'], [{ basicAuth }]],
   ])('opens a prefix with %j only if Traefik does', (labels, policies) => {
     expect(policiesOf([...guard, ...second(' && PathPrefix("/api")', ...labels)])).toEqual({
       'a.test:80': [{ basicAuth }],

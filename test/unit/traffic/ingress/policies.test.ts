@@ -6,6 +6,7 @@ import { readRouteTable } from '../../../../agent/traffic/ingress/core/route-tab
 import { createPasswordHasher } from '../../../../agent/traffic/ingress/password-hasher.ts';
 import { isAddressRange } from '../../../../protocol/address-range.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
+import { OWN_RULES_LABEL } from '../../../../protocol/route-policies.ts';
 import { defaultRouteOptions, type RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { add, put, worldWithApps } from './fixtures.ts';
@@ -140,6 +141,36 @@ describe('a way around a policy for /admin', () => {
       expect.stringContaining('the route b.test:80'),
       expect.stringContaining('the published port 8080:80'),
     ]);
+  });
+});
+
+describe('a weakened rule', () => {
+  const codesIn = (world: ReturnType<typeof worldWithApps>) =>
+    findBypasses(readRouteTable(world).served, world).map(({ message }) => message.code);
+
+  it.each([
+    ['address', 'a.test:80', {}, ['policies.own-address-rule']],
+    ['address', 'tls/a.test:443', { proxyProtocol: true }, []],
+    ['address,proxy', 'a.test:80', withPolicies(OFFICE), []],
+    ['proxy', 'a.test:80', withPolicies({ path: '/admin', ...OFFICE }), ['policies.own-proxy-rule']],
+  ])('of the kind %s in a Compose file is reported for %s with %j', (kinds, text, more, codes) => {
+    const world = worldWithApps();
+    const spec = { image: 'test:1', memoryBytes: 2 ** 26, labels: { [OWN_RULES_LABEL]: kinds } };
+    world.do({ kind: 'app.deploy', stack: 'web', app: 'shop', cluster: 'default', replicas: 1, spec });
+    add(world, 'shop', text, more);
+    expect(codesIn(world)).toEqual(codes);
+  });
+
+  it.each([
+    ['0.0.0.0/0', ['policies.trusts-everyone']],
+    ['::/0', ['policies.trusts-everyone']],
+    ['10.0.0.0/8', ['policies.trusts-containers']],
+    ['10.0.5.0/24', []],
+  ])('is reported for an address list if %s is trusted', (range, codes) => {
+    const world = worldWithApps();
+    add(world, 'shop', 'a.test:80', withPolicies(OFFICE));
+    world.do({ kind: 'ingress.set', trustedProxies: [range] });
+    expect(codesIn(world)).toEqual(codes);
   });
 });
 
