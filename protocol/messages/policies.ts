@@ -26,6 +26,8 @@ export const policies = {
     'Team sign-in needs a route with a host name, because its cookie is valid for one name. Use a route such as shop.example.com:8080.',
   'policies.auth-app-not-found':
     'The authentication app {stack}/{app} does not exist in the team of this route. Deploy it first.',
+  'policies.client-hidden':
+    "{app} runs in host network mode, so through the route {route} on another host it sees a private address instead of the client's. Do not let it trust private addresses, or turn off host mode.",
   'policies.bypassed':
     'The access policy of the route {route} can be bypassed: {way} reaches port {port} of {app} without it. Remove that way in, or protect it too.',
   'policies.own-address-rule':

@@ -25,6 +25,8 @@ const ADDRESS_RULE = new RegExp(
     String.raw`((remote|client)_ip[ =]|sourceRange\W{1,40})\{[{$]|\bsrc {1,16}(-f |${LITERAL})|\bplugin\W{1,32}(geoblock|crowdsec|fail2ban)`,
     // lighttpd, Tomcat, Varnish and Authelia
     String.raw`"remoteip"\]|Remote(Addr|CIDR)Valve|\bclient\.ip !?~|^access_control:[\s\S]{0,4096}?\bnetworks:`,
+    // BusyBox httpd
+    String.raw`(^|['"]|\\n)[AD]:${LITERAL}`,
     // Settings such as ALLOWED_IPS, but not the lists of trusted proxies or of the service's own names
     String.raw`^(?![^=:\n]{0,80}(forward|prox|hosts|origin))[^=:\n]{0,48}(allow|deny|(white|black|block)_?list|trusted_net)[\w.-]{0,32} ?[=:]\W{0,32}${LITERAL}`,
   ].join('|'),

@@ -94,12 +94,15 @@ export function trustWarnings(view: CatalogView, hostAddresses: readonly string[
   });
 }
 
-/** Finds the rules of the app's Compose file that a route gets around, and the settings that weaken its address lists. */
+/** Finds the app's own rules that a route gets around, and the settings that weaken its address lists. */
 function* weakenedRules(view: CatalogView, route: RouteRecord): Generator<Message> {
   const kinds = specsOf(view, route).flatMap(({ labels }) => labels?.[OWN_RULES_LABEL]?.split(',') ?? []);
   const isLost = (kind: OwnRuleKind) => kinds.includes(kind) && !keepsOwnRule(kind, route);
   if (isLost('address')) yield msg('policies.own-address-rule', { route: formatRoute(route), app: appKeyOf(route) });
   if (isLost('proxy')) yield msg('policies.own-proxy-rule', { route: formatRoute(route), app: appKeyOf(route) });
+  const isForwarded = route.protocol === 'tcp' || route.protocol === 'udp';
+  if (isForwarded && specsOf(view, route).some(({ networkMode }) => networkMode === 'host'))
+    yield msg('policies.client-hidden', { route: formatRoute(route), app: appKeyOf(route) });
   if (policiesOf(route).some(({ allow, deny }) => allow ?? deny)) yield* trustWarnings(view).slice(0, 1);
 }
 

@@ -22,6 +22,8 @@ export const policies: Record<keyof typeof english, string> = {
   'policies.team-needs-name':
     '团队登录需要带主机名的路由，因为其 Cookie 只对一个名称有效。请使用 shop.example.com:8080 这样的路由。',
   'policies.auth-app-not-found': '此路由所属的团队中不存在认证应用 {stack}/{app}。请先部署它。',
+  'policies.client-hidden':
+    '{app} 以主机网络模式运行，因此经其他主机上的路由 {route} 访问时，它看到的是私有地址而不是客户端的地址。请不要让它信任私有地址，或关闭主机网络模式。',
   'policies.bypassed':
     '路由 {route} 的访问策略可被绕过：{way}无需经过该策略即可到达 {app} 的端口 {port}。请删除该入口，或同样对其加以保护。',
   'policies.own-address-rule':

@@ -23,6 +23,7 @@ describe('an address rule behind the ingress', () => {
     'geo $lan {',
     'Require ip 127.0.0.1 10.0.0.0/8',
     'Allow from 192.168',
+    'A:10.0.0.0/8\nD:*',
     '@out not remote_ip private_ranges',
     '@lan client_ip {$LAN}',
     'ipAllowList:\n  sourceRange:\n    - "10.0.0.0/8"',

@@ -162,6 +162,20 @@ describe('a weakened rule', () => {
   });
 
   it.each([
+    ['host', ['policies.client-hidden']],
+    [undefined, []],
+  ] as const)(
+    "that needs the client's address is reported for a TCP route in network mode %s",
+    (networkMode, codes) => {
+      const world = worldWithApps();
+      const spec = { image: 'test:1', memoryBytes: 2 ** 26, ...(networkMode && { networkMode }) };
+      world.do({ kind: 'app.deploy', stack: 'web', app: 'shop', cluster: 'default', replicas: 1, spec });
+      add(world, 'shop', 'tcp/2525:25');
+      expect(codesIn(world)).toEqual(codes);
+    },
+  );
+
+  it.each([
     ['0.0.0.0/0', ['policies.trusts-everyone']],
     ['::/0', ['policies.trusts-everyone']],
     ['10.0.0.0/8', ['policies.trusts-containers']],
