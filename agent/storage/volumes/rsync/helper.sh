@@ -6,11 +6,16 @@ set -euf
 
 readonly AGENT=UNIX-CONNECT:/work/socket
 readonly RSYNC_PARTIAL=23 RSYNC_VANISHED=24
+# 4 GiB, in blocks of 512 bytes. That is a list of about 40 million files.
+readonly LIST_BLOCKS_MAX=8388608
 
 # Runs a command of this script with a new connection as its stdin and stdout.
 connected() { socat "$AGENT" "EXEC:$0 $1,nofork"; }
 
 request() { REQUEST="$*" connected relay 3<&0 4>&1; }
+
+# Runs a command that writes what the other host sends to a file in /work, which is on the agent's disk.
+limited() { (ulimit -f "$LIST_BLOCKS_MAX" && "$@"); }
 
 fail() {
   echo "$1" >&2
@@ -27,14 +32,36 @@ sorted() { sort -z -S 32M -T . "$@"; }
 
 run_rsync() { rsync_from /volume/ "$@"; }
 
-rsync_from() { # FOLDER OPTION...
-  from=$1
-  shift
-  exact_rsync --blocking-io --rsh="$0 rsh" "$@" "$from" receiver:/volume/ || {
+# The receiver gets only the name of the mode. `serve_rsync` must have the same options for it.
+rsync_from() { # FOLDER MODE
+  from=$1 mode=$2
+  case $mode in
+    changed*) set -- --existing --ignore-times --from0 --files-from=changed --ignore-missing-args ;;
+    staged*) set -- --ignore-times ;;
+    all) set -- --delete ;;
+    compare) set -- --delete --dry-run --itemize-changes ;;
+  esac
+  case $mode in *-inplace) set -- "$@" --inplace ;; esac
+  exact_rsync --blocking-io --rsh="$0 rsh $mode" "$@" "$from" receiver:/volume/ || {
     status=$?
     request errors </dev/null >&2
     return "$status"
   }
+}
+
+# The sender may be a worker, so it chooses no option. The letters after `-e` only list the features of its protocol version.
+serve_rsync() { # MODE FEATURES
+  mode=$1 features=$2
+  case $features in '' | *[!A-Za-z0-9.]*) fail 'the sender has sent an invalid list of features' ;; esac
+  case $mode in
+    changed | changed-inplace) set -- -IR --existing ;;
+    staged | staged-inplace) set -- -rI ;;
+    all) set -- -r --delete ;;
+    compare) set -- -rn --delete --log-format=%i ;;
+    *) fail 'the sender has asked for an unknown mode. Upgrade both hosts to the same release' ;;
+  esac
+  case $mode in *-inplace) set -- "$@" --inplace ;; esac
+  rsync --server "-lHogDtpAXSe$features" --force --modify-window=-1 --numeric-ids "$@" . /volume/
 }
 
 run_tar() {
@@ -63,7 +90,7 @@ list_changes() {
 }
 
 # Updating in place writes only the changed blocks, but would also change a file that is no longer a hard link at the source.
-write_mode() { if [ "$(request links </dev/null)" = none ]; then echo --inplace; else echo --no-inplace; fi; }
+write_mode() { if [ "$(request links </dev/null)" = none ]; then echo "$1-inplace"; else echo "$1"; fi; }
 
 commit() {
   response=$(request commit <manifest)
@@ -72,18 +99,18 @@ commit() {
 
 send() { # live|final [staged]
   pass=$1
-  request manifest </dev/null >previous
+  limited request manifest </dev/null >previous
   list_changes
   # A first copy has nothing to compare, and tar needs half of rsync's CPU time for it. rsync makes up for a failure.
   if [ "$pass" = live ] && [ ! -s previous ] && connected send-tar 2>/dev/null; then : >changed; fi
   if [ -s changed ]; then
-    run_rsync --existing --ignore-times "$(write_mode)" --from0 --files-from=changed --ignore-missing-args || {
+    run_rsync "$(write_mode changed)" || {
       status=$?
       tolerate "$status"
       [ "$status" = "$RSYNC_VANISHED" ] || cat previous >manifest
     }
   fi
-  run_rsync --delete || {
+  run_rsync all || {
     status=$?
     tolerate "$status"
     # A staged pass sends only what the manifest lacks, so it would not make up for this error.
@@ -91,7 +118,7 @@ send() { # live|final [staged]
   }
   if [ "$pass" = final ]; then
     # rsync has compared a checksum of each file that it wrote. This compares the names and attributes.
-    run_rsync --delete --dry-run --itemize-changes >differences
+    limited run_rsync compare >differences
     [ ! -s differences ] || fail "the copy differs: $(tail -n 3 differences)"
     cat previous >manifest
   fi
@@ -108,19 +135,18 @@ send_tar() {
 }
 
 serve() {
-  read -r verb arguments
+  read -r verb mode features
   case $verb in
     manifest) [ ! -e manifest ] || cat manifest ;;
     links) linked=$(find /volume -type f -links +1 -print -quit) && [ -z "$linked" ] && echo none ;;
-    commit) { cat >next && sync -f /volume && mv next manifest && echo synced; } 2>&1 ;;
+    commit) { limited cat >next && sync -f /volume && mv next manifest && echo synced; } 2>&1 ;;
     rsync)
       # /dev/shm has space for the errors even if the disk is full.
-      # shellcheck disable=SC2086
-      rsync $arguments 2>/dev/shm/errors
+      serve_rsync "$mode" "$features" 2>/dev/shm/errors
       ;;
     tar) [ -z "$(find /volume -mindepth 1 -print -quit)" ] && echo empty && read_tar 2>/dev/null && cat >/dev/null && echo extracted ;;
     # The last entry proves that the list is complete.
-    prune) cat >names && [ "$(tail -c 4 names)" = /end ] && prune /volume && echo pruned ;;
+    prune) limited cat >names && [ "$(tail -c 4 names)" = /end ] && prune /volume && echo pruned ;;
     describe) describe ;;
     errors) tail -n 10 /dev/shm/errors ;;
   esac
@@ -224,7 +250,7 @@ is_unchanged() {
 send_staged() {
   printf z/end >>names
   [ "$(request prune <names)" = pruned ] || fail 'the receiver did not delete the old files'
-  rsync_from /copy/ --ignore-times "$(write_mode)"
+  rsync_from /copy/ "$(write_mode staged)"
   request describe </dev/null >received
   sorted -o received received
   sorted -o described described
@@ -309,7 +335,8 @@ case $1 in
   prepare | hold) "$@" ;;
   connect) socat -u /dev/null "TCP4:$2:$3,connect-timeout=5" ;;
 
-  rsh) shift 2 && request "$@" ;;
+  # rsync appends `receiver rsync --server -FLAGSeFEATURES` and further options.
+  rsh) request rsync "$2" "${6#*e}" ;;
   relay)
     printf '%s\n' "$REQUEST"
     # One process for both directions would deadlock with rsync.
