@@ -12,6 +12,7 @@ import type { ManifestRecord } from '../../../protocol/schemas/images/image.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import { membersOf } from '../../foundation/hosts/query-all-hosts.ts';
 import type { ImageUser, ResolvedImage } from '../../workloads/apps/api.ts';
 import {
   actingIn,
@@ -138,17 +139,15 @@ export class ImageResolver {
   }
 
   /**
-   * Whether the image was built or loaded locally: every engine has it, and none has ever pulled that repository. Docker Hub is
+   * Whether the image was built or loaded locally: every member's engine has it, and none has ever pulled that repository. Docker Hub is
    * not asked for such an image, but a registry that appears in its name is. containerd's image store lists every image as pulled.
    */
   #isLocalOnly(name: string, tag: string): boolean {
     const reference = `${name}:${tag}`;
-    const isMissing = this.#deps.view
-      .hosts()
-      .some(
-        ({ status, record }) =>
-          status === 'alive' && record?.engine.state === 'ready' && !record.images.includes(reference),
-      );
+    const isMissing = this.#members().some(
+      ({ status, record }) =>
+        status === 'alive' && record?.engine.state === 'ready' && !record.images.includes(reference),
+    );
     return (
       !isMissing && this.#isOnEngine(reference) && !this.#engineImages().some((held) => held.startsWith(`${name}@`))
     );
@@ -159,7 +158,12 @@ export class ImageResolver {
   }
 
   #engineImages(): readonly string[] {
-    return this.#deps.view.hosts().flatMap(({ record }) => record?.images ?? []);
+    return this.#members().flatMap(({ record }) => record?.images ?? []);
+  }
+
+  /** What a worker says that it has, or lacks, must not change which image a name stands for. */
+  #members() {
+    return membersOf(this.#deps.view).hosts();
   }
 }
 
