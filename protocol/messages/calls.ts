@@ -107,7 +107,6 @@ export const calls = {
   'calls.volumes.switch': 'handing over the volume',
   'calls.volumes.take-over': 'taking over the volume',
   'calls.volumes.transfer': 'receiving the volume',
-  'calls.uplink.command': "applying a worker's change",
   'calls.uplink.heartbeat': "answering a worker's heartbeat",
   'calls.uplink.hello': "starting a worker's session",
   'calls.uplink.record': "publishing a worker's host record",

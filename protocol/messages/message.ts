@@ -39,9 +39,11 @@ export function toDetail(message: Message, maxLength = Number.POSITIVE_INFINITY)
   return codedDetail === undefined ? { detail } : { detail, codedDetail };
 }
 
-/** Reads a message back from its JSON fields. Falls back to the English text if this version cannot render the coded form. */
+/** Reads a message back from its JSON fields. Falls back to the English text if the coded form is unknown to this version, or gives a very long text. */
 export function fromDetail({ detail, codedDetail }: { detail: string; codedDetail?: Message | undefined }): Message {
-  return isMessage(codedDetail) && render(english, codedDetail) !== undefined ? codedDetail : verbatim(detail);
+  if (!isMessage(codedDetail)) return verbatim(detail);
+  const text = render(english, codedDetail);
+  return text !== undefined && text.length <= MESSAGE_JSON_MAX ? codedDetail : verbatim(detail);
 }
 
 /** Copies `detail` and `codedDetail`, and no other field, from one record into another. */

@@ -33,24 +33,44 @@ function hasShape(value: unknown, depthLeft: number): boolean {
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
+/** A text may be this long, plus a multiple of its message's JSON form. No message of an agent comes close. */
+const TEXT_BASE_LENGTH = 8_192;
+const TEXT_GROWTH_MAX = 8;
+
 /**
  * Renders a message in the language of `templates`. Returns undefined if a code is unknown or a parameter is missing, at any depth.
  * Parameters are inserted as plain text and are never read as templates.
+ *
+ * Nested templates that repeat a parameter multiply its length. Such a text is cut, so the work is linear in the size of the message.
  */
-export function render(templates: Templates, { code, params }: Message): string | undefined {
-  const template = Object.hasOwn(templates, code) ? templates[code] : undefined;
+export function render(templates: Templates, message: Message): string | undefined {
+  let lengthLeft = TEXT_BASE_LENGTH + TEXT_GROWTH_MAX * JSON.stringify(message).length;
   let isComplete = true;
-  const text = template?.replaceAll(PLACEHOLDER, (_, name: string, one?: string, many?: string, separator = ', ') => {
-    const param = Object.hasOwn(params, name) ? params[name] : undefined;
-    if (param === undefined) {
-      isComplete = false;
-      return '';
+  const incomplete = () => {
+    isComplete = false;
+    return '';
+  };
+  function renderList(param: Param, separator: string): string {
+    const texts: string[] = [];
+    for (const item of [param].flat()) {
+      if (lengthLeft < 0) return [...texts, '…'].join(separator);
+      const text = typeof item === 'object' ? renderOne(item) : String(item);
+      lengthLeft -= 1 + separator.length + (typeof item === 'object' ? 0 : text.length);
+      texts.push(text);
     }
-    if (one !== undefined && many !== undefined)
+    return texts.join(separator);
+  }
+  function renderOne({ code, params }: Message): string {
+    const template = Object.hasOwn(templates, code) ? templates[code] : undefined;
+    if (template === undefined) return incomplete();
+    lengthLeft -= template.length;
+    return template.replaceAll(PLACEHOLDER, (_, name: string, one?: string, many?: string, separator = ', ') => {
+      const param = Object.hasOwn(params, name) ? params[name] : undefined;
+      if (param === undefined) return incomplete();
+      if (one === undefined || many === undefined) return renderList(param, separator);
       return (Array.isArray(param) ? param.length : param) === 1 ? one : many;
-    const items = [param].flat().map((item) => (typeof item === 'object' ? render(templates, item) : item));
-    if (items.includes(undefined)) isComplete = false;
-    return items.join(separator);
-  });
+    });
+  }
+  const text = renderOne(message);
   return isComplete ? text : undefined;
 }

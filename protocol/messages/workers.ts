@@ -24,6 +24,8 @@ export const workers = {
     "{host} is a team's own host, so it stays in its cluster. To take it out, drain and remove the host.",
   'workers.grant-needs-own-cluster':
     'The grant own-hosts applies only to a private cluster of team {team}. Name that cluster.',
+  'workers.invalid-message':
+    'Another host has sent an invalid message ({what}, field {field}). Upgrade its agent. If that does not help, check whether the host is compromised.',
   'workers.no-uplink': 'This worker has no connection to a member.',
   'workers.forward-busy': 'The previous batch of log lines is still being sent.',
 } as const;

@@ -1,3 +1,5 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { commandSender } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { relayRoutes, uplinkWrites } from '../../foundation/mesh/extension-points.ts';
@@ -17,7 +19,7 @@ export function createWorkersModule(deps: ServeChangesDeps): { adds: Implementat
       adds: {
         relayRoutes: uplinks.routes,
         uplinkWrites: (records) => uplinks.sendWrites(records),
-        commandSender: (command, context) => uplinks.sendCommand(command, context),
+        commandSender: ({ kind }) => Promise.reject(new ShoalError('forbidden', msg('uplink.refused', { what: kind }))),
       },
     };
   }

@@ -1,7 +1,5 @@
 import Type from 'typebox';
 import { limits } from '../../../protocol/limits.ts';
-import { Command } from '../../../protocol/schemas/commands.ts';
-import { StoredResult } from '../../foundation/catalog/records.ts';
 import { defineCall, noBody } from '../../foundation/mesh/define-call.ts';
 
 export const HEARTBEAT_MS = 1_000;
@@ -13,6 +11,7 @@ export const WRITES_MAX = 300;
 const session = Type.String({ maxLength: 64 });
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const stamped = { key: Type.String(), stamp: Type.String() };
+export const Features = Type.Array(Type.String({ maxLength: 64 }), { maxItems: 256 });
 
 /** Keeps a session open. Without one, it asks whether the member could be an uplink. */
 export const heartbeatCall = defineCall('uplink.heartbeat', {
@@ -31,7 +30,7 @@ export const helloCall = defineCall('uplink.hello', {
     session,
     /** The key for the secrets in the worker's view, in hex. */
     key: Type.String({ pattern: '^[0-9a-f]{64}$' }),
-    features: Type.Array(Type.String({ maxLength: 64 }), { maxItems: 256 }),
+    features: Features,
   }),
   /** The incarnation of the worker's record on this member, or 0. */
   response: Type.Object({ incarnation: count }),
@@ -65,21 +64,16 @@ export const viewCall = defineCall('uplink.view', {
   toWorkers: true,
 });
 
-/** Writes catalog records. A write without a value is a deletion. */
+const Write = Type.Object({
+  key: Type.String({ maxLength: 512 }),
+  /** JSON, because its schema depends on the key. Absent for a deletion. */
+  value: Type.Optional(Type.String({ maxLength: limits.recordBytes })),
+});
+
+/** Writes catalog records. */
 export const writeCall = defineCall('uplink.write', {
-  request: Type.Array(Type.Object({ key: Type.String({ maxLength: 512 }), value: Type.Optional(Type.Object({})) }), {
-    maxItems: WRITES_MAX,
-  }),
+  request: Type.Array(Write, { maxItems: WRITES_MAX }),
   response: noBody,
   timeoutMs: 5_000,
   transfers: 2,
-});
-
-export const commandCall = defineCall('uplink.command', {
-  request: Type.Object({
-    command: Command,
-    idempotencyKey: Type.Optional(Type.String({ minLength: 1, maxLength: 256 })),
-  }),
-  response: StoredResult,
-  timeoutMs: 20_000,
 });

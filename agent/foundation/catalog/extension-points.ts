@@ -31,7 +31,7 @@ export const commandSender = definePoint<
   ((command: AnyCommand, context: CommandContext) => Promise<CommandResult>) | undefined
 >({
   name: 'catalog.commandSender',
-  description: 'On a worker, sends commands to an uplink instead of their stewards',
+  description: 'On a worker, refuses commands instead of sending them to their stewards',
   isExclusive: true,
 });
 

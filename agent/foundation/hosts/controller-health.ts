@@ -17,7 +17,7 @@ const FAILURES_MAX = 100;
 
 const failuresCall = defineCall('controllers.failures', {
   request: NoFields,
-  response: Type.Object({ failures: Type.Array(ControllerCheck) }),
+  response: Type.Object({ failures: Type.Array(ControllerCheck, { maxItems: FAILURES_MAX }) }),
   timeoutMs: QUERY_MS,
   toWorkers: true,
 });
@@ -44,13 +44,11 @@ export function serveControllerChecks(runtime: ControllerRuntime, calls: Calls, 
       controller: failure.controller,
       ...toDetail(msg('hosts.controller-failed', describeFailure(failure, hostName)), FAILURE_DETAIL_MAX),
     }));
-    return { failures };
+    return { failures: failures.slice(0, FAILURES_MAX) };
   });
   return async (): Promise<ControllerCheck[]> => {
     const { responses } = await queryAllHosts(view, (hostId) => calls.call(hostId, failuresCall, {}));
-    return responses.flatMap(({ hostId, response }) =>
-      response.failures.slice(0, FAILURES_MAX).map((each) => ({ ...each, hostName: view.nameOf(hostId) })),
-    );
+    return responses.flatMap(({ response }) => response.failures);
   };
 }
 

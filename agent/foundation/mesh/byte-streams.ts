@@ -1,19 +1,19 @@
 import { once } from 'node:events';
 import type { Duplex } from 'node:stream';
 import Type from 'typebox';
-import { isErrorCode, ShoalError } from '../../../protocol/errors.ts';
-import { fromDetail, msg } from '../../../protocol/messages/message.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import { problemOfError } from '../../../protocol/problem.ts';
 import { Problem } from '../../../protocol/schemas/foundation/common.ts';
-import { jsonCodec } from './codec/json.ts';
 import { FrameSplitter, framed } from './frame-stream.ts';
+import { admitError, admitProblem, gatedCodec } from './worker/input-gate.ts';
 
 export type Bytes = AsyncIterable<Uint8Array>;
 
 const [DATA, END] = [0, 1];
 const DATA_BYTES_MAX = 64 * 1_024;
 const Outcome = Type.Object({ problem: Type.Optional(Problem) });
-const outcomeCodec = jsonCodec(Outcome, 'the end of a transfer');
+const outcomeCodec = gatedCodec(Outcome, 'transfer');
 export const ignore = () => {};
 
 /** Sends bytes to another host, followed by a frame that says whether they are complete. Never rejects. */
@@ -30,14 +30,11 @@ export async function sendBytes(stream: Duplex, bytes: Bytes | readonly Uint8Arr
       for (let at = 0; at < chunk.length; at += DATA_BYTES_MAX)
         await send(DATA, chunk.subarray(at, at + DATA_BYTES_MAX));
   } catch (error) {
-    outcome = { problem: problemOfError(error) };
+    // The receiver would refuse a very long text.
+    outcome = { problem: problemOfError(error instanceof ShoalError ? admitError(error) : error) };
   }
   await send(END, outcomeCodec.encode(outcome)).catch(ignore);
 }
-
-/** The sender may be a worker, and a client that gets `unauthenticated` discards its login. */
-const codeOf = ({ code }: { readonly code: string }) =>
-  isErrorCode(code) && code !== 'unauthenticated' ? code : 'internal';
 
 /** Reads what `sendBytes` sends. @throws ShoalError the sender's error, or host-unreachable if the stream breaks off */
 export async function* receiveBytes(stream: Duplex): AsyncGenerator<Uint8Array> {
@@ -49,9 +46,9 @@ export async function* receiveBytes(stream: Duplex): AsyncGenerator<Uint8Array> 
           yield frame.subarray(1);
           continue;
         }
-        const { problem } = outcomeCodec.decode(frame.subarray(1)) as Type.Static<typeof Outcome>;
+        const { problem } = outcomeCodec.decode(frame.subarray(1));
         if (problem === undefined) return;
-        throw new ShoalError(codeOf(problem), fromDetail(problem));
+        throw admitProblem(problem);
       }
     }
   } catch (error) {

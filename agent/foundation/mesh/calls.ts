@@ -1,11 +1,14 @@
 import type { Duplex } from 'node:stream';
+import type Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
+import type { BodyCodec } from './codec/body.ts';
 import type { CallDefinition, Method, StreamDefinition } from './define-call.ts';
 import type { CallOptions, Transport } from './transport.ts';
+import { type Admitted, admit, admitBody, admitError, refusedMessage, validatorOf } from './worker/input-gate.ts';
 
 /** Handles a valid request. The signal aborts when the caller stops waiting. A thrown ShoalError reaches the caller. */
 type Handler<Request, Response> = (
@@ -40,11 +43,13 @@ const FAR_CALL_MS = 3_000;
 const transferMs = (body: Uint8Array): number => Math.floor(body.length / (128 * 1_024)) * 250;
 const either = (own: AbortSignal, other: AbortSignal | undefined) => (other ? AbortSignal.any([own, other]) : own);
 
-/** Makes and serves all calls and streams between agents. It validates every request and response that it receives. */
+/** Makes and serves all calls and streams between agents. It validates all that it receives, and passes what a worker sends through the gate. */
 export class Calls {
   readonly hostId: HostId;
   /** A worker made a call or opened a stream that it may not. */
   readonly workerRefused = new Emitter<[from: HostId, method: Method]>();
+  /** The gate has refused a worker's message. */
+  readonly workerInputRefused = new Emitter<[from: HostId, field: string]>();
   readonly #deps: CallsDeps;
   readonly #handlers = new Map<Method, unknown>();
 
@@ -95,7 +100,7 @@ export class Calls {
     const body = call.request.encode(request);
     timeoutMs += transfers * transferMs(body);
     try {
-      return call.response.decode(await transport.call(to, method, body, { timeoutMs, signal }));
+      return this.#decode(to, method, call.response, await transport.call(to, method, body, { timeoutMs, signal }));
     } catch (error) {
       throw end.signal.reason ?? this.#explain(error, to, method, timeoutMs);
     }
@@ -145,11 +150,36 @@ export class Calls {
     }
   }
 
+  /** Checks a value that a host has sent inside a stream. Returns undefined if it is invalid. */
+  accept<S extends Type.TSchema>(from: HostId, method: Method, schema: S, value: unknown): Type.Static<S> | undefined {
+    if (!this.#deps.isWorker?.(from)) return validatorOf(schema).Check(value) ? (value as Type.Static<S>) : undefined;
+    const admitted = this.#reported(from, method, admit(schema, value, this.#identityOf(from)));
+    return admitted.ok ? admitted.value : undefined;
+  }
+
+  /** @throws ShoalError invalid-request */
+  #decode<T>(from: HostId, method: Method, codec: BodyCodec<T>, bytes: Uint8Array): T {
+    if (!this.#deps.isWorker?.(from)) return codec.decode(bytes);
+    const admitted = this.#reported(from, method, admitBody(codec, bytes, this.#identityOf(from)));
+    if (!admitted.ok) throw refusedMessage(`${this.#deps.hostName(from)}, ${method}`, admitted.pointer);
+    return admitted.value;
+  }
+
+  /** A worker speaks only for itself, so fields with these names always name it. */
+  #identityOf(hostId: HostId) {
+    return { hostId, hostName: this.#deps.hostName(hostId) };
+  }
+
+  #reported<T>(from: HostId, method: Method, admitted: Admitted<T>): Admitted<T> {
+    if (!admitted.ok) this.workerInputRefused.emit(from, `${method} ${admitted.pointer}`.trim());
+    return admitted;
+  }
+
   /** Decodes a request. @throws ShoalError forbidden if it is from a worker that may not make it */
   #admit<Q>(from: HostId, call: StreamDefinition<Q>, body: Uint8Array, { allowWorker }: ServeOptions<Q>): Q {
     if (!this.#deps.isWorker?.(from)) return call.request.decode(body);
     if (allowWorker !== undefined) {
-      const request = call.request.decode(body);
+      const request = this.#decode(from, call.method, call.request, body);
       if (allowWorker(request, from)) return request;
     }
     this.workerRefused.emit(from, call.method);
@@ -163,11 +193,10 @@ export class Calls {
   }
 
   /** Names the host and the call if the host itself failed, or in the transport's timeout. A timeout that the host reports is about something else. */
-  #explain(error: unknown, to: HostId, method: Method, timeoutMs: number): unknown {
-    if (!(error instanceof ShoalError)) return error;
-    const reason = error.codedMessage;
-    // A client that got this code would discard its login.
-    const code = error.code === 'unauthenticated' && this.#deps.isWorker?.(to) ? 'internal' : error.code;
+  #explain(thrown: unknown, to: HostId, method: Method, timeoutMs: number): unknown {
+    if (!(thrown instanceof ShoalError)) return thrown;
+    const error = this.#deps.isWorker?.(to) ? admitError(thrown) : thrown;
+    const { code, codedMessage: reason } = error;
     if (code === 'internal' || code === 'not-stored') {
       const [host, activity] = [this.#deps.hostName(to), msg(`calls.${method}`)];
       return new ShoalError(code, msg('mesh.host-failed', { host, activity, reason }));

@@ -13,7 +13,7 @@ export interface StreamDefinition<Request> {
   readonly request: BodyCodec<Request>;
   /** The time until the response, or until a stream is accepted. It includes dialling. */
   readonly timeoutMs: number;
-  /** Whether it may be sent to a worker, which learns the request and may respond with anything. */
+  /** Whether it may be sent to a worker, which learns the request. Its response passes the gate, but may be a lie. */
   readonly toWorkers?: boolean;
 }
 
@@ -37,8 +37,8 @@ type Timing = Omit<CallDefinition<unknown, unknown>, 'method' | 'request' | 'res
 export const QUERY_MS = 1_500;
 
 export const NoFields = Type.Object({});
-export const noBody: BodyCodec<void> = { encode: () => new Uint8Array(), decode: () => {} };
-export const rawBytes: BodyCodec<Uint8Array> = { encode: (bytes) => bytes, decode: (bytes) => bytes };
+export const noBody: BodyCodec<void> = { encode: () => new Uint8Array(), decode: () => {}, isOpaque: true };
+export const rawBytes: BodyCodec<Uint8Array> = { encode: (bytes) => bytes, decode: (bytes) => bytes, isOpaque: true };
 
 const codecOf = <Body extends Type.TSchema>(body: Body, method: Method) =>
   ('decode' in body ? body : jsonCodec(body, method)) as BodyCodec<ValueOf<Body>>;

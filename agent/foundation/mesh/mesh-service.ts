@@ -1,5 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import type { HostRecord, Liveness } from '../../../protocol/schemas/foundation/host.ts';
+import { HostRecord, type Liveness } from '../../../protocol/schemas/foundation/host.ts';
 import type { Clock } from '../lib/clock.ts';
 import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { assertNever } from '../lib/core/context.ts';
@@ -22,8 +22,9 @@ import { summaryOf } from './core/sync/respond.ts';
 import { TICK_MS } from './core/tick-clock.ts';
 import { WorkerLiveness } from './core/worker-liveness.ts';
 import type { Identity } from './identity.ts';
-import { decodeHostRecord, type LoadedMesh } from './mesh-disk.ts';
+import type { LoadedMesh } from './mesh-disk.ts';
 import type { Transport } from './transport.ts';
+import { admit, parseLimited } from './worker/input-gate.ts';
 
 /** Receives the mesh core's notifications, in order. */
 export interface MeshListener {
@@ -192,7 +193,7 @@ export class MeshService implements LivenessView {
 
   /** Verifies and broadcasts a worker's record. Returns false if it is invalid or not signed by that worker. */
   async publishWorker(record: SignedHostRecord): Promise<boolean> {
-    const decoded = decodeHostRecord(record.payload);
+    const decoded = admit(HostRecord, parseLimited(record.payload));
     if (!decoded.ok || decoded.value.hostId !== record.hostId || !this.state.workers.has(record.hostId)) return false;
     if (!(await this.#deps.identity.verify(record.hostId, signedBytes(record), record.signature))) return false;
     const held = this.state.hosts.get(record.hostId)?.signed;
@@ -397,11 +398,16 @@ export class MeshService implements LivenessView {
         const { hostId, incarnation } = effect.record;
         const record = this.state.hosts.get(hostId)?.value;
         if (record === undefined) break;
-        if (this.state.workers.has(hostId)) this.#workers.recordChanged(hostId);
-        else {
-          disk.addresses.learn(hostId, record.addresses);
-          this.#workers.setListed(hostId, record.workers ?? []);
+        if (this.state.workers.has(hostId)) {
+          this.#workers.recordChanged(hostId);
+          // The uplink has checked this record, but could not remove fields from it, because it is signed.
+          const admitted = admit(HostRecord, record);
+          if (admitted.ok) this.#listener?.onHostRecord(admitted.value, incarnation);
+          else this.refused.quarantined += 1;
+          break;
         }
+        disk.addresses.learn(hostId, record.addresses);
+        this.#workers.setListed(hostId, record.workers ?? []);
         this.#listener?.onHostRecord(record, incarnation);
         break;
       }

@@ -9,8 +9,9 @@ import type { ContainerExport } from '../../foundation/docker/engine.ts';
 import { toArchiveFile } from '../../foundation/lib/archive-file.ts';
 import { ByteReader } from '../../foundation/lib/byte-reader.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
-import { decodeJson, encodeJson } from '../../foundation/mesh/codec/json.ts';
+import { encodeJson } from '../../foundation/mesh/codec/json.ts';
 import { framed } from '../../foundation/mesh/frame-stream.ts';
+import { parseLimited, refusedMessage } from '../../foundation/mesh/worker/input-gate.ts';
 import type { Blobs } from '../../images/blobs/blobs.ts';
 import type { Permit, RegistryBackend } from '../../images/registry/registry-backend.ts';
 import { committedConfig } from './core/committed-config.ts';
@@ -41,9 +42,13 @@ export async function commitImage(
 ): Promise<CommitResult> {
   const { blobs, registry, clock } = deps;
   const reader = new ByteReader(source);
-  const length = (await reader.read(4)).readUInt32BE();
+  const prefix = await reader.read(4);
+  if (prefix.length < 4) throw new ShoalError('host-unreachable', msg('mesh.broken-off'));
+  const length = prefix.readUInt32BE();
   if (length > CONFIG_BYTES_MAX) throw new ShoalError('too-large', msg('files.config-too-large'));
-  const base = decodeJson<object>(await reader.read(length), (value) => typeof value === 'object', 'image config');
+  // The config is content of the image, like its layer, so it may have any field.
+  const base = parseLimited(await reader.read(length));
+  if (typeof base !== 'object') throw refusedMessage('image config', '');
   const { diffId, ...layer } = await storeLayer(deps, repository, reader, onProgress);
   const created = new Date(clock.nowMs()).toISOString();
   const config = encodeJson({

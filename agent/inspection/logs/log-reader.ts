@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { containerKey, extraName, MAIN } from '../../../protocol/extra-containers.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
@@ -21,7 +20,7 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineCall, QUERY_MS } from '../../foundation/mesh/define-call.ts';
-import type { HistorySource } from './history/history-source.ts';
+import { type HistorySource, REMOVED_MAX } from './history/history-source.ts';
 import { type LogSource, logStream } from './log-source.ts';
 import { type LogBatch, MergedLogs } from './merged-logs.ts';
 import { receiveRecords } from './record-stream.ts';
@@ -29,8 +28,6 @@ import { receiveRecords } from './record-stream.ts';
 /** The delay before reconnecting to a host whose stream ended. */
 const RETRY_MS = 2_000;
 const DETAIL_LENGTH_MAX = 1_024;
-
-const logRecord = Compile(LogRecord);
 
 /** Selects the lines to read, and whether to follow the log. */
 export type LogOptions = Omit<LogRequest, 'containerId' | 'previous' | 'extra' | 'positions'> & {
@@ -50,7 +47,7 @@ type LoggedContainer = Pick<
 
 const lastOutputsCall = defineCall('logs.last', {
   request: LastOutputFilter,
-  response: Type.Array(LastOutput, { maxItems: 10_000 }),
+  response: Type.Array(LastOutput, { maxItems: REMOVED_MAX }),
   timeoutMs: QUERY_MS,
   toWorkers: true,
 });
@@ -78,7 +75,7 @@ export class LogReader {
    *
    * @param containers returns the containers to read. It is called again on each change, and new containers are added to the stream.
    * @param onChange subscribes to changes. Without it the set of containers is fixed, and the stream ends when they are all gone.
-   * @param positions by container name, the lines that the caller already has
+   * @param positions by `HOST_ID/CONTAINER_NAME`, the lines that the caller already has
    */
   read(
     containers: () => readonly Container[],
@@ -99,7 +96,7 @@ export class LogReader {
         known.add(key);
         const { tail: _, ...rest } = options;
         const fromStart = { since: startedAt, agoMs: clock.monotonicMs() - startedMs };
-        const reached = positions?.get(container.name);
+        const reached = positions?.get(`${container.hostId}/${container.name}`);
         const request = isNew ? { ...rest, ...fromStart } : options;
         merged.add(this.#batches(container, { ...request, ...(reached && { positions: reached }) }, signal), isNew);
       }
@@ -212,8 +209,11 @@ export class LogReader {
       return;
     }
     checkHostAvailable(find(container.id) ?? container);
-    const isRecord = (value: unknown): value is LogRecord => logRecord.Check(value);
-    yield* receiveRecords(this.#deps, { hostId: container.hostId, definition: logStream, request, isRecord }, signal);
+    yield* receiveRecords(
+      this.#deps,
+      { hostId: container.hostId, definition: logStream, request, schema: LogRecord },
+      signal,
+    );
   }
 }
 

@@ -1,4 +1,5 @@
 import { type Duplex, Readable } from 'node:stream';
+import type Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
@@ -19,11 +20,11 @@ export interface RecordStreamDeps {
   readonly calls: Calls;
 }
 
-interface RecordRequest<Q, T> {
+interface RecordRequest<Q, Schema> {
   readonly hostId: HostId;
   readonly definition: StreamDefinition<Q>;
   readonly request: Q;
-  readonly isRecord: (value: unknown) => value is T;
+  readonly schema: Schema;
 }
 
 /** Returns the function that writes records to another member's stream, no faster than that member reads. */
@@ -38,11 +39,16 @@ export const sendRecords =
   };
 
 /** Yields the records that another member sends. @throws ShoalError if the host refuses, is lost or sends an invalid record */
-export async function* receiveRecords<Q, T>(
+export async function* receiveRecords<Q, Schema extends Type.TSchema>(
   { calls }: RecordStreamDeps,
-  { hostId, definition, request, isRecord }: RecordRequest<Q, T>,
+  { hostId, definition, request, schema }: RecordRequest<Q, Schema>,
   signal: AbortSignal,
-): AsyncGenerator<readonly T[]> {
+): AsyncGenerator<readonly Type.Static<Schema>[]> {
+  const parse = (line: string) => {
+    const record = calls.accept(hostId, definition.method, schema, tryJson(line));
+    if (record === undefined) throw invalidStream();
+    return record;
+  };
   const stream = await calls.open(hostId, definition, request, signal);
   const end = () => stream.destroy();
   signal.addEventListener('abort', end, { once: true });
@@ -53,7 +59,7 @@ export async function* receiveRecords<Q, T>(
       const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
       rest = lines.pop() ?? '';
       if (rest.length > RECORD_CHARS_MAX) throw invalidStream();
-      yield lines.map((line) => parseRecord(line, isRecord));
+      yield lines.map(parse);
     }
   } catch (cause) {
     throw cause instanceof ShoalError
@@ -63,12 +69,6 @@ export async function* receiveRecords<Q, T>(
     signal.removeEventListener('abort', end);
     stream.destroy();
   }
-}
-
-function parseRecord<T>(line: string, isRecord: (value: unknown) => value is T): T {
-  const value = tryJson(line);
-  if (!isRecord(value)) throw invalidStream();
-  return value;
 }
 
 const invalidStream = () => new ShoalError('internal', msg('logs.invalid-stream'));

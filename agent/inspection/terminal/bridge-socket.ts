@@ -3,7 +3,8 @@ import type { WebSocket } from '@fastify/websocket';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { problemOfError } from '../../../protocol/problem.ts';
-import { encodeShellFrame } from '../../../protocol/shell-frames.ts';
+import { decodeShellFrame, encodeShellFrame } from '../../../protocol/shell-frames.ts';
+import { admitProblem, parseLimited } from '../../foundation/mesh/worker/input-gate.ts';
 
 /** The ping interval. Proxies typically close a connection that is idle for a minute. */
 const PING_MS = 20_000;
@@ -12,6 +13,13 @@ const UNSENT_BYTES_MAX = limits.shellWindowBytes;
 const FRAME_BYTES_MAX = 64 * 1024;
 const PREFIX_BYTES = 4;
 const HEARTBEAT = encodeShellFrame({ type: 'output', bytes: new Uint8Array(0) });
+
+const problemFrame = (error: ShoalError) =>
+  encodeShellFrame({ type: 'problem', text: JSON.stringify(problemOfError(error)) });
+
+/** The session may be on a worker. All other frames are bytes and numbers. */
+const admitFrame = (frame: Uint8Array): Uint8Array =>
+  decodeShellFrame(frame)?.type === 'problem' ? problemFrame(admitProblem(parseLimited(frame.subarray(1)))) : frame;
 
 /**
  * Relays frames between a client's WebSocket and a session's stream, one frame per message, with backpressure in both directions.
@@ -56,7 +64,7 @@ export function bridgeSocket(socket: WebSocket, stream: Duplex): void {
   socket.on('close', end);
   stream.on('error', (error) => {
     if (error instanceof ShoalError && socket.readyState === socket.OPEN) {
-      socket.send(encodeShellFrame({ type: 'problem', text: JSON.stringify(problemOfError(error)) }));
+      socket.send(problemFrame(error));
     }
     end();
   });
@@ -67,7 +75,7 @@ export function bridgeSocket(socket: WebSocket, stream: Duplex): void {
     while (rest.length >= PREFIX_BYTES) {
       const frameEnd = PREFIX_BYTES + rest.readUInt32BE();
       if (rest.length < frameEnd) break;
-      socket.send(rest.subarray(PREFIX_BYTES, frameEnd), () => {
+      socket.send(admitFrame(rest.subarray(PREFIX_BYTES, frameEnd)), () => {
         if (stream.isPaused() && socket.bufferedAmount < UNSENT_BYTES_MAX / 2) stream.resume();
       });
       rest = rest.subarray(frameEnd);

@@ -90,24 +90,20 @@ const AwardHead = Type.Object({
   assignments: Type.Array(Assignment, { maxItems: limits.replicas }),
 });
 
-const Claims = Type.Object({
-  claims: Type.Array(
-    Type.Object({
-      containerId: ContainerIdSchema,
-      app: Type.String({ maxLength: 127 }),
-      appUid: shortText,
-      memoryBytes: Bytes,
-      cpuMilli: CpuMilli,
-      ports: Type.Array(PublishedPort, { maxItems: limits.ports }),
-    }),
-    { maxItems: limits.replicas },
-  ),
-});
+const claimFields = {
+  containerId: ContainerIdSchema,
+  app: Type.String({ maxLength: 127 }),
+  appUid: shortText,
+  cpuMilli: CpuMilli,
+  ports: Type.Array(PublishedPort, { maxItems: limits.ports }),
+};
+const claimsWith = <Memory extends Type.TProperties>(memory: Memory) =>
+  Type.Object({ claims: Type.Array(Type.Object({ ...claimFields, ...memory }), { maxItems: limits.replicas }) });
 
 const readOffer = shape(Offer);
 const readRefusal = shape(WireRefusal);
 const readAward = shape(AwardHead);
-const readClaims = shape(Claims);
+const readClaims = shape(claimsWith({ memoryBytes: Bytes }));
 const readSpec = shape(ResolvedSpec);
 
 const readAsk = sameShape(
@@ -177,6 +173,13 @@ const offerBody = ({ spreadValues, limitedBy, displaced = [], ...offer }: OfferO
 });
 
 export const bidCodec: BodyCodec<Bid> = {
+  decodedSchema: Type.Union([
+    Type.Object({
+      ok: Type.Literal(true),
+      offer: Type.Object({ ...Offer.properties, limitedBy: Type.Optional(Refusal) }),
+    }),
+    Type.Object({ ok: Type.Literal(false), refusal: Refusal }),
+  ]),
   encode: (bid) =>
     wire.Bid.encode(bid.ok ? { offer: offerBody(bid.offer) } : { refusal: refusalBody(bid.refusal) }).finish(),
   decode(body) {
@@ -205,6 +208,7 @@ export const awardCodec: BodyCodec<Award> = {
 
 /** Encodes and decodes a host's response to an award, which has one claim for each assignment. */
 export const claimsCodec: BodyCodec<{ readonly claims: readonly Claim[] }> = {
+  decodedSchema: claimsWith({ memoryReservationBytes: Bytes }),
   encode: ({ claims }) =>
     wire.Claims.encode({ claims: claims.map((claim) => ({ ...toWire(claim), ports: [...claim.ports] })) }).finish(),
   decode: (body) => ({ claims: required(readClaims(parse(wire.Claims, body))).claims.map(fromWire) }),

@@ -106,10 +106,9 @@ export class GuardedHostCalls extends HostCalls {
     if (count >= 2 * limits.containersPerHost)
       return refuse('too-many-containers', msg('placement.max-containers', { max: limits.containersPerHost, count }));
     const bid = await send();
-    if (!bid.ok) return trustedBid(bid, host, ask);
+    if (!bid.ok) return bid;
     const slots = mostSlotsOn(host, ask);
-    if (bid.offer.hostId !== hostId || bid.offer.slots > ask.replicas || slots === 0)
-      hostChanges.workers.distrusted.emit(hostId, 'bid');
+    if (bid.offer.slots > ask.replicas || slots === 0) hostChanges.workers.distrusted.emit(hostId, 'bid');
     return slots > 0 ? trustedBid(bid, host, ask) : refuse('insufficient-memory', msg('workers.offer-too-large'));
   }
 

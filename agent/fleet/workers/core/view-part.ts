@@ -1,6 +1,5 @@
 import type { DatabaseLinkRecord } from '../../../../protocol/schemas/data/database-link.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
-import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
 import type { RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { linkRecords } from '../../../traffic/network/records.ts';
@@ -26,9 +25,8 @@ export interface ViewPart {
   records?(scope: WorkerScope): readonly ViewRecord[];
   /** Returns redacted records of other hosts. */
   hosts?(scope: WorkerScope): readonly HostRecord[];
-  /** Checks a write of the worker. Its value matches the schema of its kind, or is undefined for a deletion. */
+  /** Checks a write of the worker. Its value has passed the gate, which knows only the kinds in `serve-changes.ts`. */
   mayWrite?(scope: WorkerScope, write: Write): boolean;
-  mayRun?(scope: WorkerScope, command: AnyCommand): boolean;
 }
 
 /** Returns the records at these keys unchanged, and skips those that do not exist. */

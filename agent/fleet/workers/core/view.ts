@@ -1,6 +1,5 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
-import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { appsRunBy } from '../../../foundation/hosts/core/worker-rules.ts';
 import { pastAssignmentRecords } from '../../../foundation/hosts/records.ts';
@@ -66,10 +65,6 @@ const renamedStacksOf = ({ catalog }: WorkerScope, records: WorkerView['records'
     return { key: stackRecords.key(name), value: { id, name, createdAt } };
   });
 
-/** Checks whether a worker may write or delete a catalog record. The caller has validated the value against its schema. */
+/** Checks whether a worker may write or delete a catalog record. The value has passed the gate. */
 export const mayWrite = (scope: WorkerScope, write: Write): boolean =>
   parts.some((part) => part.mayWrite?.(scope, write));
-
-/** Checks whether a worker may run a command. */
-export const mayRun = (scope: WorkerScope, command: AnyCommand): boolean =>
-  parts.some((part) => part.mayRun?.(scope, command));

@@ -87,6 +87,7 @@ export class WorkerSessions {
     calls.serve(recordCall, (record, { from, signal }) => this.#publish(from, record, signal), forWorkers);
     for (const refusals of [calls.workerRefused, relay.refused])
       refusals.on((worker: HostId, method: string) => this.audit(worker, 'workerCall', method));
+    calls.workerInputRefused.on((worker, field) => this.audit(worker, 'workerInput', field));
     // Every member sees a false record, and only its uplinks report it.
     hostChanges.workers.distrusted.on((worker, claim) => {
       if (claim === 'bid' || this.#sessions.has(worker)) this.audit(worker, 'workerClaim', claim);
@@ -219,8 +220,8 @@ export class WorkerSessions {
   }
 }
 
-/** Returns the name under which a worker appears in the audit log and in what its commands write. */
-export const actorOf = (hostName: string): string => `worker:${hostName}`;
+/** Returns the name under which a worker appears in the audit log. */
+const actorOf = (hostName: string): string => `worker:${hostName}`;
 
 /** A token bucket that refuses instead of waiting. It starts full. */
 class Allowance {

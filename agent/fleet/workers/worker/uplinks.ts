@@ -1,8 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { FEATURES } from '../../../../protocol/features.ts';
 import { type HostId, ulid } from '../../../../protocol/ids.ts';
-import type { CommandContext, CommandResult } from '../../../foundation/catalog/api.ts';
-import type { AnyCommand } from '../../../foundation/catalog/core/command.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import type { HostsServices } from '../../../foundation/hosts/index.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
@@ -10,14 +8,13 @@ import { type Controller, watch } from '../../../foundation/lib/controllers/cont
 import type { Log } from '../../../foundation/lib/log.ts';
 import type { ViewEntry } from '../../../foundation/mesh/core/merged-view.ts';
 import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
-import type { CallDefinition, RequestOf } from '../../../foundation/mesh/define-call.ts';
+import type { RequestOf } from '../../../foundation/mesh/define-call.ts';
 import type { MeshServices } from '../../../foundation/mesh/index.ts';
 import type { Transport } from '../../../foundation/mesh/transport.ts';
 import type { RelayRoutes } from '../../../foundation/mesh/worker/relay.ts';
 import { notConnected } from '../../../foundation/mesh/worker/relay.ts';
 import { cutOff, type WorkerMesh } from '../../../foundation/mesh/worker/worker-mesh.ts';
 import {
-  commandCall,
   HEARTBEAT_MS,
   heartbeatCall,
   helloCall,
@@ -87,15 +84,9 @@ export class Uplinks {
 
   /** Sends this host's own catalog writes to an uplink. */
   async sendWrites(records: readonly CatalogRecord[]): Promise<void> {
-    const writes = records.map(({ key, value, deleted }) => (deleted ? { key } : { key, value: JSON.parse(value) }));
+    const writes = records.map(({ key, value, deleted }) => (deleted ? { key } : { key, value }));
     for (let at = 0; at < writes.length; at += WRITES_MAX)
-      await this.#call(writeCall, writes.slice(at, at + WRITES_MAX));
-  }
-
-  /** Runs a command through an uplink. */
-  async sendCommand(command: AnyCommand, { idempotencyKey, signal }: CommandContext): Promise<CommandResult> {
-    const request = { command, ...(idempotencyKey && { idempotencyKey }) } as RequestOf<typeof commandCall>;
-    return { isNew: false, ...(await this.#call(commandCall, request, signal)) } as CommandResult;
+      await this.#deps.calls.call(this.#require()[0], writeCall, writes.slice(at, at + WRITES_MAX));
   }
 
   /** Returns the uplinks whose view has arrived. Those that are connected to a majority come first. */
@@ -109,10 +100,6 @@ export class Uplinks {
     const [first, ...others] = this.list();
     if (first === undefined) throw cutOff();
     return [first, ...others];
-  }
-
-  async #call<Q, R>(call: CallDefinition<Q, R>, request: Q, signal?: AbortSignal): Promise<R> {
-    return this.#deps.calls.call(this.#require()[0], call, request, { signal });
   }
 
   /** Sends one heartbeat to a member, and starts or ends its session. Returns the time until the next one, if any. */

@@ -70,8 +70,13 @@ export function trustedRecord(record: HostRecord, { name, labels, assignments, s
   };
 }
 
-/** The schema of a timestamp accepts any text, and formatting an invalid one throws. */
-const isTime = (text: string): boolean => new Date(text).toJSON() === text;
+/** The fields of a container that come from the worker, or from `withTrustedNetwork`. A field that is not named here is dropped. */
+const REPORTED_FIELDS: ReadonlySet<string> = new Set([
+  ...(['engineId', 'memoryLimitBytes', 'cpuLimitMilli', 'priority', 'ports', 'createdAt', 'startedAt'] as const),
+  ...(['phase', 'wanted', 'health', 'ready', 'isLeftUnhealthy', 'isOverdue', 'changedFiles', 'pull'] as const),
+  ...(['attempts', 'restarts', 'exitCode', 'lastCrash', 'reason', 'extras'] as const),
+  ...(['address', 'hostname', 'roles', 'networks', 'networkMode'] as const),
+] satisfies (keyof ContainerState)[]);
 
 function trustedContainers(
   reported: readonly ContainerState[],
@@ -83,15 +88,10 @@ function trustedContainers(
     const assignment = left.get(container.id);
     if (assignment === undefined) return [];
     left.delete(container.id);
-    const { resolvedImage: _image, startedAt, lastCrash, ...state } = withTrustedNetwork(container, assignment, host);
-    const valid = (time: string) => (isTime(time) ? time : assignment.awardedAt);
-    const times = {
-      createdAt: valid(container.createdAt),
-      ...(startedAt !== undefined && { startedAt: valid(startedAt) }),
-      ...(lastCrash && { lastCrash: { ...lastCrash, at: valid(lastCrash.at) } }),
-    };
+    const fields = Object.entries(withTrustedNetwork(container, assignment, host));
+    const state = Object.fromEntries(fields.filter(([name]) => REPORTED_FIELDS.has(name))) as ContainerState;
     const hasEnded = container.phase === 'completed' || container.phase === 'failed';
-    return { ...state, ...times, ...assignedFields(assignment), ...(hasEnded && { memoryBytes: 0, cpuMilli: 0 }) };
+    return { ...state, ...assignedFields(assignment), ...(hasEnded && { memoryBytes: 0, cpuMilli: 0 }) };
   });
 }
 

@@ -7,6 +7,10 @@ import { shape } from './shape.ts';
 export interface BodyCodec<T> {
   /** Set if the body is JSON. */
   readonly schema?: Type.TSchema;
+  /** Describes what `decode` returns, if the body is not JSON. A worker may send only bodies that have a schema, or are opaque. */
+  readonly decodedSchema?: Type.TSchema;
+  /** Set if the bytes are never parsed. */
+  readonly isOpaque?: boolean;
   encode(value: T): Uint8Array;
   /** @throws ShoalError invalid-request for any invalid input */
   decode(bytes: Uint8Array): T;

@@ -1,3 +1,4 @@
+import protobuf from 'protobufjs/minimal.js';
 import { type ErrorCode, isErrorCode, ShoalError } from '../../../../protocol/errors.ts';
 import { shoal } from '../../../../protocol/generated/wire.js';
 import { limits } from '../../../../protocol/limits.ts';
@@ -7,6 +8,8 @@ import { MESSAGE_JSON_MAX } from '../../../../protocol/messages/template.ts';
 const wire = shoal.call;
 const TEXT_MAX = 4_096;
 const FIELD_ERRORS_MAX = 64;
+/** Precedes `CallReply.error`: field 2, with a length. */
+const ERROR_TAG = (2 << 3) | 2;
 
 /** The maximum size of a call frame, excluding its body. */
 export const ENVELOPE_BYTES = 1_024;
@@ -53,7 +56,7 @@ export function encodeReply(reply: CallReply, keepAlive = false): Uint8Array {
 
 /** Returns undefined if the bytes are not a valid reply. An unknown error code becomes `internal`. */
 export function decodeReply(bytes: Uint8Array): (CallReply & { readonly keepAlive: boolean }) | undefined {
-  const reply = attempt(() => wire.CallReply.decode(bytes));
+  const reply = attempt(() => (hasFewFields(bytes) ? wire.CallReply.decode(bytes) : undefined));
   const keepAlive = reply?.keepAlive === true;
   if (reply?.outcome === 'ok') return { ok: true, body: reply.ok ?? new Uint8Array(), keepAlive };
   if (reply?.outcome !== 'error') return undefined;
@@ -63,6 +66,20 @@ export function decodeReply(bytes: Uint8Array): (CallReply & { readonly keepAliv
     .slice(0, FIELD_ERRORS_MAX)
     .map((fieldError) => ({ pointer: clip(fieldError.pointer ?? ''), detail: decodeDetail(fieldError) }));
   return { ok: false, error: new ShoalError(known, decodeDetail(detail), { fieldErrors: parsed }), keepAlive };
+}
+
+/** Counts the fields of a reply and of its error. The decoder creates an object for each field error, which can be 2 bytes long. */
+function hasFewFields(bytes: Uint8Array): boolean {
+  const reader = protobuf.Reader.create(bytes);
+  let errorEnd = 0;
+  for (let count = 0; reader.pos < reader.len; count++) {
+    if (count > 2 * FIELD_ERRORS_MAX) return false;
+    const tag = reader.uint32();
+    // Skipping only the length of the error leads to its fields.
+    if (tag === ERROR_TAG && reader.pos > errorEnd) errorEnd = reader.uint32() + reader.pos;
+    else reader.skipType(tag & 7);
+  }
+  return true;
 }
 
 function encodeDetail(message: Message): { detail: string; codedDetail?: string } {

@@ -6,7 +6,6 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { HostIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Clock } from '../../lib/clock.ts';
 import { Emitter } from '../../lib/emitter.ts';
-import { jsonCodec } from '../codec/json.ts';
 import {
   type CallHandler,
   type CallOptions,
@@ -14,6 +13,7 @@ import {
   type StreamHandler,
   type Transport,
 } from '../transport.ts';
+import { gatedCodec } from './input-gate.ts';
 
 /** What the relay needs to know about the hosts. The `workers` module provides it. */
 export interface RelayRoutes {
@@ -43,7 +43,7 @@ const Envelope = Type.Object({
   hops: Type.Integer({ minimum: 0 }),
 });
 type Envelope = Type.Static<typeof Envelope>;
-const envelopeCodec = jsonCodec(Envelope, METHOD);
+const envelopeCodec = gatedCodec(Envelope, METHOD);
 const NEWLINE = 0x0a;
 
 export const notConnected = (): ShoalError => new ShoalError('host-unreachable', msg('uplink.not-connected'));
@@ -121,9 +121,7 @@ export class Relay {
     const isWorker = this.#routes().isWorker(peer);
     if (isWorker) await this.#routes().admit?.(peer, bytes.length + REQUEST_COST_BYTES, signal);
     const end = bytes.indexOf(NEWLINE);
-    const { from, isFromWorker, to, method, hops, ...sent } = envelopeCodec.decode(
-      bytes.subarray(0, Math.max(0, end)),
-    ) as Envelope;
+    const { from, isFromWorker, to, method, hops, ...sent } = envelopeCodec.decode(bytes.subarray(0, Math.max(0, end)));
     if (isWorker && (from !== peer || to === peer || isUplinkMethod(method)))
       throw this.#refuse(peer, `relay ${method}`);
     const timeoutMs = Math.ceil(Math.min(sent.timeoutMs, TIMEOUT_MAX_MS));

@@ -1,4 +1,3 @@
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
@@ -21,8 +20,6 @@ import { type AccessSource, accessLogStream, noticeOf } from './access-source.ts
 
 /** The delay before reconnecting to a host whose stream ended. */
 const RETRY_MS = 2_000;
-
-const accessLogRecord = Compile(AccessLogRecord);
 
 /** Selects lines of an app's access log. */
 export type AccessLogOptions = Omit<AccessLogRequest, 'cursor'> & { readonly app: string };
@@ -132,8 +129,11 @@ export class AccessReader {
     if (hostId === this.#deps.hostId) return source.read(request, signal);
     const status = view.host(hostId)?.status;
     if (status === undefined || status === 'dead' || status === 'left') throw hostLostError(hostName, status);
-    const isRecord = (value: unknown): value is AccessLogRecord => accessLogRecord.Check(value);
-    return receiveRecords(this.#deps, { hostId, definition: accessLogStream, request, isRecord }, signal);
+    return receiveRecords(
+      this.#deps,
+      { hostId, definition: accessLogStream, request, schema: AccessLogRecord },
+      signal,
+    );
   }
 }
 

@@ -1,4 +1,3 @@
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
@@ -18,8 +17,6 @@ const CATCH_UP_MS = 1_000;
 const ROUNDS_MAX = 4;
 /** A worker can make up container names without end. */
 const POSITIONS_MAX = 20_000;
-
-const historyRecord = Compile(HistoryRecord);
 
 interface SearchedHost {
   readonly hostId: HostId;
@@ -43,7 +40,7 @@ export class HistoryReader {
   }
 
   /**
-   * Yields the lines of all hosts, merged by time. Returns, by container name, the positions up to which they were delivered.
+   * Yields the lines of all hosts, merged by time. Returns, by `HOST_ID/CONTAINER_NAME`, the positions up to which they were delivered.
    *
    * @param onlyHost the only host that can have the lines
    */
@@ -77,6 +74,8 @@ export class HistoryReader {
     outer: AbortSignal,
   ): AsyncGenerator<LogBatch> {
     const { cursors } = host;
+    // A worker must not hide the lines of a container on another host.
+    const keyOf = (container: string) => `${host.hostId}/${container}`;
     const done = new AbortController();
     host.cursors = undefined;
     try {
@@ -84,15 +83,14 @@ export class HistoryReader {
       for await (const records of this.#records(host, { ...request, ...(cursors && { cursors }) }, signal)) {
         const entries: LogEntry[] = [];
         for (const { entry, end } of records) {
-          if (entry !== undefined)
-            entries.push(entry.hostName === host.hostName ? entry : { ...entry, hostName: host.hostName });
+          if (entry !== undefined) entries.push(entry);
           // If the search breaks off, Docker's logs continue after these.
           if (entry?.type === 'line') {
-            const known = positions.get(entry.container) ?? {};
+            const known = positions.get(keyOf(entry.container)) ?? {};
             known[entry.source === undefined ? entry.stream : 'sources'] = entry.at;
-            positions.set(entry.container, known);
+            positions.set(keyOf(entry.container), known);
           }
-          for (const [name, reached] of Object.entries(end?.positions ?? {})) positions.set(name, reached);
+          for (const [name, reached] of Object.entries(end?.positions ?? {})) positions.set(keyOf(name), reached);
           host.cursors ??= end?.cursors;
         }
         dropOldest(positions, POSITIONS_MAX);
@@ -118,7 +116,6 @@ export class HistoryReader {
     if (hostId === this.#deps.hostId) return source.read(request, signal);
     const status = view.host(hostId)?.status;
     if (status === undefined || status === 'dead' || status === 'left') throw hostLostError(hostName, status);
-    const isRecord = (value: unknown): value is HistoryRecord => historyRecord.Check(value);
-    return receiveRecords(this.#deps, { hostId, definition: historyStream, request, isRecord }, signal);
+    return receiveRecords(this.#deps, { hostId, definition: historyStream, request, schema: HistoryRecord }, signal);
   }
 }

@@ -42,7 +42,7 @@ export const historyStream = defineStream('logs.history', {
 });
 
 /** How many removed containers are listed, and remembered for the reads that follow. */
-const REMOVED_MAX = 1_000;
+export const REMOVED_MAX = 1_000;
 const lastOutput = Compile(LastOutput);
 const never = new AbortController().signal;
 

@@ -3,11 +3,12 @@ import type { ServerChannel, Session } from 'ssh2';
 import { Check } from 'typebox/value';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { formatMessage, fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import { ShellRequest } from '../../../../protocol/schemas/inspection/shell.ts';
 import { decodeShellFrame, encodeShellFrame, type ShellFrame } from '../../../../protocol/shell-frames.ts';
 import { detailsOf } from '../../../foundation/audit/core/attempt.ts';
 import { FrameSplitter, framed } from '../../../foundation/mesh/frame-stream.ts';
+import { admitProblem, parseLimited } from '../../../foundation/mesh/worker/input-gate.ts';
 import type { Caller } from '../container-gate.ts';
 import type { Target } from '../core/target.ts';
 import type { ChannelWriter } from './channel-writer.ts';
@@ -16,6 +17,8 @@ import type { SshBackend } from './ssh-backend.ts';
 /** OpenSSH's exit code for its own errors. */
 const FAILED = 255;
 const ACK_BYTES = limits.shellWindowBytes / 8;
+/** The memory that a queued frame takes besides its bytes. */
+const FRAME_COST_BYTES = 256;
 const SIZE_MAX = 1_000;
 
 /** What the handler of an SSH session can use. */
@@ -120,11 +123,12 @@ function send(stream: Duplex, frame: ShellFrame): void {
 /** Translates between a shell's frames and a channel, and returns the exit code. */
 async function relay(stream: Duplex, channel: ServerChannel, writer: ChannelWriter, tty: boolean): Promise<number> {
   const onInputAck = relayInput(channel, stream, tty);
-  let [offset, acked] = [0, 0];
-  // Frames are read ahead of the output, so that input continues while the client is not reading. The shell's window limits this queue.
+  let [offset, acked, queuedBytes] = [0, 0, 0];
+  // Frames are read ahead of the output, so that input continues while the client is not reading.
   let written = Promise.resolve();
   const show = async (bytes: Uint8Array, target: 'stdout' | 'stderr', end: number) => {
     await writer.write(channel, bytes, target);
+    queuedBytes -= bytes.length + FRAME_COST_BYTES;
     if (end - acked < ACK_BYTES) return;
     acked = end;
     send(stream, { type: 'ack', offset: end });
@@ -135,7 +139,7 @@ async function relay(stream: Duplex, channel: ServerChannel, writer: ChannelWrit
         case 'exit':
           return frame.code;
         case 'problem':
-          throw new ShoalError('conflict', fromDetail(JSON.parse(frame.text)));
+          throw new ShoalError('conflict', admitProblem(parseLimited(Buffer.from(frame.text))).codedMessage);
         case 'attached':
           offset = frame.offset;
           break;
@@ -148,6 +152,9 @@ async function relay(stream: Duplex, channel: ServerChannel, writer: ChannelWrit
           const end = offset;
           written = written.then(() => show(frame.bytes, frame.type === 'output' ? 'stdout' : 'stderr', end));
           written.catch(() => stream.destroy());
+          queuedBytes += frame.bytes.length + FRAME_COST_BYTES;
+          // A worker may ignore the shell's window.
+          if (queuedBytes > 8 * limits.shellWindowBytes) await written;
         }
       }
     }

@@ -6,9 +6,11 @@ import { Bytes, ContainerIdSchema } from '../../../../protocol/schemas/foundatio
 import { DigestSchema, RepositoryName } from '../../../../protocol/schemas/images/image.ts';
 import { BuildLimits } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { ByteReader } from '../../../foundation/lib/byte-reader.ts';
+import type { BodyCodec } from '../../../foundation/mesh/codec/body.ts';
 import { encodeJson, jsonCodec } from '../../../foundation/mesh/codec/json.ts';
 import { defineStream } from '../../../foundation/mesh/define-call.ts';
 import { framed } from '../../../foundation/mesh/frame-stream.ts';
+import { gatedCodec } from '../../../foundation/mesh/worker/input-gate.ts';
 import { reservationId } from '../../../workloads/placement/auction-codec.ts';
 
 const MESSAGE_BYTES_MAX = 4 * 2 ** 20;
@@ -52,26 +54,27 @@ const WorkerJob = Type.Object({
 });
 export type WorkerJob = Type.Static<typeof WorkerJob>;
 
+const longText = Type.String({ maxLength: MESSAGE_BYTES_MAX });
+
 /** A part of the log, or at the end the image's manifest in base64. */
 const Report = Type.Union([
-  Type.Object({ log: Type.String() }),
-  Type.Object({ manifest: Type.String(), mediaType: Type.String({ maxLength: 255 }), hasBaseTrigger: Type.Boolean() }),
+  Type.Object({ log: longText }),
+  Type.Object({ manifest: longText, mediaType: Type.String({ maxLength: 255 }), hasBaseTrigger: Type.Boolean() }),
 ]);
 export type Report = Type.Static<typeof Report>;
 
 export const encodeMessage = (message: WorkerJob | Report): Buffer => framed(encodeJson(message));
 
-function messageReader<Schema extends Type.TSchema>(schema: Schema, what: string) {
-  const codec = jsonCodec(schema, what);
-  return async (reader: ByteReader): Promise<Type.Static<Schema>> => {
+function messageReader<T>(codec: BodyCodec<T>, what: string) {
+  return async (reader: ByteReader): Promise<T> => {
     const prefix = await reader.read(4);
     if (prefix.length < 4) throw new ShoalError('host-unreachable', msg('mesh.broken-off'));
     const length = prefix.readUInt32BE();
     if (length > MESSAGE_BYTES_MAX)
       throw new ShoalError('too-large', msg('catalog.payload-invalid', { payload: what }));
-    return codec.decode(await reader.read(length)) as Type.Static<Schema>;
+    return codec.decode(await reader.read(length));
   };
 }
 
-export const readJob = messageReader(WorkerJob, 'build job');
-export const readReport = messageReader(Report, 'build report');
+export const readJob = messageReader(jsonCodec(WorkerJob, 'build job') as BodyCodec<WorkerJob>, 'build job');
+export const readReport = messageReader(gatedCodec(Report, 'build report'), 'build report');

@@ -1,14 +1,16 @@
+import { Readable } from 'node:stream';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { framed } from '../../../foundation/mesh/frame-stream.ts';
 import type { VolumesContext } from '../context.ts';
 import { isCurrent, isHandingOver } from '../core/copies.ts';
 import type { DataHost } from '../data-host.ts';
 import type { LocalCopies } from '../local-copies.ts';
 import type { FrozenVolume } from '../point-in-time.ts';
 import { StepServer } from './step-server.ts';
-import { steps } from './steps.ts';
+import { entryCodec, steps } from './steps.ts';
 
 /** How long a worker waits until its view shows what the member has seen. */
 const VIEW_MS = 30_000;
@@ -55,9 +57,10 @@ export function serveSteps(context: VolumesContext, local: LocalCopies, host: Da
     throw new ShoalError('conflict', msg('volumes.still-running'));
   });
   server.serve(steps.measure, (dockerName, { signal }) => volumeFiles.measure(dockerName, signal));
-  server.serve(steps.inspect, ({ dockerName, sizes }, { signal }) =>
-    volumeFiles.inspect(dockerName, new Map(sizes), signal),
-  );
+  server.serve(steps.inspect, async ({ dockerName, sizes }, { output, signal }) => {
+    const entries = await volumeFiles.inspect(dockerName, new Map(sizes), signal);
+    return output(entries.length, Readable.from(entries.values().map((entry) => framed(entryCodec.encode(entry)))));
+  });
   server.serve(steps.archive, (dockerName, { output, signal }) =>
     output(null, volumeFiles.archive(dockerName, signal)),
   );

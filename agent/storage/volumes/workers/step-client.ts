@@ -10,6 +10,7 @@ import type { BodyCodec } from '../../../foundation/mesh/codec/body.ts';
 import { encodeJson, jsonCodec } from '../../../foundation/mesh/codec/json.ts';
 import { defineStream } from '../../../foundation/mesh/define-call.ts';
 import { framed } from '../../../foundation/mesh/frame-stream.ts';
+import { gatedCodec } from '../../../foundation/mesh/worker/input-gate.ts';
 import type { VolumesContext } from '../context.ts';
 import { SLOW_HOST_MS } from '../retry-timeouts.ts';
 
@@ -19,7 +20,7 @@ import { SLOW_HOST_MS } from '../retry-timeouts.ts';
  */
 
 export const HEARTBEAT_MS = 5_000;
-const RESPONSE_BYTES_MAX = 64 * 1_024;
+export const RESPONSE_BYTES_MAX = 64 * 1_024;
 const CHUNK_BYTES = 64 * 1_024;
 
 export const stepStream = defineStream('volumes.step', {
@@ -31,7 +32,6 @@ export const stepStream = defineStream('volumes.step', {
 interface StepLimits {
   /** True if the time until the result depends on the amount of data. Users can cancel its operation. */
   readonly isLong?: boolean;
-  readonly responseBytesMax?: number;
 }
 
 export interface Step<Request, Result> extends StepLimits {
@@ -50,7 +50,7 @@ export const defineStep = <Request extends Type.TSchema, Result extends Type.TSc
   ({
     name,
     request: jsonCodec(request, name),
-    response: jsonCodec(Type.Union([Type.Object({ bytes: Bytes }), Type.Object({ result })]), name),
+    response: gatedCodec(Type.Union([Type.Object({ bytes: Bytes }), Type.Object({ result })]), name),
     ...limits,
   }) as Step<Type.Static<Request>, Type.Static<Result>>;
 
@@ -122,7 +122,7 @@ export class StepClient {
     const reader = new ByteReader(exchangeBytes(stream, sent(), signal));
     const awaitResult = async () => {
       for (;;) {
-        const response = await readMessage(reader, step.response, step.responseBytesMax ?? RESPONSE_BYTES_MAX);
+        const response = await readMessage(reader, step.response, RESPONSE_BYTES_MAX);
         if ('result' in response) return response.result;
         onProgress(response.bytes);
       }

@@ -9,8 +9,8 @@ import {
 } from '../../../../protocol/schemas/foundation/common.ts';
 import { SeedEntry } from '../../../../protocol/schemas/storage/seed.ts';
 import { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { gatedCodec } from '../../../foundation/mesh/worker/input-gate.ts';
 import { defineStep } from './step-client.ts';
-import { MESSAGE_BYTES_MAX } from './step-server.ts';
 
 const [nothing, flag, text] = [Type.Null(), Type.Boolean(), Type.String()];
 const texts = Type.Array(text);
@@ -19,6 +19,8 @@ export const Copies = Type.Array(VolumeCopy);
 export const DurationMs = Type.Integer({ minimum: 0, maximum: 86_400_000 });
 const usage = { sizeBytes: Bytes, isEmpty: flag };
 const long = { isLong: true };
+
+export const entryCodec = gatedCodec(SeedEntry, 'inspect');
 
 /** What members ask of a worker's volumes. Each step stands for a method of `DataHost`. */
 export const steps = {
@@ -40,11 +42,12 @@ export const steps = {
   ),
   confirmHandover: defineStep('confirm-handover', Copies, nothing),
   measure: defineStep('measure', text, Type.Object(usage)),
+  /** The result is the number of entries. Each follows as a message of its own, so that none is large. */
   inspect: defineStep(
     'inspect',
     onVolume({ sizes: Type.Array(Type.Tuple([text, Type.Array(Bytes)])) }),
-    Type.Array(SeedEntry),
-    { ...long, responseBytesMax: MESSAGE_BYTES_MAX },
+    Type.Integer({ minimum: 0 }),
+    long,
   ),
   archive: defineStep('archive', text, nothing),
   extract: defineStep('extract', text, nothing, long),

@@ -1,8 +1,10 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import type { SeedEntry } from '../../../../protocol/schemas/storage/seed.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
 import { ignore } from '../../../foundation/mesh/byte-streams.ts';
 import type { VolumesContext } from '../context.ts';
 import type { CopyRecorder } from '../copy-recorder.ts';
@@ -10,8 +12,9 @@ import { copyKey, dataSinceOf } from '../core/copies.ts';
 import type { DataHost } from '../data-host.ts';
 import { LocalCopies } from '../local-copies.ts';
 import type { TakeOptions, VolumeRef } from '../point-in-time.ts';
-import { StepClient } from './step-client.ts';
-import { steps } from './steps.ts';
+import { RESPONSE_BYTES_MAX, readMessage, StepClient } from './step-client.ts';
+import { MESSAGE_BYTES_MAX } from './step-server.ts';
+import { entryCodec, steps } from './steps.ts';
 
 type Work<T> = () => Promise<T>;
 
@@ -88,12 +91,19 @@ export function workerDataHost(context: VolumesContext, copyRecorder: CopyRecord
 
   const volumeFiles: DataHost['volumeFiles'] = {
     measure: (dockerName, signal) => client.run(steps.measure, dockerName, signal),
-    inspect: (dockerName, sizes, signal) =>
-      client.run(
-        steps.inspect,
-        { dockerName, sizes: [...sizes].map(([path, all]): [string, number[]] => [path, [...all]]) },
-        signal,
-      ),
+    async inspect(dockerName, sizesByPath, signal) {
+      const sizes = [...sizesByPath].map(([path, all]): [string, number[]] => [path, [...all]]);
+      using step = await client.open(steps.inspect, { dockerName, sizes }, signal);
+      const [reader, entries] = [new ByteReader(step.output()), new Map<string, SeedEntry>()];
+      for (let length = 0; entries.size < step.result; ) {
+        const entry = await readMessage(reader, entryCodec, RESPONSE_BYTES_MAX);
+        length += entry.path.length + entry.content.length;
+        if (!sizesByPath.has(entry.path) || entries.has(entry.path) || length > MESSAGE_BYTES_MAX)
+          throw new ShoalError('conflict', msg('worker-data.bad-response', { host: name }));
+        entries.set(entry.path, entry);
+      }
+      return [...entries.values()];
+    },
     async *archive(dockerName, signal) {
       using step = await client.open(steps.archive, dockerName, signal);
       yield* step.output();

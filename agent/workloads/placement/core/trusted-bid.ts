@@ -1,12 +1,8 @@
-import type { HostId } from '../../../../protocol/ids.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
-import type { Refusal } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Ask, Bid } from './types.ts';
 
 /** A worker as members see it. */
 export interface Worker {
-  readonly hostId: HostId;
-  readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly record: Pick<HostRecord, 'capacity' | 'containers'> | undefined;
 }
@@ -23,11 +19,10 @@ export function mostSlotsOn({ record }: Worker, { requirement, replicas, stopped
   return Math.min(replicas, byMemory, byOwn);
 }
 
-/** Replaces all that a worker's bid says about the worker itself with what members know, and limits its slots. */
+/** Replaces what a worker's bid says about its zone, labels and memory with what members know, and limits its slots. */
 export function trustedBid(bid: Bid, worker: Worker, ask: Ask): Bid {
-  const { hostId, name: hostName, labels, record } = worker;
-  const own = (refusal: Refusal): Refusal => ({ ...refusal, hostId, hostName });
-  if (!bid.ok) return { ok: false, refusal: own(bid.refusal) };
+  const { labels, record } = worker;
+  if (!bid.ok) return bid;
   const { offer } = bid;
   const { appUid, spread } = ask.requirement;
   const { allocatableBytes = 0 } = record?.capacity ?? {};
@@ -38,15 +33,12 @@ export function trustedBid(bid: Bid, worker: Worker, ask: Ask): Bid {
     ok: true,
     offer: {
       ...offer,
-      hostId,
-      hostName,
       zone: labels.zone ?? '',
       ...(spread && { spreadValues: spread.map(({ label }) => labels[label] ?? '') }),
       slots: Math.min(offer.slots, mostSlotsOn(worker, ask)),
       appReplicas: Math.max(offer.appReplicas, replicas.length),
       memoryAllocatableBytes: allocatableBytes,
       memoryFreeBytes: Math.min(offer.memoryFreeBytes, allocatableBytes),
-      ...(offer.limitedBy && { limitedBy: own(offer.limitedBy) }),
     },
   };
 }

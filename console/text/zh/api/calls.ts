@@ -108,7 +108,6 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.volumes.switch': '移交卷',
   'calls.volumes.take-over': '接管卷',
   'calls.volumes.transfer': '接收卷',
-  'calls.uplink.command': '应用工作主机的更改',
   'calls.uplink.heartbeat': '响应工作主机的心跳',
   'calls.uplink.hello': '建立工作主机的会话',
   'calls.uplink.record': '发布工作主机的主机记录',

@@ -19,6 +19,8 @@ export const workers: Record<keyof typeof english, string> = {
   'workers.name-needs-worker': '加入令牌只能为工作主机命名。正式成员在加入时自行选择名称。',
   'workers.team-host-fixed': '{host} 是团队的自有主机，只能留在其集群中。如需移出，请排空并移除该主机。',
   'workers.grant-needs-own-cluster': '授权 own-hosts 仅适用于团队 {team} 的私有集群。请指定该集群。',
+  'workers.invalid-message':
+    '另一台主机发送了无效的消息（{what}，字段 {field}）。请升级其代理；如果仍未解决，请检查该主机是否已被入侵。',
   'workers.no-uplink': '此工作主机未连接到任何成员。',
   'workers.forward-busy': '上一批日志行仍在发送中。',
 };

@@ -15,6 +15,7 @@ import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, MiB, onEngines } from '../../framework/agent-scenario.ts';
+import { asAdmin, putUpstream, testImage } from '../../images/registry/image-scenario.ts';
 import { HostileWorker } from './hostile-worker.ts';
 
 const W = 4;
@@ -78,6 +79,7 @@ it('is refused every call that is not meant for workers, also under the name of 
     expect(results.get(method), method).toBe('forbidden');
   expect(await worker.relay(2, 'secrets.newer', body, 3)).toBe('forbidden');
   expect(await audited('workerCall')).toEqual(expect.arrayContaining(['keys.get', 'secrets.newer']));
+  expect(await audited('workerInput')).toContain('network.subnet /publicKey');
   // The audit log takes a limited number of a worker's refusals.
   await mesh.advance(600_000);
 });
@@ -115,7 +117,6 @@ it('cannot write the catalog, run commands, or declare a member dead', async () 
   expect(member().view.host(victim)?.status).toBe('alive');
   expect(writes.map(({ key }) => member().catalog.record(key))).toEqual(before);
   expect(await audited('workerWrite')).toHaveLength(5);
-  expect(await audited('workerCommand')).toEqual(['member.evict']);
 });
 
 it('cannot reorder, enlarge or displace the events of others', async () => {
@@ -150,6 +151,16 @@ it('cannot sign a user out with its error, or report times that are none', async
   const call = defineCall('usage.history', { request: noBody, response: noBody, timeoutMs: 1_000, toWorkers: true });
   worker.forgeError = new ShoalError('unauthenticated', verbatim('sign in again'));
   await expect(mesh.settle(member().calls.call(ownId(), call, undefined))).rejects.toMatchObject({ code: 'internal' });
+});
+
+it('does not decide which image a name stands for', async () => {
+  const { images } = mesh.host(2).platform;
+  worker.forgeRecord = (record) => ({ ...record, images: ['planted:1', `test@sha256:${'0'.repeat(64)}`] });
+  await worker.restart();
+  expect(member().view.recordOf(ownId())?.images).toContain('planted:1');
+  putUpstream(mesh, testImage('hub', 100), 'library/test', '1', 'https://registry-1.docker.io');
+  expect(await mesh.settle(images.resolve('test:1', asAdmin))).toBeUndefined();
+  await expect(mesh.settle(images.resolve('planted:1', asAdmin))).rejects.toBeInstanceOf(ShoalError);
 });
 
 it("cannot forge another host's record", async () => {

@@ -29,7 +29,7 @@ const uplinks = () =>
 const firstUplink = () => mesh.host(uplinks()[0] ?? 0);
 const engineIds = () => worker().engine.containers.map(({ engineId }) => engineId);
 const anyCall = (method: Method) =>
-  defineCall(method, { request: Type.Any(), response: Type.Any(), timeoutMs: 5_000, toWorkers: true });
+  defineCall(method, { request: Type.Any(), response: Type.String(), timeoutMs: 5_000, toWorkers: true });
 
 async function connected(): Promise<void> {
   await mesh.until(
@@ -191,9 +191,7 @@ describe('a hostile worker', () => {
     await mesh.advance(2_000);
     await connected();
     const calls = ['catalog.store', 'recovery.catalog', 'relay command', 'gossip'].map((what) => `workerCall ${what}`);
-    expect(await refusals()).toEqual(
-      expect.arrayContaining([`workerWrite ${key}`, 'workerCommand member.evict', ...calls]),
-    );
+    expect(await refusals()).toEqual(expect.arrayContaining([`workerWrite ${key}`, ...calls]));
     expect(mesh.host(1).services.view.host(uplink)).toMatchObject({ cordoned: false, status: 'alive' });
   });
 

@@ -1,3 +1,4 @@
+import Type from 'typebox';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import { restoredRecords, valuesOf } from '../../../../agent/data/backups/core/restored-records.ts';
@@ -5,6 +6,7 @@ import { listBackups, readManifest } from '../../../../agent/data/backups/offsit
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
 import { memberRecords, tokenRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { defineCall } from '../../../../agent/foundation/mesh/define-call.ts';
 import { copiesOf, copyWrite, currentCopy } from '../../../../agent/storage/volumes/core/copies.ts';
 import { stepStream } from '../../../../agent/storage/volumes/workers/step-client.ts';
 import { offerCall, reportCall } from '../../../../agent/storage/volumes/workers/worker-calls.ts';
@@ -62,6 +64,15 @@ describe('volumes on workers', () => {
     await mesh.until('its size', () => copyOf('data').sizeBytes === 5);
     expect(copyOf('data')).toMatchObject({ hostId: host.id, generation: 1, isDisposable: false });
     expect(host.platform.volumes.list().map(({ name }) => name)).toEqual(['data']);
+  });
+
+  it('compares a directory with the files of a volume there', async () => {
+    const { id, services } = mesh.host(1);
+    const compare = defineCall('seeds.compare', { request: Type.Any(), response: Type.Any(), timeoutMs: 5_000 });
+    const file = { kind: 'file', sizeBytes: 5, content: 'other', mode: 0o644, uid: 0, gid: 0 };
+    const entries = [{ ...file, path: '.', kind: 'directory' }, ...['new', 'row'].map((path) => ({ ...file, path }))];
+    const request = { ...onData, listing: { digest: '', entries, isComplete: true } };
+    expect(await mesh.settle(services.calls.call(id, compare, request))).toMatchObject({ conflicts: ['.', 'row'] });
   });
 
   it("refuses a worker's claims about other volumes, and its generations", async () => {

@@ -22,8 +22,6 @@ import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 const OWN_EVENT_KINDS =
   /^(container|engine|controller|events|log-source|metrics|shell)\.|^host\.(cleaned|disk-low)$|^network\.(failed|recovered)$|^volume\.(fenced|created|standby-kept)$|^volume-plugin\.(failed|ready)$/;
 
-const FEATURES_LENGTH_MAX = 16 * 1024;
-
 /** Gives a worker its own settings, and lets it report its features and events. */
 export const hostPart: ViewPart = {
   records: ({ catalog, hosts, hostId }) => [
@@ -41,8 +39,7 @@ export const hostPart: ViewPart = {
     ...catalog.list(activeFeatureRecords.prefix()),
   ],
   mayWrite(scope, { key, value }) {
-    if (value === undefined) return false;
-    if (key === supportedFeatureRecords.key(scope.hostId)) return JSON.stringify(value).length <= FEATURES_LENGTH_MAX;
+    if (key === supportedFeatureRecords.key(scope.hostId)) return true;
     return eventRecords.owns(key) && isOwnEvent(scope, value as Event);
   },
 };

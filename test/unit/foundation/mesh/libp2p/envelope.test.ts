@@ -38,6 +38,11 @@ describe('call envelopes', () => {
     expect(decodeReply(bytes)).toMatchObject({ ok: false, error: { code: 'internal', message: 'd' } });
   });
 
+  it('are refused if they have more field errors than an agent sends', () => {
+    const fieldErrors = Buffer.alloc(1_000, Buffer.of(0x1a, 0));
+    expect(decodeReply(Buffer.concat([Buffer.of(0x0a, 0, 0x12, 0xe8, 0x07), fieldErrors]))).toBeUndefined();
+  });
+
   it('truncate an error that is too long', () => {
     const fieldErrors = Array.from({ length: 100 }, () => ({ pointer: '/p', detail: verbatim('d'.repeat(9_999)) }));
     const reply = decodeReply(
