@@ -37,7 +37,8 @@ import type { Project } from './project.ts';
 export type { Build };
 
 const MOUNTS_MAX = 1_024;
-const SEARCHED_BYTES_MAX = 32 * 1_024 * 1_024;
+/** The search blocks the agent's event loop, and anyone who can push to a repository chooses the files. */
+const SEARCHED_BYTES_MAX = 10 * 1_024 * 1_024;
 
 /**
  * Converts a Compose project to a stack, by the rules in docs/reference/compose.md. `document` is absent if a notice is an error.

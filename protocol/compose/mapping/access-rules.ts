@@ -24,7 +24,7 @@ const ADDRESS_RULE = new RegExp(
     String.raw`\b(ClientIP|(whitelist)?sourceRange(\[\d+\])?|(direct_)?(remote|client)_ip(\W{1,32}(ranges|address_prefix))?)\W{1,40}(${LITERAL}|private_ranges)`,
     String.raw`((remote|client)_ip[ =]|sourceRange\W{1,40})\{[{$]|\bsrc {1,16}(-f |${LITERAL})|\bplugin\W{1,32}(geoblock|crowdsec|fail2ban)`,
     // lighttpd, Tomcat, Varnish and Authelia
-    String.raw`"remoteip"\]|Remote(Addr|CIDR)Valve|\bclient\.ip !?~|^access_control:[\s\S]{0,4096}?\bnetworks:`,
+    String.raw`"remoteip"\]|Remote(Addr|CIDR)Valve|\bclient\.ip !?~|^access_control:((?!^access_control:)[\s\S]){0,4096}?\bnetworks:`,
     // BusyBox httpd
     String.raw`(^|['"]|\\n)[AD]:${LITERAL}`,
     // Settings such as ALLOWED_IPS, but not the lists of trusted proxies or of the service's own names
@@ -46,7 +46,11 @@ const FILE_MIDDLEWARE = /\b[\w-]{1,64}(?=@file)/g;
 
 const sourceOf = (texts: readonly ConfigurationText[], pattern: RegExp) =>
   texts.find(({ text }) => pattern.test(text))?.source;
-const cleaned = ({ source, text }: ConfigurationText) => ({ source, text: text.replace(IRRELEVANT, '') });
+/** `^` also matches after the other line ends, so a pattern for one line would start again at each of them. */
+const cleaned = ({ source, text }: ConfigurationText) => ({
+  source,
+  text: text.replace(/\r\n?|[\u2028\u2029]/g, '\n').replace(IRRELEVANT, ''),
+});
 const textOf = (field: Field) => cleaned({ source: field.at.key, text: `${field.key}=${field.text() ?? ''}` });
 
 /** Checks for a proxy that takes its configuration from the labels and variables of other services. */

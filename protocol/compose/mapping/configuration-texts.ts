@@ -18,19 +18,35 @@ export interface ConfigurationText {
 const stringsIn = (value: Json | undefined): string[] =>
   typeof value === 'object' ? Object.values(value ?? {}).flatMap(stringsIn) : [String(value ?? '')];
 
+/** Returns a function that charges a text to one search, if it fits. A search gets at most half of what is left, so later ones get some. */
+function allowanceOf({ budget, root }: Context): (sizeBytes: number) => boolean {
+  let leftBytes = Math.min(TOTAL_BYTES_MAX, budget.searchedBytes / 2);
+  let mustWarn = leftBytes < TOTAL_BYTES_MAX;
+  return (sizeBytes) => {
+    if (sizeBytes > leftBytes) {
+      if (mustWarn) root.get('services').warn(msg('mapping.search-ended'));
+      mustWarn = false;
+      return false;
+    }
+    leftBytes -= sizeBytes;
+    budget.searchedBytes -= sizeBytes;
+    return true;
+  };
+}
+
 /** Reads the small files at and below some paths. It goes breadth first, so that a large data directory does not use up the limits. */
-function* filesAt(context: Context, paths: readonly string[]): Generator<ConfigurationText> {
+function* filesAt(
+  context: Context,
+  paths: readonly string[],
+  take: (sizeBytes: number) => boolean,
+): Generator<ConfigurationText> {
   const files = context.searchedFiles ?? context.files;
   const queue = new Set(paths);
-  let leftBytes = TOTAL_BYTES_MAX;
   for (const path of queue) {
     const stat = files.stat(path);
     if (stat?.kind === 'directory' && queue.size < PATHS_MAX)
       for (const name of files.list(path).slice(0, PATHS_MAX / 8)) queue.add(posix.join(path, name));
-    if (stat?.kind !== 'file' || stat.sizeBytes > Math.min(FILE_BYTES_MAX, leftBytes)) continue;
-    if (context.budget.searchedBytes < 0) return context.root.get('services').warn(msg('mapping.search-ended'));
-    leftBytes -= stat.sizeBytes;
-    context.budget.searchedBytes -= stat.sizeBytes;
+    if (stat?.kind !== 'file' || stat.sizeBytes > FILE_BYTES_MAX || !take(stat.sizeBytes)) continue;
     const text = new TextDecoder().decode(files.read(path));
     if (!text.includes('\0')) yield { source: projectPathOf(context, path), text: text.replace(/^[ \t]*#.*/gm, '') };
   }
@@ -57,15 +73,18 @@ export function configurationTextsOf(
       .filter((mount) => context.project.isRelativeBind(service.key, mount.get('target').text() ?? '')),
   );
   const paths = [...configs.map((config) => config.get('file')), ...binds.map((mount) => mount.get('source'))];
+  const take = allowanceOf(context);
   const fields = [
     ...services.flatMap((service) => service.entries()).filter(({ key }) => keys?.includes(key) ?? key !== 'networks'),
-    ...configs,
+    // Many services can use one config.
+    ...configs.filter(({ value }) => take(stringsIn(value).join('').length)),
   ];
   return [
     ...fields.map(({ at, value }) => ({ source: at.key, text: stringsIn(value).join('\n') })),
     ...filesAt(
       context,
       paths.flatMap((path) => path.texts()),
+      take,
     ),
   ];
 }

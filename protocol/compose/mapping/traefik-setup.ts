@@ -11,6 +11,8 @@ const GUARD =
 /** The usual names of the entry points for everyone, and of those for a private network. */
 const PUBLIC_NAME = /^([-_]?(web|http|s|(in)?secured?|tls|ssl|public|ext(ernal)?|wan|www|default|main|80|443))+$/;
 const PRIVATE_NAME = /int(ern|ra)|priv|lan\b|local|vpn|admin|tail/;
+/** Each is compared with every router. An entry point beyond this number counts as private. */
+const MATCHES_MAX = 64;
 
 export const isTraefik = (service: Field): boolean =>
   [service.key, service.get('image').text() ?? ''].some((name) => /(^|\/)traefik([:@]|$)/.test(name)) ||
@@ -45,7 +47,13 @@ function readTraefik(context: Context, service: Field) {
   );
   const texts = configurationTextsOf(context, [service], ['command', 'entrypoint']).map(({ text }) => text);
   const settings = [...variables, ...texts].flatMap((text) => [...flatten(text)]);
-  const find = (pattern: RegExp) => settings.flatMap((line) => [pattern.exec(line)].filter((match) => match !== null));
+  const find = (pattern: RegExp) =>
+    settings
+      .values()
+      .map((line) => pattern.exec(line))
+      .filter((match) => match !== null)
+      .take(MATCHES_MAX)
+      .toArray();
   const isOnHost = service.get('network_mode').text() === 'host' || service.get('networks', 'host').isSet;
   const ports = portsOf(service).filter(({ address }) => address === undefined);
   const entryPoints = find(/^entrypoints\.([\w-]+)\W+address(.*)/).map(([, name = '', address = '']) => {
@@ -61,12 +69,11 @@ function readTraefik(context: Context, service: Field) {
   const [constraints] = find(/^providers\.\w+\.constraints=(.+)/).map(([, text = '']) =>
     text.replace(/^["']|["']$/g, ''),
   );
+  const wanted = constraints?.replace(/^label\(\W(.*?)\W, ?\W(.*)\W\)$/, '$1=$2');
   const isOptIn = find(/^(providers\.)?\w+\.exposedbydefault=\W?false/).length > 0;
   return {
     guards: find(GUARD).map(({ input }) => input.replace(/=.*/, '')),
-    serves(target: Field, given: readonly string[]): boolean {
-      const labels = labelsOf(target).map((label) => `${label.key}=${label.text()}`.toLowerCase());
-      const wanted = constraints?.replace(/^label\(\W(.*?)\W, ?\W(.*)\W\)$/, '$1=$2');
+    serves(labels: readonly string[], given: readonly string[]): boolean {
       if ((isOptIn && !labels.includes('traefik.enable=true')) || (wanted && !labels.includes(wanted))) return false;
       const names = given.length > 0 ? given : defaults;
       if (entryPoints.length === 0) return (isOnHost || ports.length > 0) && hasPublicName(names);
@@ -81,10 +88,11 @@ const hasPublicName = (names: readonly string[]) => names.length === 0 || names.
 export function traefikSetupOf(context: Context) {
   const all = context.services.filter(isTraefik).map((service) => readTraefik(context, service));
   return {
-    guards: all.flatMap(({ guards }) => guards),
+    guards: all.flatMap(({ guards }) => guards).slice(0, MATCHES_MAX),
     isPublic(service: Field, { entryPoints }: Router): boolean {
       const names = entryPoints.map((name) => name.toLowerCase());
-      return all.length === 0 ? hasPublicName(names) : all.some((each) => each.serves(service, names));
+      const labels = labelsOf(service).map((label) => `${label.key}=${label.text()}`.toLowerCase());
+      return all.length === 0 ? hasPublicName(names) : all.some((each) => each.serves(labels, names));
     },
   };
 }

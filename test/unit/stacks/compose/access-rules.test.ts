@@ -160,3 +160,11 @@ it('a service that is only on internal networks publishes no port', () => {
   expect(apps.db).not.toHaveProperty('ports');
   expect(text).toMatch(/^warning .*internal networks/m);
 });
+
+it('limits the search for all services together, and still finds a rule after those with large configs', () => {
+  const large = Object.fromEntries(Array.from({ length: 40 }, (_, index) => [`s${index}`, 'configs: [large]']));
+  const top = `configs: { large: { content: ${'x'.repeat(300_000)} } }`;
+  const { text } = mapCompose({ ...large, web: `ports: ["80:80"], ${mounted}` }, { top, files: lanOnly });
+  expect(text).toMatch(/^warning services: .*too large to search/m);
+  expect(text).toMatch(/^error services.web: \.\/conf /m);
+});
