@@ -3,8 +3,8 @@ import { isDnsName, isPathPrefix } from '../../../../protocol/route-syntax.ts';
 import type { RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import { type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 
-/** The default ports of the registry, the mirror, the API, the mesh, image transfers and the tunnel. */
-export const SHOAL_PORTS = [5000, 5001, 5443, 7420, 7421, 7422, 7423, 7424, 7443];
+/** The default ports of the registry, the mirror, the API, the mesh, image transfers, the tunnel and its VXLAN device. */
+export const SHOAL_PORTS = [5000, 5001, 5443, 7420, 7421, 7422, 7423, 7424, 7425, 7443];
 
 /** Returns a DNS name in lowercase and without a trailing dot. */
 export const normalizeName = (name: string): string => name.toLowerCase().replace(/\.$/, '');
