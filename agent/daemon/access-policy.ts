@@ -27,13 +27,15 @@ export function accessPolicyOf(platform: Pick<Platform, 'access' | 'container' |
     may: (actor, action, resource) => platform.access.may(actor, action, resolve(actor, resource)),
     authorize: (actor, action, resource) => platform.access.authorize(actor, action, resolve(actor, resource)),
     tenantOf: (actor) => platform.access.tenantOf(actor),
-    visibleTo(actor, body, { action, resource }) {
+    visibleTo(actor, body, { action, resource }, hasStackFilter) {
       // Any other request is refused to a guest. It may also be about a stack that does not belong to the sender's team yet.
       if (!roleAllows('guest', action)) return body;
       if (platform.access.may(actor, 'config.read', { type: 'mesh' })) return body;
       const mayRead = (stack: string) => platform.access.may(actor, 'config.read', { type: 'stack', stack });
       const subject = parentOf(resource) ?? resource;
-      if ('stack' in subject && subject.stack !== undefined) return mayRead(subject.stack) ? body : guestView(body);
+      const stack = 'stack' in subject ? subject.stack : undefined;
+      if (stack !== undefined && !mayRead(stack)) return guestView(body);
+      if (stack !== undefined && !hasStackFilter) return body;
       return hideConfig(body, { mayRead, isMeshGuest: actor.role === 'guest' });
     },
   };

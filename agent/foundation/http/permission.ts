@@ -20,8 +20,13 @@ export interface AccessPolicy {
   /** @throws ShoalError forbidden, not-found */
   authorize(actor: Actor, action: AccessAction, resource: Resource): void;
   tenantOf(actor: Actor): Tenant;
-  /** Hides the fields of a body that the actor may not see. `needed` is the permission of the request. */
-  visibleTo(actor: Actor, body: unknown, needed: NeededPermission): unknown;
+  /**
+   * Hides the fields of a body that the actor may not see.
+   *
+   * @param needed the permission of the request
+   * @param hasStackFilter whether the query names a stack. That does not prove that the body has nothing of other stacks.
+   */
+  visibleTo(actor: Actor, body: unknown, needed: NeededPermission, hasStackFilter: boolean): unknown;
 }
 
 declare module 'fastify' {
@@ -67,7 +72,7 @@ export function registerPermissions(app: Api, policy: AccessPolicy): void {
   app.decorateRequest('redact', function (body) {
     const needed = permissionOf(this);
     if (this.actor === undefined || needed === undefined) return body;
-    return policy.visibleTo(this.actor, body, needed);
+    return policy.visibleTo(this.actor, body, needed, 'stack' in filtersOf(this));
   });
   app.addHook('onRoute', ({ method, url, config }) => {
     if (config?.permission === undefined) throw new Error(`${method} ${url} states no permission`);
@@ -95,10 +100,16 @@ export function permissionOf(request: FastifyRequest): NeededPermission | undefi
   return { action: permission.action, resource: resourceOf(permission.resource, request) };
 }
 
+/** Returns the query parameters that the route declares. Any other must not change what is authorized and audited. */
+function filtersOf({ query, routeOptions }: FastifyRequest): Record<string, unknown> {
+  const { properties = {} } = (routeOptions.schema?.querystring ?? {}) as { properties?: object };
+  return Object.fromEntries(Object.entries(Object(query)).filter(([name]) => Object.hasOwn(properties, name)));
+}
+
 /** Identifies the resource of a request from its path parameters, or from its query filters. */
 function resourceOf(type: ResourceType, request: FastifyRequest): Resource {
   // A repeated query parameter is an array here. Validation refuses it afterwards.
-  const given = Object.entries({ ...Object(request.query), ...Object(request.params) });
+  const given = Object.entries({ ...filtersOf(request), ...Object(request.params) });
   const ids: Readonly<Record<string, string | undefined>> = Object.fromEntries(
     given.map(([name, value]) => [name, String(value)]),
   );

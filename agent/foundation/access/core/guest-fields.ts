@@ -24,10 +24,10 @@ const groups = `active activity additionalDeploys affinity alerts apps approval 
   schedules scratch settings sidecars skipped slowest source spec spread standby stats steps targets template traffic users variables
   versionIds versions warnings writable`;
 
-const details = `$.adopt $.allowed $.allowList $.changedFiles $.command $.confinedTo $.description $.env $.from $.holders $.inheritedRules
+const details = `$.adopt $.allowList $.changedFiles $.command $.confinedTo $.description $.env $.from $.holders $.inheritedRules
   $.options $.partial $.path $.profiles $.routes $.shellCommand $.standbys $.target $.to $.user allow at at.file auth.secret backup.target
   breakerStatuses changes.path composeFiles context copyHeaders dataSince day deny dockerfile earlierCrashes envFiles expression
-  extraImages.* extraPlatforms.* failing.path $.files.path homes.* macvlan.gateway macvlan.range macvlan.subnet metrics.path needs
+  extraImages.* extraPlatforms.* failing.path $.files.path homes.* macvlan.gateway macvlan.range macvlan.subnet metrics.path
   nextCursor nfs.server pointer publicKey pullRequestUrl records.value repositoryDockerfile result.digest secrets.env since slowest.path
   subject template.digest timeZone title unsetEnv url urls versionIds.* volumesSince
   lostAfter push.options pushes.options silencedUntil`;
@@ -58,7 +58,7 @@ const params = setOf(`
   delay dependent device digest displaced dnsName domain driver duration earlier endpoint engine env event existing exitCode
   expression feature features field fields file first flags forks format free from grant held here holder host hostId hostVersion
   hosts hours id ids image installed items job key kind kinds known label language last latest left length limit listening losers lost
-  max mesh meshVersion method min minFree minHealthy minutes mode name names namespace needed needs network next nextAttemptAt normal
+  max mesh meshVersion method min minFree minHealthy minutes mode name names namespace needed network next nextAttemptAt normal
   notAfter notBefore number old oldest op open operation operationId operator original other others owner parent percent phase place
   platform platforms pointer pool pools port ports prefix priority privilege privileges profile program provider proxy purpose quota
   range record reference relay release replicas repository request requestId reservation reserve reserved resource restarts revision

@@ -14,6 +14,14 @@ import { createThings, inject, VARIABLE, VICTIM } from './api-scenario.ts';
 /** Sends a request to every operation of the OpenAPI document, as every kind of caller, with the ids of one team's things. */
 
 const inTeam = (team: string, role: TeamRole): Actor => ({ id: role, role: 'member', teams: [{ team, role }] });
+const mixed: Actor = {
+  id: 'mixed',
+  role: 'member',
+  teams: [
+    { team: 'other', role: 'admin' },
+    { team: VICTIM, role: 'guest' },
+  ],
+};
 const actors = {
   anonymous: undefined,
   'registry-token': { id: 'ci', role: 'admin', scope: 'registry' },
@@ -43,7 +51,7 @@ let api: Api;
 let commands: string[] | undefined;
 const attempts: Attempt[] = [];
 
-async function send(caller: Caller, method: string, url: string, payload?: object) {
+async function send(caller: Caller | 'mixed', method: string, url: string, payload?: object) {
   const headers = caller === 'anonymous' ? {} : { authorization: `Bearer ${caller}` };
   // Failures are rate-limited by address.
   const remoteAddress = `127.0.${attempts.length >> 8}.${attempts.length & 255}`;
@@ -55,7 +63,7 @@ beforeAll(async () => {
   const real = mesh.host(1).platform;
   const platform: Platform = {
     ...real,
-    authenticate: async (token) => actors[token as Caller],
+    authenticate: async (token) => (token === 'mixed' ? mixed : actors[token as Caller]),
     isRevoked: () => false,
     async run(command, context) {
       if (commands === undefined) return real.run(command, context);
@@ -69,6 +77,10 @@ beforeAll(async () => {
   };
   api = await createApi({ platform, log: silentLog });
   const ids = await createThings(mesh, (...request) => send('mesh-admin', ...request));
+  await send('mesh-admin', 'PATCH', '/v1/stacks/mine', {});
+  for (const kind of ['stack', 'namespace']) {
+    expect((await send('mesh-admin', 'PUT', `/v1/owners/${kind}/mine`, { team: 'other' })).status).toBeLessThan(300);
+  }
   const firstEvent = real.events({})[0]?.id;
   for (const [path, methods] of Object.entries(openApi.paths)) {
     const url = path.replace(/\{(\w+)\}/g, (_, name) => ids[name] ?? VICTIM);
@@ -143,6 +155,19 @@ it('lets only developers search the parts of events that a guest does not see', 
   expect(await search('developer', VARIABLE)).toHaveLength(1);
   expect(await search('team-guest', VARIABLE)).toEqual([]);
   expect(await search('team-guest', 'in+web')).toMatchObject([{ message: 'Opened a shell in web: (hidden)' }]);
+});
+
+it("does not take a query that names the caller's own things for a permission", async () => {
+  const [stack, app] = [VICTIM, VICTIM];
+  const since = async (query: string) => JSON.parse((await send('mixed', 'GET', `/v1/containers?${query}`)).text);
+  const { revision } = await since('since=0');
+  const { platform } = mesh.host(1);
+  commands = undefined;
+  await send('mesh-admin', 'POST', `/v1/containers/${platform.containers({ stack, app })[0]?.id}/restart`);
+  await mesh.advance(5_000);
+  const { items } = await since(`since=${revision}&stack=mine`);
+  expect(items).toContainEqual(expect.objectContaining({ stack, app, specHash: '(hidden)' }));
+  expect((await send('mixed', 'PUT', `/v1/namespaces/${VICTIM}?repository=mine/app`, { x: 1 })).status).toBe(403);
 });
 
 it('lets guests and other teams change nothing', () => {
