@@ -57,8 +57,8 @@ export class MeshShells implements ShellPlatform {
   }
 
   async close(container: string, sessionId: string, actor: Actor): Promise<ShellSession> {
-    const { hostId, stack } = this.#get(container, actor);
-    return this.#calls.close(hostId, sessionId, this.#access.ownerOf('stack', stack));
+    const { id, hostId, stack } = this.#get(container, actor);
+    return this.#calls.close(hostId, id, sessionId, this.#access.ownerOf('stack', stack));
   }
 
   async attach(

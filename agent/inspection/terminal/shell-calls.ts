@@ -65,7 +65,7 @@ const listCall = defineCall('shell.list', {
   toWorkers: true,
 });
 const closeCall = defineCall('shell.close', {
-  request: SessionRef,
+  request: Type.Object({ ...SessionRef.properties, containerId: Type.Optional(ContainerIdSchema) }),
   response: ShellSession,
   timeoutMs: 5_000,
   toWorkers: true,
@@ -88,7 +88,7 @@ export class ShellCalls {
       own.ticket(sessionId, { id: actor, ...(revision === undefined ? {} : { revision }) }, tenant),
     );
     calls.serve(listCall, ({ containerId }) => [...own.list(containerId)]);
-    calls.serve(closeCall, ({ sessionId }) => own.close(sessionId));
+    calls.serve(closeCall, ({ sessionId, containerId }) => own.close(sessionId, containerId));
     calls.serveStream(attachStream, ({ sessionId, ticket, offset, client }) => {
       const attach = own.redeem(sessionId, ticket);
       return (stream) => attach(stream, offset, client);
@@ -118,8 +118,8 @@ export class ShellCalls {
     return this.#calls.call(hostId, listCall, { containerId });
   }
 
-  close(hostId: HostId, sessionId: string, team?: string): Promise<ShellSession> {
-    return this.#queue(this.#closing, team, hostId, closeCall, { sessionId });
+  close(hostId: HostId, containerId: ContainerId, sessionId: string, team?: string): Promise<ShellSession> {
+    return this.#queue(this.#closing, team, hostId, closeCall, { sessionId, containerId });
   }
 
   /**

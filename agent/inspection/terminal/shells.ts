@@ -211,9 +211,9 @@ export class Shells {
       .map(([id, entry]) => this.#view(id, entry));
   }
 
-  /** Ends a session's process. @throws ShoalError not-found */
-  async close(sessionId: string): Promise<ShellSessionView> {
-    const entry = this.#get(sessionId);
+  /** Ends a session's process. `containerId` is the container for which the user has the permission. @throws ShoalError not-found */
+  async close(sessionId: string, containerId?: string): Promise<ShellSessionView> {
+    const entry = this.#get(sessionId, containerId);
     await entry.session.close();
     return this.#view(sessionId, entry);
   }
@@ -240,9 +240,9 @@ export class Shells {
     return this.#entries.size;
   }
 
-  #get(sessionId: string): Entry {
+  #get(sessionId: string, containerId?: string): Entry {
     const entry = this.#entries.get(sessionId);
-    if (entry !== undefined) return entry;
+    if (entry !== undefined && entry.request.containerId === (containerId ?? entry.request.containerId)) return entry;
     throw new ShoalError('not-found', msg('terminal.shell-not-found', { host: this.#deps.hostName }));
   }
 

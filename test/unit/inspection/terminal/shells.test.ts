@@ -18,6 +18,7 @@ describe('shells of a host', () => {
     };
     await expect(open()).rejects.toMatchObject(refusal);
     const [first, second] = opened;
+    await expect(shells.close(first?.id ?? '', 'another-container')).rejects.toMatchObject({ code: 'not-found' });
     await shells.close(first?.id ?? '');
     await shells.close(second?.id ?? '');
     await waitFor('them to end', () => shells.list('ct_1').filter(({ state }) => state === 'ended').length === 2);
