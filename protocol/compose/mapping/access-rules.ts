@@ -16,13 +16,14 @@ const ADDRESS = String.raw`(${LITERAL}|\\?\$\{?[a-z])`;
 const ADDRESS_RULE = new RegExp(
   [
     // nginx and nginx-proxy
-    String.raw`\b(allow|deny)\s{1,16}${ADDRESS}[^\s;]{0,64} ?;|\bgeo\s[^\n{]{0,64}\$\w{1,64}\s?\{`,
+    String.raw`\b(allow|deny)\s{1,16}["']?${ADDRESS}[^\s;]{0,64} ?;|\bgeo\s[^\n{]{0,64}\$\w{1,64}\s?\{`,
     String.raw`\b(if\s?\(|map)\s?\$(remote_addr|geoip)|^NETWORK_ACCESS=internal`,
     // Apache
     String.raw`\b(Require (not )?(ip|host)|(Allow|Deny) from)\s{1,16}(\d|${ADDRESS}|[\w-]{0,64}\.\w)|\b(RewriteCond|If|expr)\W{1,8}REMOTE_ADDR`,
+    String.raw`\b(If|ElseIf|expr)\b.{1,64}-(R|ipmatch) \W{1,2}${ADDRESS}`,
     // Traefik, Caddy, Envoy and HAProxy
-    String.raw`\b(ClientIP|(whitelist)?sourceRange(\[\d+\])?|(direct_)?(remote|client)_ip(\W{1,32}(ranges|address_prefix))?)\W{1,40}(${LITERAL}|private_ranges)`,
-    String.raw`((remote|client)_ip[ =]|sourceRange\W{1,40})\{[{$]|\bsrc {1,16}(-f |${LITERAL})|\bplugin\W{1,32}(geoblock|crowdsec|fail2ban)`,
+    String.raw`\b(ClientIP|(whitelist)?sourceRange(\[\d+\])?|(direct_)?(remote|client)_ip(\W{1,32}(ranges|address_prefix|forwarded))?)\W{1,40}(${LITERAL}|private_ranges)`,
+    String.raw`((remote|client)_ip[ =]|sourceRange\W{1,40})(\{[{$]|\*\w)|\bsrc (-f |-m ip |${LITERAL})|\bplugin\W{1,32}(geoblock|crowdsec|fail2ban)`,
     // lighttpd, Tomcat, Varnish and Authelia
     String.raw`"remoteip"\]|Remote(Addr|CIDR)Valve|\bclient\.ip !?~|^access_control:((?!^access_control:)[\s\S]){0,4096}?\bnetworks:`,
     // BusyBox httpd
@@ -39,6 +40,8 @@ const RANGE = /\b\d{1,3}(\.\d{1,3}){3}\/\d/;
 /** Comments, and the addresses that a rule treats alike with and without the ingress. */
 const IRRELEVANT =
   /^[ \t]*#.*|\b(127(\.\d{1,3}){3}|0\.0\.0\.0|localhost)\b(\/\d+)?|(?<![\da-f:])::(1(\/128)?|\/0)(?![\da-f:])/gm;
+/** What can stand between a keyword and its addresses: comments, YAML anchors, line continuations and indentation. */
+const FILLER = /([ \t]#.*|&\w+|\\\r?\n|[ \t])+/g;
 const BACKEND_LINE = /(\b(proxy_?pass|reverse_proxy)\b|(^|\{)[ \t]{0,16}server[ \t]).{0,256}/gim;
 const TRAEFIK_BACKEND_LINE = /\burl\b.{0,256}/gi;
 const NGINX_PROXY_VARIABLE = /^(NETWORK_ACCESS|VIRTUAL_HOST)$/;
@@ -46,6 +49,9 @@ const FILE_MIDDLEWARE = /\b[\w-]{1,64}(?=@file)/g;
 
 const sourceOf = (texts: readonly ConfigurationText[], pattern: RegExp) =>
   texts.find(({ text }) => pattern.test(text))?.source;
+/** Searches the unchanged text too, because what looks like a comment can be part of a command. */
+const addressRuleOf = (texts: readonly ConfigurationText[]) =>
+  texts.find(({ text }) => ADDRESS_RULE.test(text) || ADDRESS_RULE.test(text.replace(FILLER, ' ')))?.source;
 /** `^` also matches after the other line ends, so a pattern for one line would start again at each of them. */
 const cleaned = ({ source, text }: ConfigurationText) => ({
   source,
@@ -67,7 +73,7 @@ function readService(context: Context, service: Field) {
   ];
   const mounts = service.get('volumes').items();
   const targets = mounts.map((mount) => ({ source: mount.at.key, text: mount.get('target').text() ?? '' }));
-  const address = sourceOf(texts, ADDRESS_RULE);
+  const address = addressRuleOf(texts);
   const guard = address ?? sourceOf([...texts, ...targets], SIGN_IN_RULE);
   const backendLine = isTraefik(service) ? TRAEFIK_BACKEND_LINE : BACKEND_LINE;
   const lines = texts.flatMap(({ text }) => text.match(backendLine) ?? []);
@@ -107,7 +113,7 @@ function unreadMiddlewareOf({ texts }: Read, labels: readonly ConfigurationText[
 export function findAccessRules(context: Context, traefikRules: ReadonlyMap<Field, Field>): Map<Field, AccessRules> {
   const all = context.services.map((service) => readService(context, service));
   const labels = all.flatMap((each) => each.labels);
-  const inLabels = sourceOf(labels, ADDRESS_RULE);
+  const inLabels = addressRuleOf(labels);
   const forwarded = all.filter(({ address, texts }) => address && sourceOf(texts, READS_FORWARDED));
   return new Map(
     all.map((own) => {
@@ -119,7 +125,7 @@ export function findAccessRules(context: Context, traefikRules: ReadonlyMap<Fiel
       const others = own.labels.filter(({ text }) => !/^traefik\./i.test(text));
       const proxy =
         sourceOf(others, SIGN_IN_RULE) ??
-        sourceOf(others, ADDRESS_RULE) ??
+        addressRuleOf(others) ??
         all.find((other) => other.guard && isBehind(own, other, /^(VIRTUAL_HOST|caddy)/i))?.guard ??
         traefikRules.get(service)?.at.key;
       // A proxy applies its own labels, and a service on port 80 has no proxy in front of it.

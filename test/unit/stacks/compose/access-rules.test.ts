@@ -28,7 +28,15 @@ describe('an address rule behind the ingress', () => {
     '@lan client_ip {$LAN}',
     'ipAllowList:\n  sourceRange:\n    - "10.0.0.0/8"',
     'rule = "ClientIP(`10.0.0.0/8`)"',
+    'sourceRange: &lan # Home\n  - 127.0.0.1/32 # Loopback\n  - 192.168.0.0/16',
+    ['sourceRange:', '"127.0.0.1/32"', '"::1/128"', '"192.168.0.0/16"'].join(`\n${' '.repeat(12)}- `),
+    'sourceRange: *lan',
+    'allow "10.0.0.0/8"  ;',
+    'Require ip \\\n  10.0.0.0/8',
+    `<If "! -R '10.0.0.0/8'">`,
+    '@lan remote_ip forwarded 10.0.0.0/8',
     'acl lan src 10.0.0.0/8',
+    'acl lan src\t-m ip 10.0.0.0/8',
     'ADMIN_ALLOWED_IPS=192.168.0.0/16',
   ])('is refused: %s', (conf) => {
     expect(onPort80(conf).text).toMatch(/^error services.web: \.\/conf .* 80:80, .*\(1\).*\(2\).*\(3\)/m);
@@ -37,6 +45,7 @@ describe('an address rule behind the ingress', () => {
   it.each([
     'allow 127.0.0.1; allow ::1; deny all;',
     '# allow 10.0.0.0/8;',
+    'sourceRange:\n  - 127.0.0.1/32 # Loopback\nurl: http://10.0.0.1',
     'FORWARDED_ALLOW_IPS=10.0.0.1',
     'ALLOWED_HOSTS=192.0.2.1',
     '<img src="{{ url }}"> Require all denied',
