@@ -76,7 +76,11 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
     });
     await send('PUT', '/v1/stacks/shop/forge/webhook', { origin: 'http://127.0.0.1:7420' });
     await cluster.host(1).exec('sh', '-c', 'echo MODE=sandbox | shoal stack preview enable shop --env-file -');
-    await shows(commit, { context: 'shoal/shop', status: 'success', target_url: 'https://shop.test' });
+    await shows(commit, saying('pending', 'network=backend'));
+    await shoal('stack deploy shop --yes');
+    await expect
+      .poll(() => repository.statusesOf(commit), { timeout: 120_000 })
+      .toMatchObject([{ context: 'shoal/shop', status: 'success', target_url: 'https://shop.test' }]);
   });
 
   it('gets a preview, whose URL the forge shows', async () => {
