@@ -44,7 +44,9 @@ export class AgentProcess {
 
   /** Proxies `target`, applying `overrides`. Once the process is killed, calls never resolve, except `readOnlyMethods`. */
   wrap<T extends object>(target: T, overrides: Partial<T> = {}, readOnlyMethods: readonly (keyof T)[] = []): T {
-    const never = new Promise<never>(() => {});
+    const pending = new Promise<never>(() => {});
+    // Some methods return a stream, which then never yields.
+    const never = Object.assign(pending, { [Symbol.asyncIterator]: () => ({ next: () => pending }) });
     return new Proxy(target, {
       get: (_, name) => {
         const owner = Object.hasOwn(overrides, name) ? overrides : target;
