@@ -12,7 +12,7 @@ import type { AgentBuild } from '../../../framework/memory-mesh.ts';
 import { type Mutator, messageBomb } from './mutations.ts';
 
 const RELAY = 'uplink.relay';
-/** A worker that spoils most of these has no session, and could send nothing else. */
+/** A worker that corrupts most of these has no session, and could send nothing else. */
 const SESSION_METHODS = ['uplink.heartbeat', 'uplink.hello', 'uplink.view', 'envelope'];
 const protobufReplies: Record<string, BodyCodec<unknown>> = {
   'host.ask': bidCodec,
