@@ -7,6 +7,7 @@ const workerModules: ReadonlySet<string> = new Set([
   'foundation/catalog',
   'foundation/events',
   'foundation/hosts',
+  'foundation/operations',
   'workloads/runtime',
   'workloads/apps',
   'workloads/secrets',

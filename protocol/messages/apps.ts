@@ -68,19 +68,14 @@ export const apps = {
   'apps.capacity-size-required': 'Specify the size of a replica: either memoryBytes or an app.',
 
   // Operations
-  'apps.operation-not-found': 'App "{stack}/{app}" has no operation {id}.',
   'apps.operation-in-progress':
     'Operation {id} ({kind}) is in progress for this app. Wait for it, abort it, or supersede it.',
   'apps.operation-timed-out': 'The operation did not finish within {minutes} minutes. The previous state was restored.',
   'apps.already-succeeded': 'Operation {id} has already succeeded.',
   'apps.already-failed': 'Operation {id} has already failed.',
   'apps.already-cancelled': 'Operation {id} has already been cancelled.',
-  'apps.deploy-or-scale-instead': 'Deploy or scale the app to change it.',
-  'apps.cannot-cancel-deletion':
-    'Deleting an app cannot be cancelled. Create the app again after operation {id} finishes.',
   'apps.cancelled': 'Cancelled on request.',
   'apps.superseded': 'Superseded by operation {id}.',
-  'apps.superseded-in-partition': 'Superseded by another change to the app, made during a network partition.',
 
   // Rollouts
   'apps.surge-and-unavailable-zero':
@@ -188,7 +183,6 @@ export const apps = {
   'apps.event-rollout-paused': '{operation} paused: {reason}',
   'apps.event-rollout-reverting': '{operation} is rolling back to v{version}: {reason}',
   'apps.event-rollout-stop-first': '{operation} stops old containers first: {reason}',
-  'apps.event-cancel-operation': 'cancelling operation {id} of {app}',
   'apps.event-drain': 'draining {host}',
   'apps.event-cancel-drain': 'cancelling the drain of {host}',
   'apps.event-rebalance': 'rebalancing hosts by moving {count} {count|container|containers}',

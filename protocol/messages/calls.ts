@@ -22,6 +22,7 @@ export const calls = {
   'calls.disks.usage': 'measuring its disks',
   'calls.files.find-copy': 'looking for a writable file',
   'calls.files.get': 'sending a configuration file',
+  'calls.databases.copy': 'copying the data of a database',
   'calls.databases.task': 'starting the dump or import of a database',
   'calls.databases.upload': 'receiving the dump of a database',
   'calls.files.open': 'opening the files of the container',

@@ -18,7 +18,6 @@ export const databases = {
     'The removed database {database} still has data of {engine} {version}. Create it with that engine and version, or delete the data with `shoal db rm {database} --volumes`.',
   'databases.too-many-volumes':
     'Database {database} already keeps {max} old volumes. Delete some with `shoal volume rm`.',
-  'databases.cannot-cancel': 'Operation {id} is already switching to the new volume, and cannot be cancelled.',
   'databases.one-replica': '{database} is a database, so only one replica in one cluster may write to its volume.',
   'databases.other-version':
     '{database} is a database with data of {engine} {version}, and the tag of {image} does not name that version. To move to a new one, use `shoal db upgrade {database}`.',
@@ -27,8 +26,6 @@ export const databases = {
   'databases.password-in-use':
     'This secret is the password of database {database}. It is deleted with the data, by `shoal db rm {database} --volumes`.',
   'databases.not-waiting': 'Operation {id} is not waiting for a dump. Check it with `shoal op show {id}`.',
-  'databases.no-upload': 'No dump arrived within {seconds} s.',
-  'databases.steward-lost': 'The agent that was passing on the dump has stopped or lost contact with the mesh.',
   'databases.empty-dump': 'The dump is empty.',
   'databases.bad-gzip': 'The dump is not a complete gzip file.',
   'databases.incomplete-dump': 'The dump is incomplete: it does not end with "{ending}".',
@@ -43,8 +40,8 @@ export const databases = {
   'databases.event-dump-failed': 'A dump of database {database} broke off: {reason}',
   'databases.event-import': 'An import into database {database} was started',
   'databases.event-upgrade': 'An upgrade of database {database} was started',
-  'databases.event-cancel': 'The operation on database {database} is being cancelled',
-  'databases.operation-import': 'import into database {database}',
-  'databases.operation-upgrade': 'upgrade of database {database}',
-  'databases.operation-remove': 'removal of database {database}',
+  'databases.waiting-for-dump': 'waiting for the dump',
+  'databases.waiting-for-server': 'waiting until {database} accepts queries',
+  'databases.waiting-for-deletion': 'waiting until the app of {database} is gone',
+  'databases.changed': 'Database {database} was changed while the members could not reach each other. Try again.',
 } as const;

@@ -53,6 +53,7 @@ import { network } from './network.ts';
 import { notifications } from './notifications.ts';
 import { offsite } from './offsite.ts';
 import { offsiteRestore } from './offsite-restore.ts';
+import { operationKinds } from './operation-kinds.ts';
 import { operations } from './operations.ts';
 import { overrides } from './overrides.ts';
 import { placement } from './placement.ts';
@@ -83,6 +84,7 @@ import { stackBackups } from './stack-backups.ts';
 import { stackSnapshots } from './stack-snapshots.ts';
 import { stacks } from './stacks.ts';
 import { standbys } from './standbys.ts';
+import { steps } from './steps.ts';
 import { storage } from './storage.ts';
 import { teams } from './teams.ts';
 import { templates } from './templates.ts';
@@ -153,6 +155,7 @@ export const english = {
   ...notifications,
   ...offsite,
   ...offsiteRestore,
+  ...operationKinds,
   ...operations,
   ...overrides,
   ...placement,
@@ -183,6 +186,7 @@ export const english = {
   ...stackSnapshots,
   ...stacks,
   ...standbys,
+  ...steps,
   ...storage,
   ...teams,
   ...templates,

@@ -1,4 +1,19 @@
 /** English templates for the messages of `agent/foundation/operations`. */
 export const operations = {
   'operations.not-found': 'Operation {id} does not exist.',
+  'operations.locked': 'Operation {id} ({title}) is still running. Wait for it with `shoal op watch {id}`.',
+  'operations.committed':
+    'Operation {id} has passed the point from which it cannot be undone, so it cannot be cancelled. Wait for it with `shoal op watch {id}`.',
+  'operations.event-cancel': 'Operation {id} is being cancelled',
+  'operations.timed-out': 'Timed out after {duration}: {what}',
+  'operations.no-progress': 'Step "{step}" made no progress for {duration}.',
+  'operations.interrupted':
+    'Step "{step}" was interrupted, because its agent stopped or lost contact with the mesh, and it cannot be repeated.',
+  'operations.other-step-failed': 'Stopped, because another step has failed.',
+  'operations.undo-failed': 'Step "{step}" could not undo the changes: {reason}',
+  'operations.internal': 'Shoal failed unexpectedly. The log of {host} has the details.',
+  'operations.retrying': 'waiting to try again: {reason}',
+  'operations.waiting-for-host': 'waiting for {host} to respond',
+  'operations.waiting-for-majority': 'waiting until more members can be reached',
+  'operations.waiting-for-operation': 'waiting for operation {id}',
 } as const;

@@ -19,6 +19,7 @@ import { hostCommands } from './foundation/host.ts';
 import { joinTokenCommands } from './foundation/join-token.ts';
 import { memberCommands } from './foundation/member.ts';
 import { meshKeyCommands } from './foundation/mesh-key.ts';
+import { operationCommands } from './foundation/operation-step.ts';
 import { secondFactorCommands } from './foundation/second-factor.ts';
 import { userCommands } from './foundation/user.ts';
 import { notificationCommands } from './health/notification.ts';
@@ -75,6 +76,7 @@ export const Command = Type.Union([
   ...joinTokenCommands,
   ...memberCommands,
   ...meshKeyCommands,
+  ...operationCommands,
   ...secondFactorCommands,
   ...userCommands,
   ...notificationCommands,

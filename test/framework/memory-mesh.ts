@@ -472,6 +472,11 @@ export class MemoryMesh {
     return this.host(number).platform.run(command, { actor: { id: 'admin', role: 'admin' }, signal, ...context });
   }
 
+  /** Cancels an operation through a host. */
+  cancel(number: number, operationId: string): Promise<CommandResult> {
+    return this.run(number, this.host(number).platform.cancellationOf(operationId));
+  }
+
   /** Advances time until a host sees the operation as ended. */
   async finished(number: number, operationId: string, deadlineMs = 60_000): Promise<Operation> {
     const current = () => this.host(number).platform.operation(operationId);

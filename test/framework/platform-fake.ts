@@ -28,7 +28,7 @@ import { fileRecords, runRecords } from '../../agent/workloads/apps/records.ts';
 import { listSecrets } from '../../agent/workloads/secrets/core/secrets.ts';
 import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
-import type { HostId, MeshId } from '../../protocol/ids.ts';
+import type { HostId, MeshId, OperationId } from '../../protocol/ids.ts';
 import { msg, verbatim } from '../../protocol/messages/message.ts';
 import type { Command, CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Cluster } from '../../protocol/schemas/foundation/cluster.ts';
@@ -41,8 +41,8 @@ import {
   type AppOperationRecord,
   isAppOperation,
   isBackupOperation,
-  isDatabaseOperation,
   isImageOperation,
+  isSequential,
   isStackDataOperation,
   isStackOperation,
   isVolumeOperation,
@@ -491,6 +491,11 @@ export class FakePlatform implements Platform {
   containers = ({ app }: { readonly app?: string } = {}) =>
     this.allContainers.filter((container) => app === undefined || container.app === app);
   container = (idOrName: string) => this.allContainers.find(({ id, name }) => id === idOrName || name === idOrName);
+  cancellationOf = (id: string): CommandOf<'operation.cancel'> => {
+    const operation = this.operation(id);
+    const stack = operation && 'stack' in operation ? operation.stack : undefined;
+    return { kind: 'operation.cancel', operationId: id as OperationId, stewardKey: id, ...(stack && { stack }) };
+  };
   operations = ({ app }: { readonly app?: string } = {}) =>
     this.#list<OperationRecord>('operations/')
       .filter(({ item }) => app === undefined || ('app' in item && item.app === app))
@@ -501,7 +506,7 @@ export class FakePlatform implements Platform {
         if (isVolumeOperation(item)) return this.#volumeOperation(item);
         if (isStackDataOperation(item)) return { ...item, steps: [], done: 0, total: item.parts.length };
         if (isBackupOperation(item)) return { ...item, done: 0, active: [] };
-        if (isDatabaseOperation(item)) return { ...item, done: 0, total: 1 };
+        if (isSequential(item)) return { ...item, steps: [], done: 0, total: 1 };
         if (item.kind === 'mesh-upgrade' || item.kind === 'reboot')
           return { ...item, done: 0, total: item.steps.length };
         if (isStackOperation(item)) {

@@ -1,4 +1,5 @@
 import type { ApiRequest, RouteName } from '../../protocol/api-client.ts';
+import { isSequential } from '../../protocol/schemas/foundation/operation.ts';
 import { type Effects, intentOf } from './actions/action.ts';
 import { type BodyOf, kindOf, type Reply } from './client.ts';
 import type { Operation } from './mesh-state.ts';
@@ -51,7 +52,12 @@ export function settle(run: Run): Promise<boolean> {
 
 /** Lets a rollout go on that is paused or holds at its canaries, and gives up on a database whose old volume is gone. */
 async function answer(run: Run, operation: Operation): Promise<void> {
-  if ('database' in operation && operation.phase === 'reverting' && !operation.cancelRequested) {
+  if (
+    isSequential(operation) &&
+    operation.subject.type === 'database' &&
+    operation.problem &&
+    !operation.cancelRequested
+  ) {
     const { id, stack, problem } = operation;
     if (run.lost.size > 0 && /volumes\.host-(gone|down)|host-unreachable/.test(kindOf(problem ?? {})))
       await adminDoes(

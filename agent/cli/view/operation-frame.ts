@@ -1,11 +1,10 @@
 import {
   type AppOperation,
   type BackupOperation,
-  type DatabaseOperation,
   isBackupOperation,
-  isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
+  isSequential,
   isStackDataOperation,
   isStackOperation,
   isVolumeOperation,
@@ -13,12 +12,12 @@ import {
   type Operation,
   type OperationStep,
   type RebootOperation,
+  type SequentialOperation,
   type StackDataOperation,
   type StackOperation,
   type VolumeOperation,
 } from '../../../protocol/schemas/foundation/operation.ts';
 import { backupOperationTitle, backupStepText } from './backups.ts';
-import { databaseOperationTitle, databaseStepText } from './database-operation.ts';
 import { count, formatAge, formatBytes, printableLine } from './format.ts';
 import { IMAGE_URGENCY, imageOperationTitle, imageStepLines } from './image-steps.ts';
 import { blobsLine, dnsLine, MOVE_URGENCY, moveOperationTitle, moveStepLines } from './move-steps.ts';
@@ -46,7 +45,7 @@ type OperationWithSteps = Exclude<
   | MeshUpgrade
   | RebootOperation
   | BackupOperation
-  | DatabaseOperation
+  | SequentialOperation
 >;
 
 const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> = {
@@ -84,7 +83,7 @@ export function operationTitle(operation: Operation): string {
   if (isVolumeOperation(operation)) return volumeOperationTitle(operation);
   if (isStackDataOperation(operation)) return `${operation.kind.replace('-', ' ')} ${operation.stack}`;
   if (isBackupOperation(operation)) return backupOperationTitle(operation);
-  if (isDatabaseOperation(operation)) return databaseOperationTitle(operation);
+  if (isSequential(operation)) return operation.title.detail;
   if (isStackOperation(operation)) return stackOperationTitle(operation);
   if (operation.kind === 'mesh-upgrade') return `upgrade mesh to ${operation.release}`;
   if (operation.kind === 'reboot') return 'rolling reboot';
@@ -109,7 +108,7 @@ export function operationFrame(operation: Operation, context: FrameContext): str
       ...operation.steps.slice(0, Math.max(1, context.height - 2)).map((step) => `  ${volumeStepText(step, context)}`),
     ];
   if (isBackupOperation(operation)) return [title, `  ${backupStepText(operation)}`];
-  if (isDatabaseOperation(operation)) return [title, `  ${databaseStepText(operation)}`];
+  if (isSequential(operation)) return [title];
   if (isStackOperation(operation)) return [title, ...appLines(operation, context)];
   if (operation.kind === 'mesh-upgrade') return [title, ...upgradeLines(operation, context)];
   if (operation.kind === 'reboot') {

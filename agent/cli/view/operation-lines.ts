@@ -1,9 +1,9 @@
 import {
   type AppOperation,
   isBackupOperation,
-  isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
+  isSequential,
   isStackDataOperation,
   isStackOperation,
   isVolumeOperation,
@@ -11,7 +11,6 @@ import {
   type OperationStep,
 } from '../../../protocol/schemas/foundation/operation.ts';
 import { backupStepKey, backupStepText } from './backups.ts';
-import { databaseStepKey, databaseStepText } from './database-operation.ts';
 import { printableLine } from './format.ts';
 import { imageStepKey, imageStepText } from './image-steps.ts';
 import { moveStepKey, moveStepText } from './move-steps.ts';
@@ -46,8 +45,7 @@ function linesOf(operation: Operation): { readonly of: string; readonly state: s
   if (isStackDataOperation(operation)) return operation.steps.flatMap(linesOf);
   if (isBackupOperation(operation))
     return [{ of: operation.id, state: backupStepKey(operation), text: backupStepText(operation) }];
-  if (isDatabaseOperation(operation))
-    return [{ of: operation.id, state: databaseStepKey(operation), text: databaseStepText(operation) }];
+  if (isSequential(operation)) return [];
   if (operation.kind === 'reboot')
     return operation.steps.map((step) => {
       const text = rebootStepText(step, operation);

@@ -1,11 +1,10 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
-import { operationRecords } from '../../foundation/catalog/records.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
-import { cancelOperation, createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
+import { createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
 
 interface OnDatabase {
   readonly stack: string;
@@ -23,7 +22,7 @@ const onDatabase = {
 };
 
 const eventOf =
-  (kind: string, code: `databases.event-${'create' | 'delete' | 'import' | 'upgrade' | 'cancel'}`) =>
+  (kind: string, code: `databases.event-${'create' | 'delete' | 'import' | 'upgrade'}`) =>
   ({ stack, database }: OnDatabase) => ({
     kind,
     message: msg(code, { database: `${stack}/${database}` }),
@@ -55,12 +54,5 @@ export const databaseCommands = [
     action: 'database.upgrade',
     decide: replaceData,
     event: eventOf('database.upgrade', 'databases.event-upgrade'),
-  }),
-  defineCommand('database-operation.cancel', {
-    ...onDatabase,
-    action: 'database-operation.cancel',
-    references: ({ operationId }) => [operationRecords.key(operationId)],
-    decide: cancelOperation,
-    event: eventOf('operation.cancel', 'databases.event-cancel'),
   }),
 ];

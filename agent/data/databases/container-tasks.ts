@@ -1,10 +1,9 @@
 import { createGunzip, createGzip } from 'node:zlib';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
-import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { DatabaseEngine } from '../../../protocol/schemas/data/database.ts';
-import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import { ContainerIdSchema, HostIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';
@@ -30,7 +29,8 @@ type TaskRequest = Type.Static<typeof TaskRequest>;
 const taskStream = defineStream('databases.task', { request: TaskRequest, timeoutMs: 30_000, toWorkers: true });
 
 /** A database server's container. */
-export type Server = Omit<TaskRequest, 'direction'> & { readonly hostId: HostId };
+export const Server = Type.Object({ ...Type.Omit(TaskRequest, ['direction']).properties, hostId: HostIdSchema });
+export type Server = Type.Static<typeof Server>;
 
 export interface ContainerTasksDeps {
   readonly name: string;

@@ -16,12 +16,11 @@ import { createDatabase, requestedImage } from './create-database.ts';
 import type { DatabasesDeps } from './deps.ts';
 import { shellCommandOf } from './scripts.ts';
 import { readyContainerOf, serverOf } from './server-of.ts';
-import type { Uploads } from './uploads.ts';
 
 /** More than the header, which zlib may write before the script has any output. */
 const GZIP_START_BYTES = 11;
 
-export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): DatabasesApi {
+export function createDatabasesApi(deps: DatabasesDeps): DatabasesApi {
   const { records, secretValues } = deps;
   const find = (stack: string, name: string): DatabaseRecord => {
     const record = readDatabase(records, stack, name);
@@ -82,7 +81,7 @@ export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): Datab
     async upload(stack, name, id, file, { actor, signal }) {
       const operation = databaseOperationOf(records, find(stack, name));
       if (operation?.id !== id) throw new ShoalError('conflict', msg('databases.not-waiting', { id }));
-      await uploads.send(operation, file, deps.access.tenantOf(actor, stack), signal);
+      await deps.uploads.send(stack, operation.id, file, deps.access.tenantOf(actor, stack), signal);
     },
   };
   return { databases };
@@ -90,7 +89,6 @@ export function createDatabasesApi(deps: DatabasesDeps, uploads: Uploads): Datab
 
 function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
   const { records } = deps;
-  const { operationId: _latest, ...stored } = record;
   const { stack, name, engine } = record;
   const operationId = databaseOperationOf(records, record)?.id;
   const deployed = deployedVersionOf(records, record);
@@ -103,7 +101,7 @@ function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
     return runningOperation(records, deployed.deployment) === undefined ? 'unavailable' : 'starting';
   };
   return {
-    ...stored,
+    ...record,
     image: deployed?.version.spec.image ?? record.image,
     keptVolumes: keptVolumesOf(records, record),
     status: statusOf(),

@@ -1,19 +1,23 @@
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { AppsPlatform } from '../../workloads/apps/api.ts';
 import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
 import type { SecretsServices } from '../../workloads/secrets/index.ts';
 import type { ContainerTasks, ContainerTasksDeps } from './container-tasks.ts';
+import type { Uploads } from './uploads.ts';
 
 export type DatabasesModuleDeps = AppsModuleDeps &
   AccessServices &
   SecretsServices &
+  OperationsServices &
   ContainerTasksDeps & { readonly platform: Pick<AppsPlatform, 'images'> };
 
 export type DatabasesDeps = DatabasesModuleDeps & {
   readonly records: CatalogView;
   readonly tasks: ContainerTasks;
-  /** The commands that this module sends itself, to which its checks of ordinary commands do not apply. */
+  readonly uploads: Uploads;
+  /** The commands that create a database, to which the checks of ordinary commands do not apply. */
   readonly ownCommands: WeakSet<Command>;
 };

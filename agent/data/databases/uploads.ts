@@ -1,8 +1,8 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import type { OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
-import type { DatabaseOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../../foundation/mesh/byte-streams.ts';
@@ -66,7 +66,7 @@ export class Uploads {
   }
 
   /** Resolves when the steward has read the whole file. @throws ShoalError conflict, or why the import has failed */
-  async send({ id, stack }: DatabaseOperationRecord, body: Bytes, tenant: Tenant, signal: AbortSignal): Promise<void> {
+  async send(stack: string, id: OperationId, body: Bytes, tenant: Tenant, signal: AbortSignal): Promise<void> {
     const file = (async function* () {
       try {
         yield* body;

@@ -1,3 +1,4 @@
+import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogRecord } from '../mesh/core/records/record.ts';
 import type { KeyPrefix, RecordKey } from './core/record-kind.ts';
 import type { StackNames } from './core/stack-names.ts';
@@ -18,6 +19,8 @@ export interface Catalog {
   list<T>(prefix: KeyPrefix<T>): readonly Stored<T>[];
   /** Returns the sorted keys under a prefix without reading their values, which may be on disk. */
   keys(prefix: KeyPrefix<unknown>): readonly string[];
+  /** Returns the running operations, oldest first, without reading the finished ones. */
+  runningOperations(): readonly OperationRecord[];
   /** Returns how full the catalog is. From 1 on, it refuses new images, versions, files and secrets. */
   fullness(): number;
   /** Translates raw records, which have the IDs of stacks. Everything else here takes and returns their names. */
@@ -32,8 +35,11 @@ export interface Catalog {
 }
 
 /** Presents a catalog in the form that pure decisions read. */
-export const catalogViewOf = (catalog: Pick<Catalog, 'get' | 'list'> & Pick<CatalogView, 'keys'>): CatalogView => ({
+export const catalogViewOf = (
+  catalog: Pick<Catalog, 'get' | 'list'> & Pick<CatalogView, 'keys' | 'runningOperations'>,
+): CatalogView => ({
   get: (key) => catalog.get(key)?.value,
   list: (prefix) => catalog.list(prefix),
   keys: catalog.keys?.bind(catalog),
+  runningOperations: catalog.runningOperations?.bind(catalog),
 });

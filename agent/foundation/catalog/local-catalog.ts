@@ -2,6 +2,7 @@ import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { formatMessage, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
 import { isName } from '../../../protocol/names.ts';
+import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
 import type { Log } from '../lib/log.ts';
@@ -18,7 +19,9 @@ import { stackFieldsOf } from './core/stack-fields.ts';
 import { STACK_PREFIX } from './core/stack-id.ts';
 import { StackNames } from './core/stack-names.ts';
 import type { Write } from './core/verdict.ts';
+import { RecordIndex } from './record-index.ts';
 import { createRecordValidator, type RecordValidator } from './record-validator.ts';
+import { operationRecords } from './records.ts';
 
 export interface LocalCatalogDeps {
   readonly mesh: Pick<MeshService, 'state' | 'commit'>;
@@ -54,6 +57,9 @@ export class LocalCatalog implements Catalog {
   readonly #invalid = new Map<string, string>();
   /** The name in each stack's record, by ID. */
   readonly #stacks = new Map<string, string>();
+  readonly #running = new RecordIndex(this, operationRecords.prefix(), ({ state }) =>
+    state === 'running' ? [state] : [],
+  );
   #stackNames: StackNames;
   #values = plainValues;
   #unreadable = 0;
@@ -92,6 +98,10 @@ export class LocalCatalog implements Catalog {
     const names = this.#stackNames;
     const keys = this.#state.index.scan(names.keyById(prefix));
     return names.isEmpty ? keys : keys.flatMap((key) => names.keyByName(key) ?? []).sort();
+  }
+
+  runningOperations(): readonly OperationRecord[] {
+    return this.#running.get('running').map(({ value }) => value);
   }
 
   fullness(): number {

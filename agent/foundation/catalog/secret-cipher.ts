@@ -1,4 +1,5 @@
 import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from 'node:crypto';
+import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Emitter } from '../lib/emitter.ts';
@@ -14,6 +15,11 @@ const WRAP_IV = Buffer.alloc(8, 0xa6);
 const HEADER = 'enc1([0-9a-f]{16})([0-9a-f]{80})';
 const headerAtStart = new RegExp(`^${HEADER}`);
 const headersInJson = new RegExp(`"${HEADER}`, 'g');
+
+/** The schema of an encrypted value. Plain text does not pass it. */
+export const Encrypted = Type.String({ pattern: headerAtStart.source });
+
+export const isEncrypted = (value: unknown): boolean => typeof value === 'string' && headerAtStart.test(value);
 
 /** Returns the public id of a mesh key. */
 export const keyIdOf = (key: Uint8Array): string => createHash('sha256').update(key).digest('hex').slice(0, 16);

@@ -5,6 +5,7 @@ import { canonicalJson } from '../lib/core/canonical-json.ts';
 import { assertNever } from '../lib/core/context.ts';
 import type { Log } from '../lib/log.ts';
 import { CatalogClock } from './catalog-clock.ts';
+import { CatchUp } from './catch-up.ts';
 import { applyPatch, createPatch } from './codec/host-patch.ts';
 import type { MeshEffect, MeshEvent } from './core/events.ts';
 import { hostRecordsIn, withoutInvalid } from './core/host-records-in.ts';
@@ -59,14 +60,8 @@ export interface MeshServiceDeps {
   readonly log: Log;
 }
 
-/** This long after the first link comes up, the catalog counts as caught up even if no summary has matched. */
-const CATCH_UP_MS = 10_000;
-/** Summaries that arrive this soon after a link comes up are ignored, because they may have been queued long ago. */
-const FRESH_MS = 500;
 /** For this long after startup, a member that has not heard from a majority considers itself isolated. */
 const STARTING_MS = 30_000;
-/** If no link comes up for this long after startup, the member stops waiting to catch up. */
-const ALONE_MS = 5_000;
 
 /** How long the connections stay open after this member has announced that it leaves. */
 const LEAVE_MS = 1_000;
@@ -93,8 +88,7 @@ export class MeshService implements LivenessView {
   /** The workers that have a session with this member. */
   #sessions: HostId[] = [];
   readonly #heard = new Set<HostId>();
-  /** When each peer's link last came up, on the monotonic clock. */
-  readonly #linkedAtMs = new Map<HostId, number>();
+  readonly #catchUp: CatchUp;
   /** Broadcast records whose signature is being verified. The next patch can arrive before they are stored. */
   readonly #pending = new Map<HostId, SignedHostRecord>();
   #listener: MeshListener | undefined;
@@ -108,8 +102,6 @@ export class MeshService implements LivenessView {
   #isStopped = false;
   #isLeaving = false;
   #startedAtMs = 0;
-  #firstLinkAtMs: number | undefined;
-  #isCaughtUp = false;
   /** When peers had a newer record of this host than the host itself, on the monotonic clock. */
   #aheadAtMs: readonly number[] = [];
   #duplicateReportedAtMs = Number.NEGATIVE_INFINITY;
@@ -118,6 +110,7 @@ export class MeshService implements LivenessView {
     const { identity, disk } = deps;
     this.#deps = deps;
     this.#log = deps.log.child({ part: 'mesh' });
+    this.#catchUp = new CatchUp(deps.clock);
     this.#version = { incarnation: disk.startIncarnation, sequence: 0 };
     this.catalogClock = new CatalogClock(deps.clock, disk.catalog.clock);
     this.state = createMesh({
@@ -134,7 +127,11 @@ export class MeshService implements LivenessView {
   start(listener: MeshListener): void {
     this.#listener = listener;
     this.#startedAtMs = this.#deps.clock.monotonicMs();
-    this.#stopTicks = this.#deps.clock.every(TICK_MS, () => this.step({ type: 'tick' }));
+    this.#catchUp.start();
+    this.#stopTicks = this.#deps.clock.every(TICK_MS, () => {
+      this.#catchUp.onTick(this.state.membership.members.values());
+      this.step({ type: 'tick' });
+    });
   }
 
   /** Makes `stop` announce that this host has shut down, so that the others neither suspect it nor assume a partition. */
@@ -159,13 +156,7 @@ export class MeshService implements LivenessView {
 
   /** Returns whether the catalog has matched a peer's, or there is no reason to wait for that any longer. */
   isCaughtUp(): boolean {
-    if (this.#isCaughtUp) return true;
-    const nowMs = this.#deps.clock.monotonicMs();
-    const isAlone = this.state.membership.members.size === 0;
-    const isLeftAlone = this.#firstLinkAtMs === undefined && nowMs - this.#startedAtMs > ALONE_MS;
-    const isLate = this.#firstLinkAtMs !== undefined && nowMs - this.#firstLinkAtMs > CATCH_UP_MS;
-    this.#isCaughtUp = isAlone || isLeftAlone || isLate;
-    return this.#isCaughtUp;
+    return this.state.membership.members.size === 0 || this.#catchUp.isDone();
   }
 
   status(hostId: HostId) {
@@ -284,6 +275,8 @@ export class MeshService implements LivenessView {
       if (!this.#isStopped && this.state.membership.members.has(from)) this.#onSwarm(from, message);
       return;
     }
+    if (this.#catchUp.onMessage(from) && !this.#isStopped)
+      this.#deps.transport.send(from, summaryOf(this.state.view, false));
     if (message.type === 'summary') this.#compare(from, message.catalog, message.hosts);
     const whole = this.#restored(from, message);
     if (whole === undefined) return;
@@ -323,20 +316,16 @@ export class MeshService implements LivenessView {
 
   #onLink(peer: HostId, state: 'up' | 'down'): void {
     if (state === 'up') {
-      const nowMs = this.#deps.clock.monotonicMs();
-      this.#firstLinkAtMs ??= nowMs;
-      this.#linkedAtMs.set(peer, nowMs);
+      this.#catchUp.onLink(peer);
       // Start anti-entropy now instead of waiting for the next round.
-      if (!this.#isCaughtUp) this.#deps.transport.send(peer, summaryOf(this.state.view, false));
+      if (!this.isCaughtUp()) this.#deps.transport.send(peer, summaryOf(this.state.view, false));
     }
     this.step({ type: 'link', peer, state });
   }
 
   #compare(from: HostId, theirCatalog: string, theirHosts: string): void {
     const { catalog, hosts } = this.state;
-    const linkedAtMs = this.#linkedAtMs.get(from) ?? Number.POSITIVE_INFINITY;
-    if (this.#deps.clock.monotonicMs() < linkedAtMs + FRESH_MS) return;
-    if (theirCatalog === catalogSummary(catalog) && theirHosts === hosts.summary()) this.#isCaughtUp = true;
+    if (theirCatalog === catalogSummary(catalog) && theirHosts === hosts.summary()) this.#catchUp.onMatch(from);
   }
 
   /**
@@ -368,6 +357,7 @@ export class MeshService implements LivenessView {
    */
   #onMistaken({ previous: heldFor, incarnation }: LivenessChange): void {
     if (incarnation > this.#version.incarnation) this.#version = { incarnation, sequence: 0 };
+    if (heldFor === 'dead') this.#catchUp.onMissed();
     // A late death report may follow the newest record. One delayed republication then covers all such reports.
     if (heldFor !== 'suspect' && this.#version.sequence === 0) this.#republish();
     else this.#cancelRepublish ??= this.#deps.clock.after(REPUBLISH_MS, () => this.#republish());

@@ -1,3 +1,4 @@
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 
@@ -6,6 +7,8 @@ export interface OperationsApi {
   /** Lists operations. Only running ones include their steps. */
   operations(filter?: { readonly stack?: string; readonly app?: string }): readonly Operation[];
   operation(id: string): Operation | undefined;
+  /** Returns the command that cancels an operation. @throws ShoalError not-found */
+  cancellationOf(id: string): CommandOf<'operation.cancel'>;
 }
 
 /** What a route needs in order to start an operation or show one. */

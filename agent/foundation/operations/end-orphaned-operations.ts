@@ -1,4 +1,5 @@
 import type { Message } from '../../../protocol/messages/message.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
@@ -7,6 +8,8 @@ import type { Steward } from '../catalog/steward.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Controllers } from '../lib/controllers/controller.ts';
 import { readOperation, supersedeOperation } from './core/lifecycle.ts';
+import { rivalOf } from './core/locks.ts';
+import type { OperationsDeps } from './run-operations.ts';
 import type { RunningOperations } from './running-operations.ts';
 
 /** How long an operation must have been an orphan. The record that refers to it may still be on its way to this member. */
@@ -74,5 +77,18 @@ export function endOrphanedOperations<T extends OperationRecord>(deps: OrphanDep
       return { requeueAfterMs: GRACE_MS };
     },
     forget: (id) => void orphans.delete(id),
+  });
+}
+
+/** Ends the operations that nothing will run, because their subject or one of their locks belongs to another one. */
+export function endSuperseded(deps: OperationsDeps): void {
+  const { kindOf } = deps;
+  endOrphanedOperations(deps, {
+    name: 'orphaned-operations',
+    isOfKind: (operation): operation is OperationRecord => kindOf(operation) !== undefined,
+    subjectKey: (operation) => kindOf(operation)?.stewardKey(operation) ?? operation.id,
+    isReferenced: (view, operation) =>
+      rivalOf(view, operation) === undefined && kindOf(operation)?.isReferenced?.(view, operation) !== false,
+    reason: msg('apps.superseded-by-other-side'),
   });
 }

@@ -1,6 +1,15 @@
 import type { Message } from '../../../protocol/messages/message.ts';
 import type { Operation, OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { definePoint } from '../lib/extensions.ts';
+import type { OperationKind } from './operation-kind.ts';
+
+export const operationKind = (...keys: readonly OperationRecord['kind'][]) =>
+  definePoint<OperationKind>({
+    name: 'operations.operationKind',
+    description: 'Runs a kind of operation, or says which steward does',
+    keys,
+    isExclusive: true,
+  });
 
 export const operationPresenter = definePoint<(record: OperationRecord, hasSteps: boolean) => Operation | undefined>({
   name: 'operations.operationPresenter',

@@ -6,12 +6,10 @@ import { AppName, Name, OperationIdSchema } from '../../../protocol/schemas/foun
 import {
   AppOperation,
   BackupOperation,
-  DatabaseOperation,
   Decision,
   ImageOperation,
   isAppOperation,
   isBackupOperation,
-  isDatabaseOperation,
   isImageOperation,
   isMoveOperation,
   isStackDataOperation,
@@ -22,6 +20,7 @@ import {
   Operation,
   OperationState,
   RebootOperation,
+  SequentialOperation,
   StackDataOperation,
   StackOperation,
   VolumeOperation,
@@ -64,7 +63,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
               StackOperation.properties.kind,
               MeshUpgrade.properties.kind,
               RebootOperation.properties.kind,
-              DatabaseOperation.properties.kind,
+              SequentialOperation.properties.kind,
               BackupOperation.properties.kind,
               StackDataOperation.properties.kind,
             ]),
@@ -147,12 +146,12 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
     },
     (request, reply) => {
       const operation = find(context, request.params.operation);
-      return runOperation(platform, request, reply, cancellationOf(operation));
+      return runOperation(platform, request, reply, cancellationOf(platform, operation));
     },
   );
 };
 
-function cancellationOf(operation: Operation): Command {
+function cancellationOf(platform: OperationsPlatform, operation: Operation): Command {
   const { id: operationId } = operation;
   if (operation.kind === 'mesh-upgrade') return { kind: 'mesh-upgrade.control', operationId, action: 'cancel' };
   if (operation.kind === 'reboot') return { kind: 'reboot.cancel', operationId };
@@ -161,15 +160,13 @@ function cancellationOf(operation: Operation): Command {
   if (isStackOperation(operation)) return { kind: 'stack-operation.cancel', stack: operation.stack, operationId };
   if (isStackDataOperation(operation)) return { kind: 'stack-snapshot.cancel', stack: operation.stack, operationId };
   if (isVolumeOperation(operation)) return { kind: 'volume-operation.cancel', stack: operation.stack, operationId };
-  if (isDatabaseOperation(operation))
-    return { kind: 'database-operation.cancel', stack: operation.stack, database: operation.database, operationId };
   if (isMoveOperation(operation)) {
     const { hostId } = operation;
     return hostId === undefined
       ? { kind: 'rebalance.cancel', operationId }
       : { kind: 'drain.cancel', hostId, operationId };
   }
-  return { kind: 'operation.cancel', stack: operation.stack, app: operation.app, operationId };
+  return platform.cancellationOf(operationId);
 }
 
 function find({ platform }: RouteContext<OperationsPlatform>, id: string): Operation {

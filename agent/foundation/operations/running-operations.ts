@@ -1,28 +1,22 @@
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Catalog } from '../catalog/catalog.ts';
-import { RecordIndex } from '../catalog/record-index.ts';
 import { operationRecords } from '../catalog/records.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { Affected, Watch } from '../lib/controllers/controller.ts';
 
-/** Selects operations by their `kind` alone, as `isStackOperation` does. */
+/** Selects operations by their kind, as `isAppOperation` does. */
 type KindGuard<T extends OperationRecord> = (operation: OperationRecord) => operation is T;
 
-/** Finds the running operations without reading the finished ones. */
+/** Lets controllers find and watch the operations of their kinds. */
 export class RunningOperations {
   readonly #catalog: Catalog;
-  readonly #byKind: RecordIndex<OperationRecord>;
 
   constructor(catalog: Catalog) {
     this.#catalog = catalog;
-    this.#byKind = new RecordIndex(catalog, operationRecords.prefix(), (op) =>
-      op.state === 'running' ? [op.kind] : [],
-    );
   }
 
   list<T extends OperationRecord>(isWanted: KindGuard<T>): T[] {
-    const kinds = this.#byKind.terms().filter((kind) => isWanted({ kind } as OperationRecord));
-    return kinds.flatMap((kind) => this.#byKind.get(kind)).map(({ value }) => value as T);
+    return this.#catalog.runningOperations().filter(isWanted);
   }
 
   /** Watches the start, the changes and the end of operations. By default, a controller's key is the operation's id. */

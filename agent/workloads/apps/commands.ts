@@ -15,7 +15,6 @@ import { deleteVersion } from './core/delete-versions.ts';
 import { deploy, scale, undeploy } from './core/deployments.ts';
 import { cancelDrain, drainHost } from './core/drains.ts';
 import { chunkKeysOf } from './core/file-chunks.ts';
-import { cancelOperation } from './core/operations.ts';
 import { cancelRebalance, startRebalance } from './core/rebalances.ts';
 import { restart } from './core/restart.ts';
 import { actOnRollout, rollback, setTraffic } from './core/rollouts.ts';
@@ -184,18 +183,6 @@ const deploymentCommands = [
     action: 'app.rollout',
     decide: setTraffic,
     event: (command) => appEvent(command, 'rollout.traffic', msg('apps.event-rollout-traffic', namesOf(command))),
-  }),
-  defineCommand('operation.cancel', {
-    ...onApp,
-    action: 'operation.cancel',
-    references: (command) => [...onApp.references(command), operationRecords.key(command.operationId)],
-    decide: cancelOperation,
-    event: (command) =>
-      appEvent(
-        command,
-        'operation.cancel',
-        msg('apps.event-cancel-operation', { id: command.operationId, app: nameOf(command) }),
-      ),
   }),
 ];
 

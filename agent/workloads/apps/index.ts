@@ -2,12 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import {
-  type AppOperationRecord,
-  isAppOperation,
-  isMoveOperation,
-  type MoveOperationRecord,
-} from '../../../protocol/schemas/foundation/operation.ts';
+import { isMoveOperation, type MoveOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
@@ -20,7 +15,7 @@ import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
 import { endOrphanedOperations } from '../../foundation/operations/end-orphaned-operations.ts';
-import { operationPresenter } from '../../foundation/operations/extension-points.ts';
+import { operationKind, operationPresenter } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { AuctioneerDeps } from '../placement/auctioneer.ts';
 import { Auctioneer } from '../placement/auctioneer.ts';
@@ -36,7 +31,6 @@ import { appOfKey, definePerApp } from './controller/define-per-app.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { isCurrentMove, moveStewardKey } from './core/drains.ts';
-import { isReferencedByApp } from './core/operations.ts';
 import { isPausedByRestore } from './core/restore-pause.ts';
 import { readStackDefaults } from './core/stacks.ts';
 import { diffVersions } from './core/version-diff.ts';
@@ -49,7 +43,7 @@ import { FileCopies } from './file-copies.ts';
 import { MoveController } from './moves/move-controller.ts';
 import type { ObserveMovesDeps } from './moves/observe-moves.ts';
 import { rebalancePlan } from './moves/rebalance-plan.ts';
-import { appOperationPresenter } from './present-operation.ts';
+import { appOperationKind, appOperationPresenter } from './present-operation.ts';
 import {
   appRecords,
   fileRecords,
@@ -97,6 +91,7 @@ export const appsModule = {
   adds: {
     canariesValid: commandCheck('app.deploy'),
     deployApp: commandHandler('app.deploy'),
+    appOperations: operationKind('deploy', 'upgrade', 'restart', 'rollback', 'scale', 'delete-app', 'undeploy'),
     operationPresenter,
     containerFiles,
   },
@@ -143,13 +138,6 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
     name: 'apps',
     create: (stack, app, own) => new AppController(stack, app, { ...controllerDeps, auctioneer, operations, ...own }),
   });
-  endOrphanedOperations<AppOperationRecord>(deps, {
-    name: 'orphaned-app-operations',
-    isOfKind: isAppOperation,
-    subjectKey: ({ stack, app }) => appRecords.key(stack, app),
-    isReferenced: isReferencedByApp,
-    reason: msg('apps.superseded-in-partition'),
-  });
   endOrphanedOperations<MoveOperationRecord>(deps, {
     name: 'orphaned-move-operations',
     isOfKind: isMoveOperation,
@@ -161,6 +149,7 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
   const adds: Implementations<typeof appsModule.adds> = {
     canariesValid: (command) => checkCanaries(hostsApi, command),
     deployApp: (command, context) => submitWithStack(deps, command, context),
+    appOperations: appOperationKind(catalogViewOf(deps.catalog)),
     operationPresenter: appOperationPresenter(deps),
     containerFiles: {
       contentOf: (file, signal) => files.fetch(file, signal),

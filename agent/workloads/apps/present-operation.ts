@@ -1,13 +1,23 @@
+import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { fromDetail } from '../../../protocol/messages/message.ts';
 import type { Operation, OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { isAppOperation, isMoveOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import {
+  type AppOperationRecord,
+  isAppOperation,
+  isMoveOperation,
+} from '../../../protocol/schemas/foundation/operation.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
+import { readApp } from './core/apps.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { moveStewardKey } from './core/drains.ts';
 import { composeMoves } from './core/moves/compose-moves.ts';
 import { composeOperation } from './core/operation-view.ts';
+import { isReferencedByApp } from './core/operations.ts';
 import { type ObserveMovesDeps, observeMoves } from './moves/observe-moves.ts';
 import { appRecords } from './records.ts';
 
@@ -45,3 +55,14 @@ export function appOperationPresenter(
     );
   };
 }
+
+/** The app's controller does the work of its operations. */
+export const appOperationKind = (view: CatalogView): OperationKind<AppOperationRecord> => ({
+  stewardKey: ({ stack, app }) => appRecords.key(stack, app),
+  isReferenced: isReferencedByApp,
+  failureOf({ id, stack, app }) {
+    const { paused } =
+      readApp(view, stack, app)?.deployments.find(({ operationId }) => operationId === id)?.rollout ?? {};
+    return paused?.by === 'failure' ? new ShoalError('container-unhealthy', fromDetail(paused)) : undefined;
+  },
+});

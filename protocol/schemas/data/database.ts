@@ -46,8 +46,6 @@ export const DatabaseRecord = Type.Object({
   passwordSecret: SecretName,
   /** The volumes that imports and upgrades have replaced, oldest first. */
   keptVolumes: Type.Array(DatabaseData, { maxItems: KEPT_VOLUMES_MAX }),
-  /** The latest import, upgrade or removal. Only one runs at a time. */
-  operationId: Type.Optional(OperationIdSchema),
   createdAt: Timestamp,
 });
 export type DatabaseRecord = Type.Static<typeof DatabaseRecord>;
@@ -68,6 +66,7 @@ export const Database = Type.Object(
         description: '`busy`: the operation `operationId` is running. `removed`: only the data and the password exist.',
       },
     ),
+    operationId: Type.Optional(OperationIdSchema),
     host: Type.String({ description: 'The DNS name for the apps of its stack.' }),
     port: Type.Integer(),
     containerId: Type.Optional(ContainerIdSchema),
@@ -131,5 +130,4 @@ export const databaseCommands = [
   databaseCommand('database.delete', { volumes: Type.Optional(Type.Boolean()) }),
   databaseCommand('database.import', {}),
   databaseCommand('database.upgrade', { image, ...databaseImagePin }),
-  databaseCommand('database-operation.cancel', { operationId: OperationIdSchema }),
 ] as const;

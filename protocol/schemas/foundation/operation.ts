@@ -1,7 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { BackupSource } from '../data/backup-source.ts';
-import { DatabaseData, DatabaseName, databaseImagePin, KEPT_VOLUMES_MAX } from '../data/database.ts';
 import { type BackupOperationKind, backupOperationFields } from '../data/offsite-backup.ts';
 import { rebootOperationFields } from '../fleet/reboot.ts';
 import { ReleaseId, UpgradeStep, unverified } from '../fleet/release.ts';
@@ -25,6 +24,8 @@ import {
 import { Role } from './credential.ts';
 import { ContainerPhase, PullProgress } from './host.ts';
 import { CodedMessage, codedDetail, detailOf } from './message.ts';
+import type { SequentialKind } from './operation-step.ts';
+import { OperationSubject, STEP_DETAIL_MAX, Step, StepRecord, sequentialKinds } from './operation-step.ts';
 
 /** The rule that made a host refuse replicas, or made the auctioneer exclude the host. */
 export const RefusalRule = Type.Union([
@@ -163,8 +164,37 @@ const common = {
   actor: Type.String({ maxLength: 128 }),
   acceptedBy: HostIdSchema,
   cancelRequested: Type.Optional(Type.Boolean()),
+  /** True from its point of no return. It then cannot be cancelled. */
+  isCommitted: Type.Optional(Type.Boolean()),
+  /** What no other operation may use while this one runs, such as `volume data`. The names are relative to its stack. */
+  locks: Type.Optional(Type.Array(Type.String({ maxLength: 256 }), { maxItems: 256 })),
   problem: Type.Optional(Problem),
 };
+
+const sequential = {
+  ...common,
+  kind: Type.Enum(sequentialKinds),
+  title: detailOf(512),
+  stack: Type.Optional(Name),
+  subject: OperationSubject,
+  /** The host that does the work. The members that can reach it go on, even without a majority. */
+  hostId: Type.Optional(HostIdSchema),
+  /** The role of `actor`, on whose behalf it sends commands. */
+  actorRole: Role,
+  /** Its kind defines the fields. The API leaves out the encrypted ones. */
+  input: Type.Unsafe<object>(Type.Object({}, { additionalProperties: true })),
+  /** Present while it starts no further step, until a user resumes it. */
+  paused: Type.Optional(detailOf(2_048)),
+};
+
+/** An operation that is one function of named steps. Its `problem` is set as soon as it begins to undo them. */
+export const SequentialRecord = Type.Object({
+  ...sequential,
+  steps: Type.Array(StepRecord),
+  /** What its user should know. A failure appends them to the problem. */
+  notes: Type.Optional(Type.Array(detailOf(1_024), { maxItems: 32 })),
+});
+export type SequentialRecord = Type.Static<typeof SequentialRecord>;
 
 /** An operation on an app, as stored in the catalog. It does not include the progress of containers, which hosts report themselves. */
 export const AppOperationRecord = Type.Object({
@@ -407,43 +437,6 @@ export const StackOperationRecord = Type.Object({
 });
 export type StackOperationRecord = Type.Static<typeof StackOperationRecord>;
 
-const DatabaseOperationKind = Type.Union([
-  Type.Literal('database-import'),
-  Type.Literal('database-upgrade'),
-  Type.Literal('database-remove'),
-]);
-
-/** An operation on a database. Its `problem` is set as soon as it begins to revert. */
-export const DatabaseOperationRecord = Type.Object({
-  ...common,
-  kind: DatabaseOperationKind,
-  stack: Name,
-  database: DatabaseName,
-  actorRole: Role,
-  /** After `preparing`, an import is `waiting` for its dump, and an upgrade is `stopping` the database. Both then go on to `loading`. */
-  phase: Type.Union([
-    Type.Literal('preparing'),
-    Type.Literal('waiting'),
-    Type.Literal('stopping'),
-    Type.Literal('loading'),
-    Type.Literal('switching'),
-    Type.Literal('reverting'),
-    Type.Literal('removing'),
-  ]),
-  /** How much of the compressed dump has been loaded. */
-  bytes: Bytes,
-  /** The deployment that a failure returns to. */
-  from: Type.Optional(Type.Object({ cluster: Name, appVersion: Type.Integer({ minimum: 1 }) })),
-  to: Type.Optional(Type.Object({ ...DatabaseData.properties, ...databaseImagePin })),
-  /** True if the operation failed after clients could reach the new volume. */
-  hasSwitched: Type.Optional(Type.Boolean()),
-  /** How often the revert has failed. */
-  attempt: Type.Optional(Type.Integer({ minimum: 0 })),
-  /** `database-remove` only: present if these volumes and the password are deleted too. */
-  deletedVolumes: Type.Optional(Type.Array(VolumeName, { maxItems: KEPT_VOLUMES_MAX + 1 })),
-});
-export type DatabaseOperationRecord = Type.Static<typeof DatabaseOperationRecord>;
-
 const StackDataOperationKind = Type.Union([Type.Literal('snapshot-stack'), Type.Literal('restore-stack')]);
 
 /** An operation on the volumes of a stack as one. Hosts perform its `parts`, and the steward decides when all may go on. */
@@ -499,7 +492,7 @@ export const OperationRecord = Type.Union([
   StackOperationRecord,
   MeshUpgradeRecord,
   RebootOperationRecord,
-  DatabaseOperationRecord,
+  SequentialRecord,
   BackupOperationRecord,
   StackDataOperationRecord,
 ]);
@@ -535,12 +528,10 @@ export const isStackOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: StackKind }> => operation.kind.startsWith('stack-');
 
-type DatabaseKind = Type.Static<typeof DatabaseOperationKind>;
-
-/** Checks whether an operation imports into, upgrades or removes a database. */
-export const isDatabaseOperation = <T extends Pick<OperationRecord, 'kind'>>(
+/** Checks whether an operation is a function of named steps, and not the work of a controller. */
+export const isSequential = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
-): operation is Extract<T, { kind: DatabaseKind }> => operation.kind.startsWith('database-');
+): operation is Extract<T, { kind: SequentialKind }> => sequentialKinds.some((kind) => kind === operation.kind);
 
 type StackDataKind = Type.Static<typeof StackDataOperationKind>;
 
@@ -569,7 +560,7 @@ export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
       | VolumeKind
       | StackKind
       | StackDataKind
-      | DatabaseKind
+      | SequentialKind
       | BackupOperationKind
       | 'reboot'
       | 'mesh-upgrade';
@@ -580,7 +571,7 @@ export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
-  !isDatabaseOperation(operation) &&
+  !isSequential(operation) &&
   !isBackupOperation(operation) &&
   !isStackDataOperation(operation) &&
   !isStackOperation(operation);
@@ -755,11 +746,18 @@ export const RebootOperation = Type.Object(
 );
 export type RebootOperation = Type.Static<typeof RebootOperation>;
 
-export const DatabaseOperation = Type.Object(
-  { ...DatabaseOperationRecord.properties, ...apiFields },
-  { $id: 'DatabaseOperation' },
+export const SequentialOperation = Type.Object(
+  {
+    ...sequential,
+    ...apiFields,
+    steps: Type.Array(Step),
+    waiting: Type.Optional(
+      Type.Object({ ...detailOf(STEP_DETAIL_MAX).properties, since: Timestamp }, { description: 'What holds it up.' }),
+    ),
+  },
+  { $id: 'SequentialOperation' },
 );
-export type DatabaseOperation = Type.Static<typeof DatabaseOperation>;
+export type SequentialOperation = Type.Static<typeof SequentialOperation>;
 
 export const StackDataOperation = Type.Object(
   { ...StackDataOperationRecord.properties, ...apiFields, steps: Type.Array(VolumeOperation) },
@@ -787,7 +785,7 @@ export const Operation = Type.Union(
     StackOperation,
     MeshUpgrade,
     RebootOperation,
-    DatabaseOperation,
+    SequentialOperation,
     BackupOperation,
     StackDataOperation,
   ],

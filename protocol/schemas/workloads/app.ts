@@ -298,7 +298,6 @@ export const appCommands = [
   command('app.restart', { ...app, ...RestartRequest.properties, cluster: Name }),
   command('app.rollout', { ...app, ...RolloutRequest.properties, cluster: Name, action: RolloutAction }),
   command('app.traffic', { ...app, ...TrafficRequest.properties, cluster: Name }),
-  command('operation.cancel', { ...app, operationId: OperationIdSchema }),
   command('container.power', {
     ...app,
     containerId: ContainerIdSchema,

@@ -1,4 +1,5 @@
 import { gzipSync } from 'node:zlib';
+import { isSequential } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Client } from '../client.ts';
 import { DATABASE, MiB } from '../test-app.ts';
 import { type Action, flags, sends, type Turn } from './action.ts';
@@ -17,7 +18,7 @@ async function uploadDump(
     await run.world.sleep(500);
     const current = await client.get('getOperation', { params: { operation: params.operation } });
     if (current?.state !== 'running') return;
-    if (!('phase' in current) || current.phase !== 'waiting') continue;
+    if (!isSequential(current) || current.waiting?.codedDetail?.code !== 'databases.waiting-for-dump') continue;
     return void (await client.send(
       'uploadDatabaseDump',
       { params },

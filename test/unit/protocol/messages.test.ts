@@ -103,6 +103,11 @@ describe('every message code', () => {
     const source = files.map((path) => readFileSync(path, 'utf8')).join('\n');
     // The code of a limit's name is built from the name that the limit is created with, and that of a call from its method.
     const literals = Object.keys(english).map((code) => code.replace(/^(host-limits\.name-|calls\.)/, ''));
-    expect(literals.filter((code) => !source.includes(`'${code}'`))).toEqual([]);
+    // The name of a step starts with its verb.
+    const isStep = (code: string) =>
+      [`'${code.slice(6)}'`, `'${code.slice(6)} `, `\`${code.slice(6)} `].some((start) => source.includes(start));
+    expect(
+      literals.filter((code) => (code.startsWith('steps.') ? !isStep(code) : !source.includes(`'${code}'`))),
+    ).toEqual([]);
   });
 });

@@ -3,7 +3,7 @@ import { PassThrough, pipeline, Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { isDatabaseOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isSequential, type Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { ApiError, CliError, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type Handle, positionals } from '../../command-module.ts';
@@ -107,8 +107,7 @@ async function importDump(session: Session, flags: ConfirmFlags, args: readonly 
     // The operation reports the errors of the server.
     if (!(error instanceof ApiError)) session.info(`the upload failed: ${systemReason(file.errored ?? error)}`);
     const { item } = await api.find('getOperation', { params: { operation } });
-    if (item && isDatabaseOperation(item) && item.phase === 'waiting')
-      await api.call('cancelOperation', { params: { operation }, body: {} });
+    if (item && awaitsDump(item)) await api.call('cancelOperation', { params: { operation }, body: {} });
   });
   uploading.catch(ignore);
   await watchOperation(session, operation).finally(() => file.destroy());
@@ -120,10 +119,13 @@ async function importDump(session: Session, flags: ConfirmFlags, args: readonly 
     );
 }
 
+const awaitsDump = (operation: Operation): boolean =>
+  isSequential(operation) && operation.waiting?.codedDetail?.code === 'databases.waiting-for-dump';
+
 async function isWaiting(api: Api, operation: string): Promise<boolean> {
   for await (const message of api.stream('watchOperation', { params: { operation } }))
-    if (message.event === 'operation' && isDatabaseOperation(message.data) && message.data.phase !== 'preparing')
-      return message.data.phase === 'waiting';
+    if (message.event === 'operation' && (awaitsDump(message.data) || message.data.problem))
+      return awaitsDump(message.data);
   throw new Error('lost the updates of the operation');
 }
 

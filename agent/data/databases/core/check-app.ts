@@ -5,11 +5,11 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { nextDataOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
-import { fullNameOf } from './databases.ts';
+import { fullNameOf, refuseBusy } from './databases.ts';
 
 /** The commands that start a database's app, or delete what an operation would return to. */
 export const appCommands = [
@@ -34,9 +34,8 @@ export function checkApp(view: CatalogView, command: AppCommand): void {
 }
 
 function checkNotBusy(view: CatalogView, record: DatabaseRecord): void {
-  const id = databaseOperationOf(view, record)?.id;
-  if (id !== undefined)
-    throw new ShoalError('in-progress', msg('databases.busy', { database: fullNameOf(record), id }));
+  const refused = refuseBusy(view, record);
+  if (refused !== undefined) throw new ShoalError(refused.code, refused.codedDetail);
 }
 
 function whyTwoServers(
@@ -81,7 +80,7 @@ export function checkVersion(view: CatalogView, { stack, app }: CommandOf<'versi
 /** Keeps a database's volumes for one writer, and out of other commands' reach during an operation. @throws ShoalError */
 export function checkVolume(view: CatalogView, command: CommandOf<'volume.update' | 'volume.delete' | 'volume.reset'>) {
   for (const { value: record } of view.list(databaseRecords.prefix(command.stack))) {
-    if (![record.volume, databaseOperationOf(view, record)?.to?.volume].includes(command.volume)) continue;
+    if (![record.volume, nextDataOf(view, record)?.volume].includes(command.volume)) continue;
     checkNotBusy(view, record);
     if (command.kind === 'volume.update' && command.multiWriter === true)
       throw new ShoalError('conflict', msg('databases.one-replica', { database: fullNameOf(record) }));

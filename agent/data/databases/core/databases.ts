@@ -1,16 +1,15 @@
+import Type from 'typebox';
 import { compareMajorVersions, databaseEngines, majorVersionOf } from '../../../../protocol/database-engines.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import {
   type DatabaseData,
   type DatabaseEngine,
+  DatabaseName,
   type DatabaseRecord,
   KEPT_VOLUMES_MAX,
 } from '../../../../protocol/schemas/data/database.ts';
-import {
-  type DatabaseOperationRecord,
-  isDatabaseOperation,
-} from '../../../../protocol/schemas/foundation/operation.ts';
+import { VolumeName } from '../../../../protocol/schemas/foundation/common.ts';
 import {
   accept,
   type CatalogView,
@@ -22,14 +21,15 @@ import {
   type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import {
-  beginOperation,
-  operationWrite,
-  readOperation,
-  requestCancel,
-} from '../../../foundation/operations/core/lifecycle.ts';
+import { refuseLocked } from '../../../foundation/operations/core/locks.ts';
+import { operationType } from '../../../foundation/operations/core/operation-type.ts';
 import { copiesOf, readVolume } from '../../../storage/volumes/core/copies.ts';
-import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import {
+  databaseImport,
+  databaseLock,
+  databaseUpgrade,
+  readDatabase,
+} from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
@@ -84,10 +84,8 @@ function nextVolumeName(view: CatalogView, { stack, name }: DatabaseId, before: 
 const refuseUnknown = ({ stack, database }: { readonly stack: string; readonly database: string }): Refused =>
   refuse('not-found', msg('databases.not-found', { database: `${stack}/${database}` }));
 
-function refuseBusy(view: CatalogView, database: DatabaseRecord): Refused | undefined {
-  const id = databaseOperationOf(view, database)?.id;
-  return id && refuse('in-progress', msg('databases.busy', { database: fullNameOf(database), id }));
-}
+export const refuseBusy = (view: CatalogView, { stack, name }: DatabaseId): Refused | undefined =>
+  refuseLocked(view, { stack, name: databaseLock(name) });
 
 /** Returns the major version of an image, or refuses a tag that could move to another one. */
 function versionOfImage(engine: DatabaseEngine, image: string): string | Refused {
@@ -156,22 +154,18 @@ export function createDatabase(
   return accept(record, databaseWrite(record), ...(password?.writes ?? []));
 }
 
-function start(
-  database: DatabaseRecord,
-  task: Pick<DatabaseOperationRecord, 'kind' | 'phase' | 'from' | 'to' | 'deletedVolumes'>,
-  context: DecideContext,
-): Verdict {
-  const operation: DatabaseOperationRecord = {
-    ...beginOperation(context),
-    ...task,
-    stack: database.stack,
-    database: database.name,
-    actorRole: context.actor.role,
-    bytes: 0,
-  };
-  const write = databaseWrite({ ...database, operationId: operation.id });
-  return { ...accept(operation, write, operationWrite(operation)), operation };
-}
+/** Returns what all operations on a database state. */
+const onDatabase = ({ stack, name }: DatabaseId) => ({
+  stack,
+  subject: { type: 'database', name } as const,
+  locks: [databaseLock(name)],
+});
+
+/** With `volumes`, the removal deletes those, the password and the record too. */
+export const databaseRemoval = operationType(
+  'database-remove',
+  Type.Object({ database: DatabaseName, volumes: Type.Optional(Type.Array(VolumeName)) }),
+);
 
 /** Starts removing a database's app and, if asked, its volumes and its password. */
 export function deleteDatabase(
@@ -184,8 +178,9 @@ export function deleteDatabase(
   const volumes = volumesOf(view, database).map(({ volume }) => volume);
   // Without data, there is no reason to keep the record.
   const isTotal = command.volumes === true || volumes.length === 0;
-  const task = { kind: 'database-remove', phase: 'removing', ...(isTotal && { deletedVolumes: volumes }) } as const;
-  return refuseBusy(view, database) ?? start(database, task, context);
+  const title = msg('operation-kinds.database-remove', { database: fullNameOf(database) });
+  const input = { database: database.name, ...(isTotal && { volumes }) };
+  return databaseRemoval.start({ ...onDatabase(database), title, input }, view, context);
 }
 
 /** Starts an import or an upgrade. Both fill a new volume, and then switch the app to it. */
@@ -213,21 +208,13 @@ export function replaceData(
   if (isUpgrade && compareMajorVersions(version, record.version) <= 0)
     return refuseField('invalid-request', '/image', msg('databases.not-newer', { database, version: record.version }));
   const volume = nextVolumeName(view, record, record);
-  const task = {
-    kind: isUpgrade ? 'database-upgrade' : 'database-import',
-    phase: 'preparing',
-    from: { cluster: deployed.deployment.cluster, appVersion: deployed.version.number },
+  const input = {
+    database: record.name,
+    from: { volume: record.volume, cluster: deployed.deployment.cluster, appVersion: deployed.version.number },
     to: { volume, version, image, ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) },
-  } as const;
-  return start(record, task, context);
-}
-
-export function cancelOperation(command: CommandOf<'database-operation.cancel'>, view: CatalogView): Verdict {
-  const { stack, operationId: id } = command;
-  const operation = readOperation(view, id);
-  if (operation === undefined || !isDatabaseOperation(operation) || operation.stack !== stack)
-    return refuse('not-found', msg('operations.not-found', { id }));
-  if (operation.state === 'running' && operation.phase === 'switching')
-    return refuse('conflict', msg('databases.cannot-cancel', { id }));
-  return requestCancel(operation);
+  };
+  const title = isUpgrade
+    ? msg('operation-kinds.database-upgrade', { database, image })
+    : msg('operation-kinds.database-import', { database });
+  return (isUpgrade ? databaseUpgrade : databaseImport).start({ ...onDatabase(record), title, input }, view, context);
 }

@@ -1,6 +1,6 @@
 import { dataPathOf } from '../../../../protocol/database-engines.ts';
+import type { OperationId } from '../../../../protocol/ids.ts';
 import type { DatabaseData, DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
-import type { DatabaseOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 
 /** Returns the spec of a database's app with another volume and image. Everything else that its users have set stays. */
@@ -28,7 +28,7 @@ export function isolated(spec: VersionSpec, volume: string): VersionSpec {
 }
 
 /** Names the temporary apps of an operation: `source` reads the old volume, and `target` fills the new one. */
-export function helpersOf({ id, database }: Pick<DatabaseOperationRecord, 'id' | 'database'>) {
+export function helpersOf(id: OperationId, database: string) {
   const suffix = id.slice(-8).toLowerCase();
   return { source: `${database}-old-${suffix}`, target: `${database}-new-${suffix}` };
 }

@@ -43,7 +43,6 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'database.delete',
     'database.import',
     'database.upgrade',
-    'database-operation.cancel',
     'network.create',
     'network.delete',
     'route.put',

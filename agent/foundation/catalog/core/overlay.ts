@@ -1,4 +1,6 @@
+import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { operationRecords } from '../records.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
 import { keysUnder } from './values-under.ts';
 import type { CatalogView, Write } from './verdict.ts';
@@ -7,6 +9,13 @@ import type { CatalogView, Write } from './verdict.ts';
 export function overlay(view: CatalogView, writes: readonly Write[]): CatalogView {
   const written = new Map(writes.map(({ key, value }) => [key, value]));
   return {
+    runningOperations:
+      view.runningOperations &&
+      (() => {
+        const kept = view.runningOperations?.().filter(({ id }) => !written.has(operationRecords.key(id))) ?? [];
+        const added = [...written].flatMap(([key, value]) => (operationRecords.owns(key) && value) || []);
+        return [...kept, ...(added as OperationRecord[]).filter(({ state }) => state === 'running')];
+      }),
     get: <T>(key: RecordKey<T>) => (written.has(key) ? (written.get(key) as T | undefined) : view.get(key)),
     keys: (prefix) => {
       const added = written.keys().filter((key) => key.startsWith(prefix) && written.get(key) !== undefined);

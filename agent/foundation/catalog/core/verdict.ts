@@ -13,6 +13,8 @@ export interface CatalogView {
   list<T>(prefix: KeyPrefix<T>): readonly { readonly key: RecordKey<T>; readonly value: T }[];
   /** See `keysUnder`. */
   readonly keys?: ((prefix: KeyPrefix<unknown>) => readonly string[]) | undefined;
+  /** See `runningOperationsOf`. */
+  readonly runningOperations?: (() => readonly OperationRecord[]) | undefined;
 }
 
 /** The inputs of a decision besides the catalog: the sender, the member that took the request, time, randomness and hashing. */

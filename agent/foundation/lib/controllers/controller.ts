@@ -4,7 +4,7 @@ import type { Emitter } from '../emitter.ts';
 /**
  * What must hold on this member before a controller acts. Its keys wait until then.
  *
- * - `synced`: its catalog has caught up, and it has not been evicted.
+ * - `synced`: its catalog has caught up after a start, a freeze or a partition, and it has not been evicted.
  * - `host-records`: it has the record of every running member. Until then, their containers would look missing.
  * - `connected`: it has not just lost contact with most hosts.
  * - `majority`: it sees most members alive. Require this for what must not happen twice. It holds as soon as a partition heals, before

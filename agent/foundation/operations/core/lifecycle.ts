@@ -1,5 +1,6 @@
+import { isErrorCode, ShoalError } from '../../../../protocol/errors.ts';
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
-import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { OperationRecord, OperationState } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -50,3 +51,7 @@ export function requestCancel(before: OperationRecord, primaryKey: string = oper
   const writes = before.cancelRequested === true ? [] : [operationWrite(operation)];
   return { ok: true, writes, body: operation, primaryKey, operation };
 }
+
+/** Turns the problem of an operation, or of a step, back into an error. */
+export const errorOf = (problem: Pick<Problem, 'code' | 'detail' | 'codedDetail'>): ShoalError =>
+  new ShoalError(isErrorCode(problem.code) ? problem.code : 'internal', fromDetail(problem));

@@ -1,8 +1,9 @@
-import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
+import { fromDetail, type Message, msg, verbatim } from '../../../../protocol/messages/message.ts';
 import {
   type AppOperationRecord,
   type BackupOperationRecord,
   isMoveOperation,
+  isSequential,
   type OperationRecord,
 } from '../../../../protocol/schemas/foundation/operation.ts';
 
@@ -28,9 +29,6 @@ const nameCodes = {
   'backup-run': 'offsite.operation-run',
   'backup-prune': 'offsite.operation-prune',
   'backup-check': 'offsite.operation-check',
-  'database-import': 'databases.operation-import',
-  'database-upgrade': 'databases.operation-upgrade',
-  'database-remove': 'databases.operation-remove',
   'snapshot-stack': 'stack-snapshots.operation-snapshot',
   'restore-stack': 'stack-snapshots.operation-restore',
   'stack-deploy': 'stacks.operation-deploy',
@@ -49,8 +47,9 @@ export const operationKindName = (kind: (AppOperationRecord | BackupOperationRec
   msg(nameCodes[kind]);
 
 /** Names an operation, for example "upgrade of team/web". */
-export function operationName(record: Exclude<OperationRecord, { kind: 'mesh-upgrade' }>): Message {
-  if ('database' in record) return msg(nameCodes[record.kind], { database: `${record.stack}/${record.database}` });
+export function operationName(record: OperationRecord): Message {
+  if (isSequential(record)) return fromDetail(record.title);
+  if (record.kind === 'mesh-upgrade') return verbatim(record.release);
   if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.stack}/${record.volumes[0]}` });
   if ('apps' in record || 'parts' in record) return msg(nameCodes[record.kind], { stack: record.stack });
   if (record.kind === 'preheat') return msg('images.operation-preheat', { image: record.image?.reference ?? '' });
@@ -72,7 +71,7 @@ export function endEvent(record: OperationRecord) {
     kind: `operation.${record.state}`,
     message: text === undefined ? label : msg('common.labelled', { label, text }),
     operation: record.id,
-    ...('stack' in record && { stack: record.stack }),
+    ...('stack' in record && record.stack !== undefined && { stack: record.stack }),
     ...('app' in record && { app: record.app }),
     ...(move?.hostId && { host: move.hostId }),
   };

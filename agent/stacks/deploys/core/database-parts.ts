@@ -3,7 +3,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { databaseOperationOf } from '../../../storage/volumes/core/database-owners.ts';
+import { nextDataOf } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
 import type { PinnedDocument } from './change-set.ts';
 import { notice } from './draft.ts';
@@ -15,9 +15,7 @@ type Part = 'app' | 'volume' | 'secret';
 export function databaseOf(view: CatalogView, stack: string, part: Part, name: string): string | undefined {
   const found = view.list(databaseRecords.prefix(stack)).find(({ value: database }) => {
     if (part !== 'volume') return name === (part === 'app' ? database.name : database.passwordSecret);
-    return [database, ...database.keptVolumes, databaseOperationOf(view, database)?.to].some(
-      (data) => data?.volume === name,
-    );
+    return [database, ...database.keptVolumes, nextDataOf(view, database)].some((data) => data?.volume === name);
   });
   return found && `${stack}/${found.value.name}`;
 }

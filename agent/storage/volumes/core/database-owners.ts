@@ -1,21 +1,42 @@
-import type { OperationId } from '../../../../protocol/ids.ts';
-import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
+import Type from 'typebox';
 import {
-  type DatabaseOperationRecord,
-  isDatabaseOperation,
-} from '../../../../protocol/schemas/foundation/operation.ts';
+  DatabaseData,
+  DatabaseName,
+  type DatabaseRecord,
+  databaseImagePin,
+} from '../../../../protocol/schemas/data/database.ts';
+import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
+import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import { lockHolderOf } from '../../../foundation/operations/core/locks.ts';
+import { operationType } from '../../../foundation/operations/core/operation-type.ts';
 import { databaseRecords } from '../records.ts';
 
 export const readDatabase = (view: CatalogView, stack: string, name: string): DatabaseRecord | undefined =>
   view.get(databaseRecords.key(stack, name));
 
+export const databaseLock = (name: string): string => `database ${name}`;
+
+/** The input of an import or an upgrade. Both fill a new volume, and then switch the database to it. */
+const Replacement = Type.Object({
+  database: DatabaseName,
+  /** The deployment that a failure returns to. */
+  from: Type.Object({ volume: AppName, cluster: Name, appVersion: Type.Integer({ minimum: 1 }) }),
+  to: Type.Object({ ...DatabaseData.properties, ...databaseImagePin }),
+});
+export type Replacement = Type.Static<typeof Replacement>;
+
+export const databaseImport = operationType('database-import', Replacement);
+export const databaseUpgrade = operationType('database-upgrade', Replacement);
+
+type DatabaseId = Pick<DatabaseRecord, 'stack' | 'name'>;
+
 /** Returns the operation that is running on a database, if there is one. */
-export function databaseOperationOf(
-  view: CatalogView,
-  database: { readonly operationId?: OperationId } | undefined,
-): DatabaseOperationRecord | undefined {
-  const operation = database?.operationId && readOperation(view, database.operationId);
-  return operation && isDatabaseOperation(operation) && operation.state === 'running' ? operation : undefined;
+export const databaseOperationOf = (view: CatalogView, database: DatabaseId | undefined): OperationRecord | undefined =>
+  database && lockHolderOf(view, { stack: database.stack, name: databaseLock(database.name) });
+
+/** Returns the volume that an import or an upgrade is filling. */
+export function nextDataOf(view: CatalogView, database: DatabaseId): DatabaseData | undefined {
+  const operation = databaseOperationOf(view, database);
+  return databaseImport.is(operation) || databaseUpgrade.is(operation) ? operation.input.to : undefined;
 }

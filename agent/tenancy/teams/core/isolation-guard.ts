@@ -12,6 +12,7 @@ import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { refuseReservedName } from '../../../traffic/dns/core/name-claims.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
 import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
+import { readAppOperation } from '../../../workloads/apps/core/operations.ts';
 import { forkOf, previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { appRecords, stackRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { grantRecords, hostRequestRecords } from '../records.ts';
@@ -179,10 +180,11 @@ function refuseForTeam(command: AnyCommand, view: CatalogView, team: string): Re
     }
     case 'operation.cancel': {
       // Cancelling the removal of a deployment starts its containers again.
-      const app = view.get(appRecords.key(command.stack, command.app));
+      const operation = readAppOperation(view, command.operationId);
+      const app = operation && view.get(appRecords.key(operation.stack, operation.app));
       const deployment = app?.deployments.find((each) => each.operationId === command.operationId);
       if (app === undefined || isJob(app) || deployment?.replicas !== 0) return undefined;
-      const target = { ...command, team, cluster: deployment.cluster };
+      const target = { stack: app.stack, app: app.name, team, cluster: deployment.cluster };
       return refuseResume(view, deployment.version, target) ?? refuseDuringUndeploy(view, target);
     }
     case 'app.put': {

@@ -256,7 +256,7 @@ export class OperationWriter {
       return [...new Set(lost)].flatMap((id) => {
         const operation = wanted.has(id) ? undefined : this.running(id);
         if (operation === undefined) return [];
-        return supersedeOperation(operation, msg('apps.superseded-in-partition'), this.#deps.clock.nowMs());
+        return supersedeOperation(operation, msg('apps.superseded-by-other-side'), this.#deps.clock.nowMs());
       });
     });
   }

@@ -1,23 +1,15 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { isActive, isJob } from '../../../../protocol/run-state.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import {
   type CatalogView,
   type DecideContext,
-  refuse,
   timestamp,
-  type Verdict,
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
-import {
-  alreadyEnded,
-  readOperation,
-  requestCancel,
-  supersedeOperation,
-} from '../../../foundation/operations/core/lifecycle.ts';
+import { readOperation, supersedeOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { appRecords } from '../records.ts';
 import { runsOf } from './runs.ts';
 
@@ -54,6 +46,8 @@ export function newOperation(
   return {
     ...fields,
     state: 'running',
+    // Some of the containers may be gone at once.
+    ...(fields.kind === 'delete-app' && { isCommitted: true }),
     stack: app.stack,
     app: app.name,
     appUid: app.uid,
@@ -68,21 +62,3 @@ export function newOperation(
 /** Cancels a running operation because a newer request for the same app and cluster has a different goal. */
 export const supersede = (operation: AppOperationRecord, by: OperationId, context: { nowMs: number }): Write =>
   supersedeOperation(operation, msg('apps.superseded', { id: by }), context.nowMs);
-
-/**
- * Requests the cancellation of a running operation. The app's controller then restores the previous state. Idempotent. Deleting
- * an app cannot be cancelled, because some of its containers may already be gone.
- */
-export function cancelOperation(command: CommandOf<'operation.cancel'>, view: CatalogView): Verdict {
-  const before = readAppOperation(view, command.operationId);
-  if (before === undefined || before.stack !== command.stack || before.app !== command.app) {
-    const { operationId: id, stack, app } = command;
-    return refuse('not-found', msg('apps.operation-not-found', { id, stack, app }));
-  }
-  if (before.state !== 'running') {
-    const sentences = [alreadyEnded(before.id, before.state), msg('apps.deploy-or-scale-instead')];
-    return refuse('conflict', msg('common.sentences', { sentences }));
-  }
-  if (before.kind === 'delete-app') return refuse('conflict', msg('apps.cannot-cancel-deletion', { id: before.id }));
-  return requestCancel(before);
-}

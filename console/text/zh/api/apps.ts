@@ -60,17 +60,13 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.capacity-size-required': '请指定副本大小：memoryBytes 或一个应用。',
 
   // Operations
-  'apps.operation-not-found': '应用“{stack}/{app}”没有操作 {id}。',
   'apps.operation-in-progress': '该应用的操作 {id}（{kind}）正在进行。请等待其完成、中止它或取代它。',
   'apps.operation-timed-out': '操作未在 {minutes} 分钟内完成，已恢复到之前的状态。',
   'apps.already-succeeded': '操作 {id} 已成功。',
   'apps.already-failed': '操作 {id} 已失败。',
   'apps.already-cancelled': '操作 {id} 已取消。',
-  'apps.deploy-or-scale-instead': '如需更改，请部署或扩缩容该应用。',
-  'apps.cannot-cancel-deletion': '删除应用无法取消。请在操作 {id} 完成后重新创建该应用。',
   'apps.cancelled': '已按请求取消。',
   'apps.superseded': '已被操作 {id} 取代。',
-  'apps.superseded-in-partition': '已被网络分区期间对该应用的另一项更改取代。',
 
   // Rollouts
   'apps.surge-and-unavailable-zero':
@@ -168,7 +164,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.event-rollout-paused': '{operation}已暂停：{reason}',
   'apps.event-rollout-reverting': '{operation}正在回滚到 v{version}：{reason}',
   'apps.event-rollout-stop-first': '{operation}将先停止旧容器：{reason}',
-  'apps.event-cancel-operation': '正在取消 {app} 的操作 {id}',
   'apps.event-drain': '正在排空 {host}',
   'apps.event-cancel-drain': '正在取消排空 {host}',
   'apps.event-rebalance': '正在迁移 {count} 个容器以均衡各主机',

@@ -23,6 +23,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.disks.usage': '测量磁盘用量',
   'calls.files.find-copy': '查找可写文件',
   'calls.files.get': '发送配置文件',
+  'calls.databases.copy': '复制数据库的数据',
   'calls.databases.task': '开始转储或导入数据库',
   'calls.databases.upload': '接收数据库转储文件',
   'calls.files.open': '打开容器文件',

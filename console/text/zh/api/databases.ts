@@ -17,7 +17,6 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.other-data':
     '已移除的数据库 {database} 仍有 {engine} {version} 的数据。请用该引擎和版本创建它，或用 `shoal db rm {database} --volumes` 删除数据。',
   'databases.too-many-volumes': '数据库 {database} 已保留 {max} 个旧卷。请用 `shoal volume rm` 删除一些。',
-  'databases.cannot-cancel': '操作 {id} 已在切换到新卷，无法取消。',
   'databases.one-replica': '{database} 是数据库，因此只允许一个集群中的一个副本写入它的卷。',
   'databases.other-version':
     '{database} 是存有 {engine} {version} 数据的数据库，而 {image} 的标签未指明该版本。如需升级到新版本，请使用 `shoal db upgrade {database}`。',
@@ -26,8 +25,6 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.password-in-use':
     '此密钥是数据库 {database} 的密码。它会随数据一起被 `shoal db rm {database} --volumes` 删除。',
   'databases.not-waiting': '操作 {id} 未在等待转储文件。请用 `shoal op show {id}` 检查。',
-  'databases.no-upload': '{seconds} 秒内未收到转储文件。',
-  'databases.steward-lost': '负责转发转储文件的代理已停止，或与网格失去联系。',
   'databases.empty-dump': '转储文件为空。',
   'databases.bad-gzip': '转储文件不是完整的 gzip 文件。',
   'databases.incomplete-dump': '转储文件不完整：结尾没有“{ending}”。',
@@ -42,8 +39,8 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.event-dump-failed': '数据库 {database} 的转储已中断：{reason}',
   'databases.event-import': '已开始向数据库 {database} 导入',
   'databases.event-upgrade': '已开始升级数据库 {database}',
-  'databases.event-cancel': '正在取消数据库 {database} 上的操作',
-  'databases.operation-import': '向数据库 {database} 导入',
-  'databases.operation-upgrade': '升级数据库 {database}',
-  'databases.operation-remove': '移除数据库 {database}',
+  'databases.waiting-for-dump': '等待转储',
+  'databases.waiting-for-server': '等待 {database} 接受查询',
+  'databases.waiting-for-deletion': '等待 {database} 的应用被删除',
+  'databases.changed': '数据库 {database} 在成员之间无法互通时已被更改。请重试。',
 };

@@ -54,6 +54,7 @@ import { network } from './network.ts';
 import { notifications } from './notifications.ts';
 import { offsite } from './offsite.ts';
 import { offsiteRestore } from './offsite-restore.ts';
+import { operationKinds } from './operation-kinds.ts';
 import { operations } from './operations.ts';
 import { overrides } from './overrides.ts';
 import { placement } from './placement.ts';
@@ -84,6 +85,7 @@ import { stackBackups } from './stack-backups.ts';
 import { stackSnapshots } from './stack-snapshots.ts';
 import { stacks } from './stacks.ts';
 import { standbys } from './standbys.ts';
+import { steps } from './steps.ts';
 import { storage } from './storage.ts';
 import { teams } from './teams.ts';
 import { templates } from './templates.ts';
@@ -154,6 +156,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...notifications,
   ...offsite,
   ...offsiteRestore,
+  ...operationKinds,
   ...operations,
   ...overrides,
   ...placement,
@@ -184,6 +187,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...stackSnapshots,
   ...stacks,
   ...standbys,
+  ...steps,
   ...storage,
   ...teams,
   ...templates,

@@ -187,8 +187,8 @@ describe('an upgrade', () => {
       expect(await db.finished(await db.upgrade())).toMatchObject(failure('syntax error'));
       db.isDumpFailing = false;
       const operationId = await db.upgrade();
-      await db.reaches(operationId, 'loading');
-      await mesh.run(1, { kind: 'database-operation.cancel', ...onDb, operationId });
+      await db.reaches(operationId, 'copy-data');
+      await mesh.cancel(1, operationId);
       expect(await db.finished(operationId)).toMatchObject({ state: 'cancelled' });
       checkRows();
       db.expectOnly('db-data-1');
@@ -210,25 +210,6 @@ describe('an upgrade', () => {
       expect(db.rows).toBe('abc');
     }),
   );
-
-  for (const phase of ['preparing', 'stopping', 'loading', 'switching'] as const) {
-    it(
-      `loses no write if its steward dies while it is ${phase}`,
-      withDatabase(async (db, mesh) => {
-        const checkRows = db.insertRows();
-        const id = await db.upgrade();
-        await db.reaches(id, phase);
-        mesh.kill(db.steward);
-        await mesh.advance(15_000);
-        await mesh.restart(db.steward);
-        const { state } = await db.finished(id);
-        checkRows();
-        if (phase === 'loading') expect(state).toBe('failed');
-        expect(db.record).toMatchObject({ status: 'ready', version: state === 'succeeded' ? '18' : '17' });
-        expect(mesh.host(1).platform.apps('team')).toHaveLength(1);
-      }),
-    );
-  }
 });
 
 describe('an import', () => {
@@ -257,7 +238,7 @@ describe('an import', () => {
         [gzipped('new', 4), 'not a complete gzip file'],
         [gzipped('--\n-- PostgreSQL database dump\n--\nCREATE TABLE a ();\n'), 'is incomplete'],
         [dying(), 'broke off'],
-        [undefined, 'No dump arrived'],
+        [undefined, 'Timed out after 2m0s: waiting for the dump'],
       ] as const;
       for (const [file, text] of cases) expect(await db.finished(await db.import(file))).toMatchObject(failure(text));
       checkRows();

@@ -6,7 +6,8 @@ import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { stewardKeyOf } from '../../../../agent/workloads/secrets/records.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import type { DatabaseRequest } from '../../../../protocol/schemas/data/database.ts';
-import type { DatabaseOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { StepName } from '../../../../protocol/schemas/foundation/operation-step.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, onMesh } from '../../framework/agent-scenario.ts';
@@ -130,9 +131,14 @@ export class Databases {
     return operation;
   }
 
-  reaches(id: string, phase: DatabaseOperation['phase']) {
-    const current = () => (this.mesh.host(this.other).platform.operation(id) as DatabaseOperation | undefined)?.phase;
-    return this.mesh.until(`the phase ${phase}`, () => current() === phase);
+  /** Advances time until a step with this verb has started. */
+  reaches(id: string, verb: StepName) {
+    return this.mesh.until(`the step ${verb}`, () => {
+      const operation = this.mesh.host(this.other).platform.operation(id);
+      return (
+        operation !== undefined && isSequential(operation) && operation.steps.some(({ name }) => name.startsWith(verb))
+      );
+    });
   }
 
   async upgrade(): Promise<OperationId> {
@@ -142,7 +148,8 @@ export class Databases {
 
   async import(file: AsyncIterable<Uint8Array> | undefined): Promise<string> {
     const id = await begin(this.mesh, this.other, { kind: 'database.import', ...onDb });
-    await this.reaches(id, 'waiting');
+    await this.reaches(id, 'load-dump');
+    await this.mesh.advance(500);
     if (file !== undefined) this.api.upload('team', 'db', id, file, context).catch(() => {});
     return id;
   }

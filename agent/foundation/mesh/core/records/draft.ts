@@ -2,8 +2,9 @@ import type { HostId } from '../../../../../protocol/ids.ts';
 import { canWrite } from './capacity.ts';
 import type { CatalogState } from './catalog.ts';
 import { ANCESTORS_MAX, type RejectReason, validateRecord } from './check-record.ts';
-import { following, parseHlc, tick } from './hlc.ts';
+import { following, hlcMs, parseHlc, tick } from './hlc.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
+import { retentionOf } from './retention.ts';
 
 /** A requested change to one key. */
 export interface CatalogWrite {
@@ -32,6 +33,9 @@ export type DraftOutcome =
 /**
  * Creates the records for a batch of writes, all or none, with new timestamps and their ancestors. Only the clock is
  * changed: pass the records to `merge` to apply them.
+ *
+ * What has ended stays ended. For a kind with a final state, every write that does not end the record is a follow-up, and keeps the
+ * millisecond of its creation. The write that ends it has a later one, so it wins against all that a member behind a partition writes.
  */
 export function draft(
   state: CatalogState,
@@ -49,7 +53,14 @@ export function draft(
     if (!canWrite(state, write.key, write.value)) {
       return { ok: false, reason: 'full', key: write.key, actual };
     }
-    const hlc = (write.isFollowUp ? followUp(actual, author) : undefined) ?? tick(state.clock, nowMs, author);
+    const [wasEnded, isEnded] = [before?.value, write.value].map((value) => hasEnded(state, write.key, value));
+    if (before !== undefined && wasEnded === true && isEnded === false) {
+      drafted.set(write.key, before);
+      continue;
+    }
+    const isFollowUp = isEnded === undefined ? write.isFollowUp : !isEnded;
+    const earliestMs = before !== undefined && wasEnded === false ? Math.max(nowMs, hlcMs(before.hlc) + 1) : nowMs;
+    const hlc = (isFollowUp ? followUp(actual, author) : undefined) ?? tick(state.clock, earliestMs, author);
     const record: CatalogRecord = {
       key: write.key,
       // If the logical clock was set back, the write must still not lose against the version that it replaces.
@@ -65,6 +76,10 @@ export function draft(
   }
   return { ok: true, records: [...drafted.values()] };
 }
+
+/** Returns undefined for a deletion, and for a kind without a final state. */
+const hasEnded = (state: CatalogState, key: string, value: string | undefined): boolean | undefined =>
+  value ? retentionOf(state, key)?.finished?.isFinished(JSON.parse(value)) : undefined;
 
 function followUp(hlc: Hlc | undefined, author: HostId): Hlc | undefined {
   const stamp = parseHlc(hlc ?? '');

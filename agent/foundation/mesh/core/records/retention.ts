@@ -11,7 +11,7 @@ export interface Retention {
   readonly maxCount?: number;
   /**
    * Records expire this long after their last write, but only once they are finished. They leave a tombstone: a member that was
-   * offline still has the unfinished version and would bring it back.
+   * offline still has the unfinished version and would bring it back. A finished record never becomes unfinished: see `draft`.
    */
   readonly finished?: { readonly maxAgeMs: number; isFinished(value: object): boolean };
   /** Records of this kind can fill the catalog, so new ones are refused before it is completely full. */

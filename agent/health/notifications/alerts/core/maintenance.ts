@@ -1,5 +1,9 @@
 import type { HostRecord, Liveness } from '../../../../../protocol/schemas/foundation/host.ts';
-import { isVolumeOperation, type OperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
+import {
+  isSequential,
+  isVolumeOperation,
+  type OperationRecord,
+} from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 
 /** Planned maintenance that takes longer than this raises an alert. */
@@ -60,5 +64,5 @@ export function isPlannedOutage(
 export function isStoppingApps(operation: OperationRecord): boolean {
   if (isVolumeOperation(operation))
     return operation.snapshot?.stop === true || !['pending', 'copying'].includes(operation.phase);
-  return operation.kind === 'database-upgrade' && operation.phase !== 'preparing';
+  return isSequential(operation) && operation.steps.some(({ path }) => path.at(-1)?.startsWith('stop '));
 }

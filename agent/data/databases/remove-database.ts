@@ -1,0 +1,43 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
+import { defineOperation } from '../../foundation/operations/operation-kind.ts';
+import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import { databaseRecords } from '../../storage/volumes/records.ts';
+import { readApp } from '../../workloads/apps/core/apps.ts';
+import { localContext } from '../../workloads/apps/local-decisions.ts';
+import { deleteSecret } from '../../workloads/secrets/core/secrets.ts';
+import { stewardKeyOf } from '../../workloads/secrets/records.ts';
+import { databaseRemoval, databaseWrite, deployedVersionOf, passwordSecretOf } from './core/databases.ts';
+import type { DatabasesDeps } from './deps.ts';
+
+/** Removes a database's app. The password and the record go last, and only with the data. */
+export const removeDatabase = (deps: DatabasesDeps): OperationKind =>
+  defineOperation(databaseRemoval, {
+    stewardKey: ({ stack = '' }) => stewardKeyOf(stack),
+    async run(op) {
+      const { records } = deps;
+      const { stack } = op;
+      const { database: name, volumes } = op.input;
+      await op.commit();
+      await op.step(`delete-app ${name}`, async (step) => {
+        await step.write(() => {
+          // The record outlives the app, and then has to name the image that can read the data.
+          const database = readDatabase(records, stack, name);
+          const image = database && deployedVersionOf(records, database)?.version.spec.image;
+          return database && image && image !== database.image ? [databaseWrite({ ...database, image })] : [];
+        });
+        await step.run({ kind: 'app.delete', stack, app: name });
+        const what = msg('databases.waiting-for-deletion', { database: `${stack}/${name}` });
+        await step.wait(what, () => readApp(records, stack, name)?.state !== 'deleting');
+      });
+      if (volumes === undefined) return;
+      for (const volume of volumes)
+        await op.command(`delete-volume ${volume}`, { kind: 'volume.delete', stack, volume });
+      op.atEnd(({ actor: id, actorRole: role }) => {
+        // A password that another app uses stays as an ordinary secret.
+        const command = { kind: 'secret.delete', stack, secret: passwordSecretOf(name) } as const;
+        const deletion = deleteSecret(command, records, localContext(deps, { id, role }));
+        return [{ key: databaseRecords.key(stack, name), value: undefined }, ...(deletion.ok ? deletion.writes : [])];
+      });
+    },
+  });

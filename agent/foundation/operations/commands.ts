@@ -1,0 +1,39 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { defineCommand } from '../catalog/core/command.ts';
+import type { CatalogView, Verdict } from '../catalog/core/verdict.ts';
+import { refuse } from '../catalog/core/verdict.ts';
+import { operationRecords } from '../catalog/records.ts';
+import { readOperation, requestCancel } from './core/lifecycle.ts';
+import { stackOf } from './core/locks.ts';
+
+/**
+ * Asks the steward of a running operation to cancel it. Repeating the request changes nothing, except that a sequential operation
+ * which is undoing its steps gives up the current one.
+ */
+function cancel({ operationId: id, stack, hostId }: CommandOf<'operation.cancel'>, view: CatalogView): Verdict {
+  const operation = readOperation(view, id);
+  const isOfHost = hostId === undefined || (operation?.kind === 'drain' && operation.hostId === hostId);
+  if (operation === undefined || stackOf(operation) !== stack || !isOfHost)
+    return refuse('not-found', msg('operations.not-found', { id }));
+  if (operation.state === 'running' && operation.isCommitted && operation.problem === undefined)
+    return refuse('conflict', msg('operations.committed', { id }));
+  return requestCancel(operation);
+}
+
+export const operationCommands = [
+  defineCommand('operation.cancel', {
+    action: 'operation.cancel',
+    resource: ({ stack, hostId }) =>
+      stack ? { type: 'stack', stack } : hostId ? { type: 'host', host: hostId } : { type: 'mesh' },
+    stewardKey: ({ stewardKey }) => stewardKey,
+    references: ({ operationId }) => [operationRecords.key(operationId)],
+    decide: cancel,
+    event: ({ operationId: id, stack, hostId }) => ({
+      kind: 'operation.cancel',
+      message: msg('operations.event-cancel', { id }),
+      ...(stack && { stack }),
+      ...(hostId && { host: hostId }),
+    }),
+  }),
+];

@@ -1,0 +1,44 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import { isSequential, type OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { CatalogView, Refused } from '../../catalog/core/verdict.ts';
+import { refuse } from '../../catalog/core/verdict.ts';
+import { operationRecords } from '../../catalog/records.ts';
+import { compareText } from '../../lib/core/order.ts';
+import { operationName } from './messages.ts';
+
+/** Names something that operations use one at a time. `name` is relative to the stack, or to the mesh if there is none. */
+export interface Lock {
+  readonly stack?: string | undefined;
+  readonly name: string;
+}
+
+export const stackOf = (operation: OperationRecord): string | undefined =>
+  'stack' in operation ? operation.stack : undefined;
+
+/** Lists the running operations. A view without an index is searched. */
+export const runningOperationsOf = (view: CatalogView): readonly OperationRecord[] =>
+  view.runningOperations?.() ??
+  view.list(operationRecords.prefix()).flatMap(({ value }) => (value.state === 'running' ? value : []));
+
+const hasBegun = (operation: OperationRecord): boolean => !isSequential(operation) || operation.steps.length > 0;
+
+/**
+ * Returns the running operation that holds a lock. Locks are part of their operation's record, so none is left when it ends.
+ * If both sides of a partition have taken one, an operation that has begun keeps it, and otherwise the later one.
+ */
+export const lockHolderOf = (view: CatalogView, { stack, name }: Lock): OperationRecord | undefined =>
+  runningOperationsOf(view)
+    .filter((operation) => operation.locks?.includes(name) && stackOf(operation) === stack)
+    .sort((a, b) => Number(hasBegun(b)) - Number(hasBegun(a)) || compareText(b.id, a.id))[0];
+
+/** Returns another operation that holds one of an operation's locks. */
+export const rivalOf = (view: CatalogView, operation: OperationRecord): OperationRecord | undefined =>
+  operation.locks
+    ?.map((name) => lockHolderOf(view, { stack: stackOf(operation), name }))
+    .find((holder) => holder !== undefined && holder.id !== operation.id);
+
+/** Refuses a command while an operation holds a lock. */
+export function refuseLocked(view: CatalogView, lock: Lock): Refused | undefined {
+  const holder = lockHolderOf(view, lock);
+  return holder && refuse('in-progress', msg('operations.locked', { id: holder.id, title: operationName(holder) }));
+}

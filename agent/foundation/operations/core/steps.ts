@@ -1,0 +1,96 @@
+import type { HostId, OperationId } from '../../../../protocol/ids.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { fromDetail, toDetail } from '../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../protocol/messages/template.ts';
+import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Step, StepName } from '../../../../protocol/schemas/foundation/operation-step.ts';
+import {
+  STEP_CHILDREN_MAX,
+  STEP_DETAIL_MAX,
+  type StepRecord,
+} from '../../../../protocol/schemas/foundation/operation-step.ts';
+
+/** The names of the steps that contain a step, and then its own. */
+export type StepPath = readonly StepName[];
+
+/** The fields of a step to set. Those that are undefined are removed. */
+export type StepChange = { readonly [Field in keyof StepRecord]?: StepRecord[Field] | undefined };
+
+/** A record that is larger than this has the details of its steps shortened. */
+const CROWDED_LENGTH = limits.recordBytes / 2;
+const CROWDED_DETAIL_MAX = 100;
+
+const isWithin = (step: StepRecord, path: readonly string[]): boolean =>
+  path.every((name, index) => step.path[index] === name);
+
+export const findStep = (steps: readonly StepRecord[], ...path: StepPath): StepRecord | undefined =>
+  steps.find((step) => step.path.length === path.length && isWithin(step, path));
+
+export const isActive = (step: Partial<Pick<Step, 'state'>> | undefined): boolean =>
+  step?.state === 'running' || step?.state === 'waiting';
+
+/** Returns the title of a step. A verb that this release does not know is shown as it is. */
+export function stepTitle(name: string): Message {
+  const [verb, ...rest] = name.split(' ');
+  return fromDetail({ detail: name, codedDetail: { code: `steps.${verb}`, params: { name: rest.join(' ') } } });
+}
+
+/** Returns the change that sets or removes the detail of a step. */
+export const detailChange = (message: Message | undefined): StepChange => ({
+  detail: undefined,
+  codedDetail: undefined,
+  ...(message && toDetail(message, STEP_DETAIL_MAX)),
+});
+
+/** Changes a step. A new one goes after the other steps of its parent. */
+export function withStep(steps: readonly StepRecord[], path: StepPath, change: StepChange): StepRecord[] {
+  const before = findStep(steps, ...path);
+  const fields = Object.entries({ path, ...before, ...change }).filter(([, value]) => value !== undefined);
+  const step = Object.fromEntries(fields) as StepRecord;
+  if (before !== undefined) return steps.map((each) => (each === before ? step : each));
+  return steps.toSpliced(steps.findLastIndex((each) => isWithin(each, path.slice(0, -1))) + 1, 0, step);
+}
+
+/** Drops the steps within a step, which will not run again. It takes over their child operations. */
+export function withoutInnerSteps(steps: readonly StepRecord[], path: StepPath): StepRecord[] {
+  const ids = steps.flatMap((step) => (isWithin(step, path) && step.operationIds) || []);
+  const kept = steps.filter((step) => step.path.length <= path.length || !isWithin(step, path));
+  return ids.length === 0 ? kept : withStep(kept, path, childrenChange(ids));
+}
+
+export const childrenChange = (ids: readonly OperationId[]): StepChange => ({
+  operationIds: [...new Set(ids)].sort().slice(-STEP_CHILDREN_MAX),
+});
+
+/** Shortens the details of steps if there are so many that their record might not be stored. */
+export function fitSteps(steps: StepRecord[]): StepRecord[] {
+  if (JSON.stringify(steps).length <= CROWDED_LENGTH) return steps;
+  return steps.map(({ codedDetail: _coded, detail, ...step }) => ({
+    ...step,
+    ...(detail && { detail: detail.slice(0, CROWDED_DETAIL_MAX) }),
+  }));
+}
+
+/** Returns the steps that have started, and then the planned ones that have not. */
+export function showSteps(
+  { steps, state, problem }: SequentialRecord,
+  planned: readonly StepName[],
+  nameOf: (hostId: HostId) => string,
+): Step[] {
+  const titled = (name: string) => ({ name, title: toDetail(stepTitle(name), 512) });
+  const started = steps.map(
+    ({ path, code: _code, claim: _claim, result: _result, ...step }): Step => ({
+      ...titled(path.at(-1) ?? ''),
+      depth: path.length - 1,
+      ...step,
+      // Another operation has replaced this one.
+      ...(state !== 'running' && isActive(step) && { state: 'cancelled' }),
+      ...(step.hostId && { hostName: nameOf(step.hostId) }),
+    }),
+  );
+  const isOver = state !== 'running' || problem !== undefined;
+  const others = planned
+    .filter((name) => findStep(steps, name) === undefined)
+    .map((name): Step => ({ ...titled(name), depth: 0, state: isOver ? 'skipped' : 'pending' }));
+  return [...started.filter(({ isUndo }) => !isUndo), ...others, ...started.filter(({ isUndo }) => isUndo)];
+}

@@ -1,0 +1,253 @@
+import Type from 'typebox';
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import type { HostId, OperationId } from '../../../protocol/ids.ts';
+import { fromDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
+import type { Message } from '../../../protocol/messages/template.ts';
+import { Bytes, OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import { CodedMessage } from '../../../protocol/schemas/foundation/message.ts';
+import { STEP_DETAIL_MAX } from '../../../protocol/schemas/foundation/operation-step.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import { operationRecords } from '../catalog/records.ts';
+import { isDown } from '../hosts/core/placed-container.ts';
+import { hostLostError } from '../hosts/host-loss.ts';
+import type { MeshView } from '../hosts/mesh-view.ts';
+import type { Clock } from '../lib/clock.ts';
+import type { Log } from '../lib/log.ts';
+import { pause } from '../lib/pause.ts';
+import type { CallDefinition, Method } from '../mesh/define-call.ts';
+import { defineCall } from '../mesh/define-call.ts';
+import { errorOf } from './core/lifecycle.ts';
+import { isTransient } from './journal.ts';
+
+/** How long a host holds a request before it reports the progress. */
+const POLL_MS = 1_000;
+/** A step fails when its host is down, and has not responded for this long. */
+const HOST_LOST_MS = 15_000;
+/** How long a cancelled task may take to stop. */
+const STOP_MS = 60_000;
+/** A host that has no record of the operation, such as a worker, stops a task that no steward has asked about for this long. */
+const LEASE_MS = 300_000;
+
+/** What a step or a task is doing. */
+export interface Progress {
+  readonly status?: Message;
+  readonly bytes?: number;
+  readonly totalBytes?: number;
+}
+
+interface TaskRequest<Input> {
+  readonly operationId: OperationId;
+  readonly key: string;
+  readonly input: Input;
+  readonly claim?: string;
+  readonly isCancelled?: boolean;
+}
+
+/** `unclaimed`: the task runs only once, and the request does not name this agent process, which `claim` identifies. */
+type TaskState<Result> =
+  | { readonly state: 'unclaimed'; readonly claim: string }
+  | { readonly state: 'running'; readonly progress: Progress }
+  | { readonly state: 'done'; readonly result: Result }
+  | { readonly state: 'failed'; readonly code: string; readonly reason: Message };
+
+interface TaskOptions {
+  /** Fails instead of running again after its agent has restarted. */
+  readonly isOnce?: boolean;
+  /** Waits for a host that is down, as during its reboot, until the step's time limit. */
+  readonly waitsForHost?: boolean;
+  readonly toWorkers?: boolean;
+}
+
+/** Work that a step has done on some host. */
+export interface HostTask<Input, Result> extends TaskOptions {
+  readonly call: CallDefinition<TaskRequest<Input>, TaskState<Result>>;
+}
+
+/** Defines a task, for `HostTasks.serve` and `StepScope.onHost`. */
+export function defineHostTask<Input extends Type.TSchema, Result extends Type.TSchema>(
+  method: Method,
+  { input, result, ...options }: { readonly input: Input; readonly result: Result } & TaskOptions,
+): HostTask<Type.Static<Input>, Type.Static<Result>> {
+  const text = Type.String({ maxLength: 64 });
+  const progress = Type.Partial(Type.Object({ status: CodedMessage, bytes: Bytes, totalBytes: Bytes }));
+  const request: Type.TSchema = Type.Object({
+    operationId: OperationIdSchema,
+    key: Type.String(),
+    input,
+    claim: Type.Optional(text),
+    isCancelled: Type.Optional(Type.Boolean()),
+  });
+  const response: Type.TSchema = Type.Union([
+    Type.Object({ state: Type.Literal('unclaimed'), claim: text }),
+    Type.Object({ state: Type.Literal('running'), progress }),
+    Type.Object({ state: Type.Literal('done'), result }),
+    Type.Object({ state: Type.Literal('failed'), code: text, reason: CodedMessage }),
+  ]);
+  const call = defineCall(method, { request, response, timeoutMs: 5 * POLL_MS, toWorkers: options.toWorkers === true });
+  return { ...options, call } as HostTask<Type.Static<Input>, Type.Static<Result>>;
+}
+
+/** What the handler of a task gets. */
+export interface TaskContext {
+  readonly operationId: OperationId;
+  /** Aborts when the step is cancelled, the operation ends, or the agent stops. */
+  readonly signal: AbortSignal;
+  progress(progress: Progress): void;
+}
+
+/** The step that waits for a task. */
+interface Follower extends Pick<TaskRequest<unknown>, 'operationId' | 'key'> {
+  readonly title: Message;
+  readonly claim: string | undefined;
+  readonly signal: AbortSignal;
+  /** Aborts when another steward takes over, which leaves the task running. */
+  readonly interrupted: AbortSignal;
+  saveClaim(claim: string): Promise<void>;
+  onProgress(progress: Progress): void;
+  onWait(what: Message | undefined): void;
+}
+
+/** A task on this host. It is kept with its result until its operation ends. */
+interface Job {
+  readonly abort: AbortController;
+  readonly ended: AbortController;
+  state: TaskState<unknown>;
+  askedAtMs: number;
+}
+
+type HostTasksDeps = Pick<CatalogServices, 'calls' | 'catalog'> & {
+  readonly view: MeshView;
+  readonly clock: Clock;
+  readonly log: Log;
+};
+
+/** Runs tasks for the steps of operations. A steward repeats one request, which starts the task, reports on it or cancels it. */
+export class HostTasks {
+  readonly #deps: HostTasksDeps;
+  readonly #jobs = new Map<string, Job>();
+  readonly #stopped = new AbortController();
+  #claim: string | undefined;
+
+  constructor(deps: HostTasksDeps) {
+    this.#deps = deps;
+  }
+
+  /** Runs a task on this host whenever a step asks. The handler fails the step by throwing a ShoalError. */
+  serve<Input, Result>(
+    task: HostTask<Input, Result>,
+    handle: NoInfer<(input: Input, context: TaskContext) => Promise<Result>>,
+  ): void {
+    const { calls, clock } = this.#deps;
+    calls.serve(task.call, async (request) => {
+      this.#claim ??= `${clock.nowMs()}-${clock.random()}`;
+      if (task.isOnce && request.claim !== this.#claim) return { state: 'unclaimed' as const, claim: this.#claim };
+      const job = this.#jobs.get(request.key) ?? this.#start(request, (context) => handle(request.input, context));
+      job.askedAtMs = clock.monotonicMs();
+      if (request.isCancelled) job.abort.abort(cancelled());
+      await pause(clock, POLL_MS, job.ended.signal);
+      // The next agent process continues the task, or reports that it was interrupted.
+      if (this.#stopped.signal.aborted) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+      return job.state as TaskState<Result>;
+    });
+  }
+
+  /** Starts a task unless it has started, and waits for its end. After a cancellation that may still be a success. */
+  async follow<Input, Result>(
+    hostId: HostId,
+    task: HostTask<Input, Result>,
+    input: Input,
+    step: Follower,
+  ): Promise<Result> {
+    const { calls, view, clock } = this.#deps;
+    const { operationId, key, signal, interrupted } = step;
+    let { claim } = step;
+    let [heardMs, wantedMs] = [clock.monotonicMs(), clock.monotonicMs()];
+    for (;;) {
+      interrupted.throwIfAborted();
+      if (!signal.aborted) wantedMs = clock.monotonicMs();
+      if (clock.monotonicMs() - wantedMs > STOP_MS) throw signal.reason;
+      const request = {
+        operationId,
+        key,
+        input,
+        ...(claim && { claim }),
+        ...(signal.aborted && { isCancelled: true }),
+      };
+      const response = await calls
+        .call(hostId, task.call, request, { signal: interrupted })
+        .catch((error: unknown) => (isTransient(error) ? undefined : Promise.reject(error)));
+      const host = view.nameOf(hostId);
+      step.onWait(response ? undefined : msg('operations.waiting-for-host', { host }));
+      if (response === undefined) {
+        const status = view.host(hostId)?.status;
+        const isLost = clock.monotonicMs() - heardMs >= HOST_LOST_MS && (!task.waitsForHost || signal.aborted);
+        if (status === undefined || (isDown(status) && isLost)) throw hostLostError(host, status);
+        await pause(clock, POLL_MS, interrupted);
+        continue;
+      }
+      heardMs = clock.monotonicMs();
+      if (response.state === 'done') return response.result;
+      if (response.state === 'failed') throw errorOf({ code: response.code, ...toDetail(response.reason) });
+      if (response.state === 'running') step.onProgress(response.progress);
+      else if (claim !== undefined)
+        throw new ShoalError('host-unreachable', msg('operations.interrupted', { step: step.title }));
+      else {
+        claim = response.claim;
+        await step.saveClaim(claim);
+      }
+    }
+  }
+
+  stop(): void {
+    this.#stopped.abort(cancelled());
+  }
+
+  #start(
+    { operationId, key, isCancelled }: TaskRequest<unknown>,
+    handle: (context: TaskContext) => Promise<unknown>,
+  ): Job {
+    const { catalog, clock, log } = this.#deps;
+    const [abort, ended] = [new AbortController(), new AbortController()];
+    const job: Job = { abort, ended, state: { state: 'running', progress: {} }, askedAtMs: clock.monotonicMs() };
+    const signal = AbortSignal.any([abort.signal, this.#stopped.signal]);
+    const isWanted = () => {
+      const state = catalog.get(operationRecords.key(operationId))?.value.state;
+      return state === undefined ? clock.monotonicMs() - job.askedAtMs < LEASE_MS : state === 'running';
+    };
+    const progress = ({ status, ...amounts }: Progress) => {
+      if (job.state.state !== 'running') return;
+      job.state = {
+        state: 'running',
+        progress: { ...job.state.progress, ...amounts, ...(status && { status: clipped(status) }) },
+      };
+    };
+    const run = async () => {
+      try {
+        // A steward may be behind, or a request may arrive after its cancellation.
+        if (isCancelled || !isWanted()) throw cancelled();
+        job.state = { state: 'done', result: await handle({ operationId, signal, progress }) };
+      } catch (thrown) {
+        const error: unknown = signal.reason ?? thrown;
+        if (!(error instanceof ShoalError)) log.error({ error, operation: operationId }, 'a task failed unexpectedly');
+        job.state = {
+          state: 'failed',
+          code: error instanceof ShoalError ? error.code : 'internal',
+          reason: clipped(messageOfError(error)),
+        };
+      }
+      ended.abort();
+    };
+    const keep = async () => {
+      while (isWanted() && (await pause(clock, POLL_MS, this.#stopped.signal)));
+      abort.abort(cancelled());
+    };
+    this.#jobs.set(key, job);
+    void Promise.all([run(), keep()]).then(() => this.#jobs.delete(key));
+    return job;
+  }
+}
+
+const cancelled = (): ShoalError => new ShoalError('cancelled', msg('apps.cancelled'));
+
+/** A longer message would make the whole response invalid. */
+const clipped = (message: Message): Message => fromDetail(toDetail(message, STEP_DETAIL_MAX));

@@ -1,0 +1,127 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId, OperationId } from '../../../protocol/ids.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { isSequential, type SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import { ownerOf } from '../access/core/access.ts';
+import type { Stored } from '../catalog/catalog.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import { operationRecords } from '../catalog/records.ts';
+import type { EventsServices } from '../events/index.ts';
+import { isDown } from '../hosts/core/placed-container.ts';
+import type { HostsServices } from '../hosts/index.ts';
+import type { Log } from '../lib/log.ts';
+import type { MeshServices } from '../mesh/index.ts';
+import { validatorOf } from '../mesh/worker/input-gate.ts';
+import { recordEnds } from './change-operation.ts';
+import { operationWrite, readOperation } from './core/lifecycle.ts';
+import { rivalOf } from './core/locks.ts';
+import { mayRun } from './core/may-run.ts';
+import { Journal } from './journal.ts';
+import { Op } from './op.ts';
+import type { OperationKind } from './operation-kind.ts';
+import type { RunningOperations } from './running-operations.ts';
+import { StepScope } from './step-scope.ts';
+import type { RunContext } from './steps.ts';
+
+const RECHECK_MS = 1_000;
+
+export type OperationsDeps = CatalogServices &
+  MeshServices &
+  EventsServices &
+  Pick<HostsServices, 'controllers' | 'view' | 'hostChanges'> &
+  Pick<RunContext, 'records' | 'clock' | 'hostTasks' | 'senders' | 'kindOf'> & {
+    readonly hostId: HostId;
+    readonly log: Log;
+    readonly runningOperations: RunningOperations;
+  };
+
+/** Checks whether this member reaches enough others to run an operation. */
+export function hasQuorum({ view, kindOf }: OperationsDeps, record: SequentialRecord): boolean {
+  const { majority, isolated } = view.conditions();
+  return (
+    majority ||
+    mayRun(record, kindOf(record)?.sequence?.quorum ?? 'half', {
+      hasMajority: majority,
+      isIsolated: isolated,
+      members: view.members(),
+      isUp: (hostId) => !isDown(view.host(hostId)?.status ?? 'dead'),
+    })
+  );
+}
+
+/** A user who leaves must not strand an operation halfway. */
+function defaultActor(view: CatalogView, { actor: id, actorRole, stack }: SequentialRecord): Actor {
+  if (actorRole === 'admin') return { id, role: 'admin' };
+  const team = stack && ownerOf(view, 'stack', stack);
+  return { id, role: 'member', teams: team ? [{ team, role: 'developer' }] : [] };
+}
+
+/** Runs each sequential operation on its steward. The key is its id. */
+export function runOperations(deps: OperationsDeps): void {
+  const { controllers, runningOperations, catalog, records, hostChanges, mesh, kindOf } = deps;
+  const journals = new Map<string, Journal>();
+  const stewardKeyOf = (id: string): string => {
+    const record = readOperation(records, id);
+    return (record && kindOf(record)?.stewardKey(record)) ?? id;
+  };
+  hostChanges.liveness.on(() => {
+    for (const journal of journals.values()) journal.check();
+  });
+  controllers.define({
+    name: 'operations',
+    watches: [runningOperations.watch(isSequential, ({ id }) => (journals.has(id) ? [] : [id]))],
+    keys: () => runningOperations.list(isSequential).map(({ id }) => id),
+    stewardKey: stewardKeyOf,
+    requires: ['synced'],
+    // An operation may wait for hours, which must not hold up others. The commands that start them have limits.
+    concurrency: Number.POSITIVE_INFINITY,
+    async reconcile(id, signal) {
+      const stored = catalog.get(operationRecords.key(id as OperationId)) as Stored<SequentialRecord> | undefined;
+      if (stored?.value.state !== 'running') return;
+      const { value: record } = stored;
+      const kind = kindOf(record);
+      const sequence = kind?.sequence;
+      if (sequence === undefined) throw new Error(`no module runs operations of kind ${record.kind}`);
+      if (!mesh.hasEveryRecord()) return { requeueAfterMs: RECHECK_MS / 10 };
+      const isOwn = () =>
+        deps.isReady() &&
+        hasQuorum(deps, record) &&
+        rivalOf(records, record) === undefined &&
+        kind?.isReferenced?.(records, record) !== false;
+      using journal = new Journal(deps, stored, stewardKeyOf(id), isOwn);
+      signal.addEventListener('abort', () => journal.interrupt());
+      journals.set(id, journal);
+      try {
+        return await execute(deps, journal, sequence);
+      } catch (error) {
+        if (!journal.signal.aborted) throw error;
+        return { requeueAfterMs: RECHECK_MS };
+      } finally {
+        journals.delete(id);
+      }
+    },
+  });
+}
+
+async function execute(deps: OperationsDeps, journal: Journal, sequence: NonNullable<OperationKind['sequence']>) {
+  const { records, view, hostId, log, events } = deps;
+  const { id, input } = journal.record;
+  const context: RunContext = {
+    ...deps,
+    journal,
+    scopeOf: (place, timeoutMs) => new StepScope(context, place, timeoutMs),
+    actor: () => sequence.actor?.(journal.record) ?? defaultActor(records, journal.record),
+    explain(error) {
+      if (error instanceof ShoalError) return error;
+      log.error({ error, operation: id }, 'an operation failed unexpectedly');
+      return new ShoalError('internal', msg('operations.internal', { host: view.nameOf(hostId) }));
+    },
+  };
+  const ended = await Op.execute<object>(context, async (op) => {
+    if (!validatorOf(sequence.input).Check(input)) throw new Error('the input does not match its schema');
+    await sequence.run(op);
+  });
+  recordEnds(events, [operationWrite(ended)]);
+}

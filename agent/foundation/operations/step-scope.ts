@@ -1,0 +1,268 @@
+import { createHash } from 'node:crypto';
+import type { ErrorCode } from '../../../protocol/errors.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId, OperationId } from '../../../protocol/ids.ts';
+import { fromDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
+import type { Message } from '../../../protocol/messages/template.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { StepRecord } from '../../../protocol/schemas/foundation/operation-step.ts';
+import { formatDuration } from '../../../protocol/units.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import type { Write } from '../catalog/core/verdict.ts';
+import { backoffMs } from '../lib/core/backoff.ts';
+import { canonicalJson } from '../lib/core/canonical-json.ts';
+import { pause } from '../lib/pause.ts';
+import { errorOf, readOperation } from './core/lifecycle.ts';
+import type { StepChange } from './core/steps.ts';
+import { childrenChange, detailChange, findStep, isActive, stepTitle, withStep } from './core/steps.ts';
+import type { HostTask, Progress } from './host-tasks.ts';
+import { isTransient } from './journal.ts';
+import type { Place, RunContext } from './steps.ts';
+import { Steps, TIMEOUT_MS } from './steps.ts';
+
+const POLL_MS = { first: 50, max: 1_000 };
+/** A command's steward may not have learned yet what the previous step has done. */
+const SEND_TRIES = 5;
+const lagCodes: readonly ErrorCode[] = ['conflict', 'in-progress', 'not-found'];
+
+interface WaitOptions {
+  /** Default: 15 minutes. Use infinity to wait for a user, or for something that has a limit of its own. */
+  readonly timeoutMs?: number;
+  /** Set it if the check is expensive. By default it runs on every change of an operation, and at least once a second. */
+  readonly intervalMs?: number;
+}
+
+interface SendOptions {
+  /** Distinguishes the commands of one step. Default: the kind. */
+  readonly key?: string;
+  readonly actor?: Actor | undefined;
+  /** Set it if a refusal is normal, so that the command is not tried again. */
+  readonly mayBeRefused?: boolean;
+}
+
+/** What the work of a step can do. */
+export class StepScope extends Steps implements Disposable {
+  /** Set it to say what the step has done, or why it had nothing to do. It is shown once the step has ended. */
+  summary: { readonly message: Message; readonly isSkipped?: boolean } | undefined;
+  readonly #timeout: AbortController;
+  readonly #timeoutMs: number;
+  readonly #sent = new Map<string, Command>();
+  #cancelTimer: (() => void) | undefined;
+  /** The number of waits and inner steps under way. */
+  #untimed = 0;
+
+  constructor(context: RunContext, place: Place, timeoutMs: number) {
+    const timeout = new AbortController();
+    super(context, { ...place, signal: AbortSignal.any([place.signal, timeout.signal]) });
+    this.#timeout = timeout;
+    this.#timeoutMs = timeoutMs;
+    this.#restartTimer();
+  }
+
+  /** Who sends the operation's commands. */
+  get actor(): Actor {
+    return this.context.actor();
+  }
+
+  /** Starts at 1. */
+  get attempt(): number {
+    return this.#stored.attempt ?? 1;
+  }
+
+  /** Shows what the step is doing, and restarts its time limit if that has changed. Call it as often as you like. */
+  progress({ status, ...amounts }: Progress): void {
+    if (this.#update({ ...amounts, ...(status && detailChange(status)) })) this.#restartTimer();
+  }
+
+  /**
+   * Waits until `find` returns something other than undefined or false. Meanwhile the step shows `what`, and since when.
+   *
+   * @throws ShoalError timeout, or what `find` throws
+   */
+  async wait<T>(
+    what: Message | (() => Message | undefined),
+    find: () => T | undefined | false | Promise<T | undefined | false>,
+    { timeoutMs = TIMEOUT_MS, intervalMs }: WaitOptions = {},
+  ): Promise<T> {
+    const { journal, clock } = this.context;
+    const startMs = clock.monotonicMs();
+    return this.untimed(async () => {
+      for (;;) {
+        this.signal.throwIfAborted();
+        const found = await find();
+        const isFound = found !== undefined && found !== false;
+        const reason = isFound ? undefined : typeof what === 'function' ? what() : what;
+        this.#showWait(reason);
+        if (isFound) return found;
+        const waitedMs = clock.monotonicMs() - startMs;
+        if (waitedMs >= timeoutMs) {
+          const params = { duration: formatDuration(timeoutMs), what: reason ?? this.#title };
+          throw new ShoalError('timeout', msg('operations.timed-out', params));
+        }
+        if (intervalMs !== undefined) await pause(clock, intervalMs, this.signal);
+        else await journal.nap(Math.min(POLL_MS.max, POLL_MS.first + waitedMs / 100), this.signal);
+      }
+    });
+  }
+
+  /** Waits for a time. After an interruption it waits again. */
+  async sleep(what: Message, ms: number): Promise<void> {
+    const dueMs = this.context.clock.monotonicMs() + ms;
+    await this.wait(what, () => this.context.clock.monotonicMs() >= dueMs, { timeoutMs: Number.POSITIVE_INFINITY });
+  }
+
+  /** Waits while the operation is paused. With a reason, it pauses the operation first. A command of its kind resumes it. */
+  async pause(reason?: Message): Promise<void> {
+    if (reason !== undefined)
+      await this.context.journal.save((record) => ({ record: { ...record, paused: toDetail(reason, 2_048) } }));
+    const what = () => this.record.paused && fromDetail(this.record.paused);
+    await this.wait(what, () => what() === undefined, { timeoutMs: Number.POSITIVE_INFINITY });
+  }
+
+  /** Stores writes through the operation's steward, unless the run has been interrupted. */
+  write(writes: () => readonly Write[]): Promise<void> {
+    return this.context.journal.save(() => ({ writes: writes() }));
+  }
+
+  /**
+   * Sends a command, which takes effect once even if the step is repeated. What is to be removed may be missing.
+   *
+   * @returns the child operation that it has started or joined
+   * @throws ShoalError its refusal
+   */
+  async send(command: Command, options: SendOptions = {}): Promise<OperationId | undefined> {
+    const { key = command.kind, mayBeRefused = false } = options;
+    const { runner, senders, journal, clock } = this.context;
+    if (canonicalJson(this.#sent.get(key) ?? command) !== canonicalJson(command))
+      throw new Error(`two commands of one step have the key "${key}"`);
+    const idempotencyKey = createHash('sha256').update(`${this.place.key} ${key}`).digest('hex');
+    senders.set(command, this.record);
+    await journal.save();
+    for (let tries = 1; ; tries++) {
+      this.signal.throwIfAborted();
+      const { actor = this.actor } = options;
+      try {
+        // A cancellation must not cut the command short, or the undo steps could overtake it.
+        const context = { idempotencyKey, originalRequest: key, isAutomatic: true, signal: journal.signal };
+        const { operationId } = await runner.run(command, { ...context, actor });
+        this.#sent.set(key, command);
+        this.#showWait(undefined);
+        if (operationId !== undefined) this.#addChild(operationId);
+        return operationId;
+      } catch (error) {
+        if (!(error instanceof ShoalError)) throw error;
+        // An actor who has lost access gets `not-found` for things that still exist.
+        if (actor.teams?.length === 0 && !isTransient(error))
+          throw new ShoalError('forbidden', msg('teams.access-lost', { actor: actor.id }));
+        if (error.code === 'not-found' && /\.(delete|undeploy|unschedule)$/.test(command.kind)) return undefined;
+        if (isTransient(error)) this.#showWait(msg('operations.retrying', { reason: error.codedMessage }));
+        else if (mayBeRefused || tries >= SEND_TRIES || !lagCodes.includes(error.code)) throw error;
+      }
+      await pause(clock, backoffMs(tries, 100, 5_000), this.signal);
+    }
+  }
+
+  /**
+   * Waits until a child operation has succeeded. It goes on if this operation fails, so cancel it in an undo step if need be.
+   *
+   * @param check is called while it runs, and may throw to end the wait
+   * @throws ShoalError its problem, also if it waits for a user after a failure
+   */
+  async join(id: OperationId | undefined, check?: () => void): Promise<void> {
+    if (id === undefined) return;
+    const { records, kindOf } = this.context;
+    this.#addChild(id);
+    await this.wait(msg('operations.waiting-for-operation', { id }), () => readOperation(records, id));
+    const hasSucceeded = () => {
+      const child = readOperation(records, id);
+      if (child === undefined) throw new ShoalError('not-found', msg('operations.not-found', { id }));
+      const failure =
+        child.state === 'running' ? kindOf(child)?.failureOf?.(child) : child.problem && errorOf(child.problem);
+      if (failure !== undefined) throw failure;
+      if (child.state === 'running') check?.();
+      return child.state !== 'running';
+    };
+    await this.wait(() => undefined, hasSucceeded, { timeoutMs: Number.POSITIVE_INFINITY });
+  }
+
+  /** Sends a command, and waits for its operation. */
+  async run(command: Command, options?: SendOptions): Promise<void> {
+    await this.join(await this.send(command, options));
+  }
+
+  /** Runs a task on a host, which goes on while the operation changes its steward. A step can run one. */
+  onHost<Input, Result>(hostId: HostId, task: HostTask<Input, Result>, input: NoInfer<Input>): Promise<Result> {
+    const { hostTasks, journal } = this.context;
+    this.#update({ hostId });
+    return hostTasks.follow(hostId, task, input, {
+      operationId: this.record.id,
+      key: this.place.key,
+      title: this.#title,
+      signal: this.signal,
+      interrupted: journal.signal,
+      claim: this.#stored.claim,
+      saveClaim: (claim) => {
+        this.setState(this.place.path, 'running', { claim });
+        return journal.save();
+      },
+      onProgress: (progress) => this.progress(progress),
+      onWait: (what) => this.#showWait(what),
+    });
+  }
+
+  [Symbol.dispose](): void {
+    this.#untimed += 1;
+    this.#restartTimer();
+  }
+
+  protected override async untimed<T>(work: () => Promise<T>): Promise<T> {
+    this.#untimed += 1;
+    this.#restartTimer();
+    try {
+      return await work();
+    } finally {
+      this.#untimed -= 1;
+      this.#restartTimer();
+    }
+  }
+
+  get #stored(): Partial<StepRecord> {
+    return findStep(this.record.steps, ...this.place.path) ?? {};
+  }
+
+  get #title(): Message {
+    return stepTitle(this.place.path.at(-1) ?? '');
+  }
+
+  #addChild(id: OperationId): void {
+    const { operationIds = [] } = this.#stored;
+    if (operationIds.includes(id)) return;
+    const steps = withStep(this.record.steps, this.place.path, childrenChange([...operationIds, id]));
+    this.context.journal.change({ steps }, 'state');
+  }
+
+  /** A wait that a new steward continues keeps its start. */
+  #showWait(what: Message | undefined): void {
+    const state = what === undefined ? 'running' : 'waiting';
+    if (state !== this.#stored.state) this.setState(this.place.path, state, detailChange(what));
+    else if (what !== undefined) this.#update(detailChange(what));
+  }
+
+  /** Returns whether the step has changed. */
+  #update(change: StepChange): boolean {
+    if (this.context.journal.check() === undefined || !isActive(this.#stored)) return false;
+    const steps = withStep(this.record.steps, this.place.path, change);
+    const hasChanged = JSON.stringify(findStep(steps, ...this.place.path)) !== JSON.stringify(this.#stored);
+    if (hasChanged) this.context.journal.change({ steps }, 'progress');
+    return hasChanged;
+  }
+
+  #restartTimer(): void {
+    this.#cancelTimer?.();
+    if (this.#untimed > 0 || !Number.isFinite(this.#timeoutMs)) return;
+    this.#cancelTimer = this.context.clock.after(this.#timeoutMs, () => {
+      const params = { step: this.#title, duration: formatDuration(this.#timeoutMs) };
+      this.#timeout.abort(new ShoalError('timeout', msg('operations.no-progress', params)));
+    });
+  }
+}

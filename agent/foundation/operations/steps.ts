@@ -1,0 +1,199 @@
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import type { Message } from '../../../protocol/messages/template.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { OperationRecord, SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import type { StepName, StepRecord } from '../../../protocol/schemas/foundation/operation-step.ts';
+import type { Actor } from '../catalog/core/permission.ts';
+import type { CatalogView } from '../catalog/core/verdict.ts';
+import { timestamp } from '../catalog/core/verdict.ts';
+import type { CatalogServices } from '../catalog/index.ts';
+import type { Clock } from '../lib/clock.ts';
+import { pause } from '../lib/pause.ts';
+import { errorOf } from './core/lifecycle.ts';
+import type { StepChange, StepPath } from './core/steps.ts';
+import { detailChange, findStep, isActive, stepTitle, withoutInnerSteps, withStep } from './core/steps.ts';
+import type { HostTasks } from './host-tasks.ts';
+import type { Journal } from './journal.ts';
+import type { OperationKind } from './operation-kind.ts';
+import type { StepScope } from './step-scope.ts';
+/** A step fails when it has made no progress for this long, or has waited this long for one thing. */
+export const TIMEOUT_MS = 15 * 60_000;
+
+/** Returns the error of failed work, or undefined if it has succeeded. Interruptions and bugs are passed on. */
+export const failureOf = (work: Promise<unknown>): Promise<ShoalError | undefined> =>
+  work.then(
+    () => undefined,
+    (error: unknown) => (error instanceof ShoalError ? error : Promise.reject(error)),
+  );
+
+/** What all steps of one run share. */
+export interface RunContext extends Pick<CatalogServices, 'runner' | 'cipher'> {
+  readonly journal: Journal;
+  readonly records: CatalogView;
+  readonly clock: Clock;
+  readonly hostTasks: HostTasks;
+  /** The operation that has sent each command. */
+  readonly senders: WeakMap<Command, SequentialRecord>;
+  actor(): Actor;
+  scopeOf(place: Place, timeoutMs: number): StepScope;
+  kindOf(record: OperationRecord): OperationKind | undefined;
+  /** Turns a bug into an error for users, and logs it. */
+  explain(error: unknown): ShoalError;
+}
+
+/** The work of a step. It must be safe to repeat, and must stop when `step.signal` aborts. Its result is stored, so keep that small. */
+export type Work<T> = (step: StepScope) => T | Promise<T>;
+
+export interface StepOptions {
+  /** How long it may go without progress. Its waits and inner steps have their own limits. Default: 15 minutes. */
+  readonly timeoutMs?: number;
+  /** Fails instead of running again after an interruption. Its start is the claim, and is stored first. */
+  readonly isOnce?: boolean;
+  /** Runs to its end once it has started. A cancellation takes effect afterwards. */
+  readonly isUninterruptible?: boolean;
+  /** Stores the result encrypted. */
+  readonly isSecret?: boolean;
+  /** Returns the milliseconds until another attempt, or undefined to fail. Each attempt sends its commands anew. */
+  retry?(error: ShoalError, attempt: number): number | undefined;
+}
+
+/** Where a step is: within which steps, and what stops it. */
+export interface Place {
+  readonly path: StepPath;
+  /** The path with the number of each attempt. It identifies commands and host tasks. */
+  readonly key: string;
+  readonly signal: AbortSignal;
+  readonly isUndo?: boolean;
+}
+
+/** Starts steps: those of an operation, or the inner ones of a step. */
+export class Steps {
+  readonly signal: AbortSignal;
+  protected readonly context: RunContext;
+  protected readonly place: Place;
+  readonly #names = new Set<StepName>();
+
+  constructor(context: RunContext, place: Place) {
+    this.context = context;
+    this.place = place;
+    this.signal = place.signal;
+  }
+
+  /** The operation as it is now. */
+  get record(): SequentialRecord {
+    return this.context.journal.record;
+  }
+
+  /** Runs a step, unless it has ended before. @throws ShoalError its failure, or the cancellation of the operation */
+  step<T>(name: StepName, work: Work<T>, options: StepOptions = {}): Promise<T> {
+    return this.#start(name, work, options, this.signal);
+  }
+
+  /** Runs a step that sends one command, and waits for its operation. */
+  command(name: StepName, command: Command): Promise<void> {
+    return this.step(name, (step) => step.run(command));
+  }
+
+  /** Runs steps side by side, and returns when all have ended. The first failure stops the others, unless `keepsGoing` is set. */
+  async all(
+    steps: readonly (readonly [name: StepName, work: Work<unknown>, options?: StepOptions])[],
+    { keepsGoing = false } = {},
+  ): Promise<void> {
+    const stop = new AbortController();
+    const signal = AbortSignal.any([this.signal, stop.signal]);
+    const errors: unknown[] = [];
+    const onError = (error: unknown) => {
+      errors.push(error);
+      if (!keepsGoing) stop.abort(new ShoalError('cancelled', msg('operations.other-step-failed')));
+    };
+    await Promise.all(
+      steps.map(([name, work, options = {}]) => this.#start(name, work, options, signal).catch(onError)),
+    );
+    this.context.journal.signal.throwIfAborted();
+    const isCause = (error: unknown) => !(error instanceof ShoalError && error.code === 'cancelled');
+    if (errors.length > 0) throw errors.find(isCause) ?? errors[0];
+  }
+
+  /** Tells the user something at the end: as a warning, or as a line of the problem. */
+  note(message: Message): void {
+    const { notes = [] } = this.record;
+    const note = toDetail(message, 1_024);
+    if (notes.every(({ detail }) => detail !== note.detail))
+      this.context.journal.change({ notes: [...notes, note].slice(0, 32) }, 'state');
+  }
+
+  /** Runs work that has a time limit of its own. */
+  protected untimed<T>(work: () => Promise<T>): Promise<T> {
+    return work();
+  }
+
+  async #start<T>(name: StepName, work: Work<T>, options: StepOptions, signal: AbortSignal): Promise<T> {
+    const { journal, cipher } = this.context;
+    if (this.#names.has(name)) throw new Error(`two steps are named "${name}"`);
+    this.#names.add(name);
+    const path = [...this.place.path, name];
+    const { id, steps, problem } = this.record;
+    const purpose = `${id} ${path.join('/')}`;
+    const before = findStep(steps, ...path);
+    if (before?.state === 'done' || before?.state === 'skipped') {
+      const { result } = before;
+      return (result && JSON.parse(options.isSecret ? cipher.decrypt(result, purpose) : result)) as T;
+    }
+    if (before !== undefined && !isActive(before)) throw errorOf({ code: '', detail: '', ...before });
+    if (problem !== undefined && !this.place.isUndo) throw errorOf(problem);
+    if (before === undefined) signal.throwIfAborted();
+    try {
+      if (before !== undefined && options.isOnce)
+        throw new ShoalError('host-unreachable', msg('operations.interrupted', { step: stepTitle(name) }));
+      const { value, summary } = await this.untimed(() => this.#attempts(path, work, options, signal));
+      const json = JSON.stringify(value) as string | undefined;
+      journal.change({ steps: withoutInnerSteps(this.record.steps, path) }, 'state');
+      const result = json && options.isSecret ? cipher.encrypt(json, purpose) : json;
+      this.setState(path, summary?.isSkipped ? 'skipped' : 'done', {
+        claim: undefined,
+        result,
+        ...detailChange(summary?.message),
+      });
+      return value;
+    } catch (thrown) {
+      journal.signal.throwIfAborted();
+      const error = this.context.explain(thrown);
+      const { code, codedMessage } = error;
+      this.setState(path, code === 'cancelled' ? 'cancelled' : 'failed', { code, ...detailChange(codedMessage) });
+      throw error;
+    }
+  }
+
+  async #attempts<T>(path: StepPath, work: Work<T>, options: StepOptions, outer: AbortSignal) {
+    const { journal, clock } = this.context;
+    const { isUndo = false } = this.place;
+    const signal = options.isUninterruptible ? journal.signal : outer;
+    for (;;) {
+      const { attempt = 1, state } = findStep(this.record.steps, ...path) ?? {};
+      if (state === undefined) this.setState(path, 'running', { isUndo: isUndo || undefined });
+      await journal.save();
+      const key = `${this.place.key}/${path.at(-1)}#${attempt}`;
+      const place = { path, key, signal, isUndo };
+      using step = this.context.scopeOf(place, options.timeoutMs ?? TIMEOUT_MS);
+      try {
+        return { value: await work(step), summary: step.summary };
+      } catch (thrown) {
+        const error: unknown = step.signal.reason ?? thrown;
+        const delayMs = error instanceof ShoalError && !signal.aborted ? options.retry?.(error, attempt) : undefined;
+        if (delayMs === undefined) throw error;
+        const detail = detailChange(msg('operations.retrying', { reason: messageOfError(error) }));
+        journal.change({ steps: withoutInnerSteps(this.record.steps, path) }, 'state');
+        this.setState(path, 'waiting', { attempt: attempt + 1, claim: undefined, ...detail });
+        await pause(clock, delayMs, signal);
+        signal.throwIfAborted();
+        this.setState(path, 'running', detailChange(undefined));
+      }
+    }
+  }
+
+  protected setState(path: StepPath, state: StepRecord['state'], change: StepChange = {}): void {
+    const since = timestamp({ nowMs: this.context.clock.nowMs() });
+    this.context.journal.change({ steps: withStep(this.record.steps, path, { state, since, ...change }) }, 'state');
+  }
+}

@@ -1,0 +1,6 @@
+/** The title of each kind of sequential operation. A kind exists once it is listed here. */
+export const operationKinds = {
+  'operation-kinds.database-import': 'import into database {database}',
+  'operation-kinds.database-upgrade': 'upgrade of database {database} to {image}',
+  'operation-kinds.database-remove': 'removal of database {database}',
+} as const;

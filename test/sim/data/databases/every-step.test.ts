@@ -1,0 +1,73 @@
+import { expect } from 'vitest';
+import type { Replacement } from '../../../../agent/storage/volumes/core/database-owners.ts';
+import type { Trial } from '../../../unit/workloads/placement/trial.ts';
+import { begin, deployed } from '../../framework/agent-scenario.ts';
+import type { EveryStepScenario } from '../../framework/every-step.ts';
+import { atEveryStep } from '../../framework/every-step.ts';
+import { context, type Databases, gzipped, onDb, withDatabase } from './scenario.ts';
+
+/** Runs trials on a mesh where each begins with a new database that has rows. */
+const onNewDatabase =
+  (trialOf: (db: Databases) => Trial): EveryStepScenario['run'] =>
+  (play) =>
+    withDatabase((db, mesh) =>
+      play(mesh, async () => {
+        db.failingVolume = '';
+        if (db.record?.volume !== 'db-data-1' || db.record.keptVolumes.length > 0 || db.record.status !== 'ready') {
+          if (db.record !== undefined) await deployed(mesh, 1, { kind: 'database.delete', ...onDb, volumes: true });
+          await mesh.advance(500);
+          await db.create();
+        }
+        db.servers[0]?.files.set('rows', 'old');
+        return trialOf(db);
+      }),
+    )();
+
+/** Checks that one server runs, and that every volume is listed by the database. */
+function expectServing(db: Databases, rows: string, version: string): void {
+  expect(db.record).toMatchObject({ status: 'ready', version });
+  expect([db.servers.length, db.rows]).toEqual([1, rows]);
+  db.expectOnly(...[db.record, ...(db.record?.keptVolumes ?? [])].map((data) => data?.volume ?? '').sort());
+}
+
+atEveryStep('database-upgrade', {
+  run: onNewDatabase((db) => ({
+    start: () => db.upgrade(),
+    check({ state }) {
+      expectServing(db, 'old', state === 'succeeded' ? '18' : '17');
+      expect(db.record?.keptVolumes).toHaveLength(state === 'succeeded' ? 1 : 0);
+    },
+  })),
+});
+
+atEveryStep('database-import', {
+  name: 'an import whose new server fails',
+  run: onNewDatabase((db) => ({
+    async start(via) {
+      const id = await begin(db.mesh, via, { kind: 'database.import', ...onDb });
+      const operation = db.mesh.host(via).platform.operation(id);
+      db.failingVolume = (operation as { input: Replacement }).input.to.volume;
+      const stop = db.mesh.clock.every(500, () => {
+        const { platform } = db.mesh.running[0] ?? {};
+        if (platform?.operation(id)?.finishedAt) stop();
+        else platform?.databases.upload('team', 'db', id, gzipped('new'), context).catch(() => {});
+      });
+      return id;
+    },
+    check({ state, problem }) {
+      expect(state).not.toBe('succeeded');
+      // A user who cancels the return to the old volume is told how to finish it.
+      if (!problem?.detail.includes('could not undo')) expectServing(db, 'old', '17');
+    },
+  })),
+});
+
+atEveryStep('database-remove', {
+  run: onNewDatabase((db) => ({
+    start: (via) => begin(db.mesh, via, { kind: 'database.delete', ...onDb, volumes: true }),
+    check({ state }) {
+      expect([state, db.record, db.servers]).toEqual(['succeeded', undefined, []]);
+      expect(db.mesh.host(1).platform.volumes.list('team')).toEqual([]);
+    },
+  })),
+});
