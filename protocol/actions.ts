@@ -10,6 +10,7 @@ const plainActions = [
   'audit.read',
   'audit.verify',
   'snapshot.export',
+  'operation.retry',
 ] as const;
 
 /** Something that an actor can be allowed to do. Every command kind is an action. */

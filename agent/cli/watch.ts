@@ -1,12 +1,7 @@
 import { exitCodes } from '../../protocol/errors.ts';
 import { rebootDefaults } from '../../protocol/schemas/fleet/reboot.ts';
 import { releaseLimits } from '../../protocol/schemas/fleet/release.ts';
-import {
-  type AppOperation,
-  isAppOperation,
-  type MeshUpgrade,
-  type Operation,
-} from '../../protocol/schemas/foundation/operation.ts';
+import { type AppOperation, isAppOperation, type Operation } from '../../protocol/schemas/foundation/operation.ts';
 import { CliError, exitCodeOf, formatProblem, nextStep } from './cli-error.ts';
 import type { Api } from './client/api.ts';
 import { reconnecting } from './client/reconnect.ts';
@@ -86,11 +81,8 @@ async function follow(
     const operation = message.data;
     show(operation);
     if (operation.state !== 'running') return operation;
-    if (operation.kind === 'mesh-upgrade') {
-      extraWaitMs = releaseLimits.restartMs;
-      throwIfPaused(operation);
-    }
-    if (operation.kind === 'reboot') extraWaitMs = operation.bootTimeoutMs ?? rebootDefaults.bootTimeoutMs;
+    extraWaitMs = downtimeMsOf(operation);
+    throwIfPaused(operation);
     if (mayBeHeld && isHeld(operation)) return operation;
     mayBeHeld ||= untilHeld === 'next' && !isHeld(operation);
   }
@@ -99,9 +91,22 @@ async function follow(
   });
 }
 
-function throwIfPaused({ paused, cancelRequested, steps }: MeshUpgrade): void {
-  if (paused === undefined || cancelRequested === true || steps.some(({ step }) => step === 'restarting')) return;
-  throw new CliError(exitCodes.failed, paused.detail, { next: 'shoal mesh resume   (or: shoal mesh cancel)' });
+/** An operation on the mesh or on a host may restart or reboot the member that sends its updates. */
+function downtimeMsOf(operation: Operation): number {
+  if (operation.subject.type !== 'mesh' && operation.subject.type !== 'host') return 0;
+  const input = 'input' in operation ? operation.input : {};
+  const bootMs = 'bootTimeoutMs' in input ? Number(input.bootTimeoutMs) : rebootDefaults.bootTimeoutMs;
+  return Math.max(releaseLimits.restartMs, bootMs);
+}
+
+/** Stops watching once a paused operation has nothing under way. A rollout shows how to resume it, and is watched further. */
+function throwIfPaused(operation: Operation): void {
+  const { id, kind, paused, cancelRequested, steps } = operation;
+  if (paused === undefined || cancelRequested === true || isAppOperation(operation)) return;
+  const active = steps.filter(({ state }) => state === 'running' || state === 'waiting');
+  if (active.length > 0 && active.every(({ detail }) => detail !== paused.detail)) return;
+  const next = kind === 'mesh-upgrade' ? 'shoal mesh resume   (or: shoal mesh cancel)' : `shoal op show ${id}`;
+  throw new CliError(exitCodes.failed, paused.detail, { next });
 }
 
 const isHeld = (operation: Operation): boolean => isAppOperation(operation) && operation.rollout?.phase === 'holding';
@@ -178,9 +183,10 @@ export function operationError(session: Session, operation: Operation): CliError
   const exitCode = problem.code === 'timeout' ? exitCodes.failed : exitCodeOf(problem.code);
   if (!isAppOperation(operation)) {
     // The problem's detail already names the hosts.
-    return new CliError(exitCode, what, { next: `shoal op show ${operation.id}` });
+    const next = `shoal op ${problem.code === 'unplaceable' ? 'why' : 'show'} ${operation.id}`;
+    return new CliError(exitCode, what, { next: withRetry(next, operation) });
   }
-  const names = hostNames(operation);
+  const names = hostNames(operation.decisions, operation.steps);
   const unlessQuoted = (detail: string) => (problem.detail.includes(detail) ? '' : `: ${printableLine(detail)}`);
   // A replica can fail in the same way several times.
   const failures = new Set(
@@ -204,6 +210,9 @@ export function operationError(session: Session, operation: Operation): CliError
     .join('\n');
   return new CliError(exitCode, message, { lines, next: adviceFor(problem.code, operation) });
 }
+
+const withRetry = (next: string, { id, state, canRetry }: Operation): string =>
+  canRetry && state === 'failed' ? `${next}   (to try again: shoal op retry ${id})` : next;
 
 function adviceFor(code: string, operation: AppOperation): string {
   const name = `${operation.stack}/${operation.app}`;
@@ -232,8 +241,8 @@ function adviceFor(code: string, operation: AppOperation): string {
     case 'superseded':
       return `shoal app show ${name}`;
     case 'timeout':
-      return `shoal op why ${operation.id}`;
+      return withRetry(`shoal op why ${operation.id}`, operation);
     default:
-      return nextStep(code) || `shoal op why ${operation.id}`;
+      return nextStep(code) || withRetry(`shoal op why ${operation.id}`, operation);
   }
 }

@@ -60,10 +60,6 @@ const en = {
   data: 'Data',
   snapshot: 'restic snapshot',
   separate: 'not with its stack',
-  opening: 'Opening the repository',
-  locked: 'Waiting for the lock of another restic',
-  catalog: 'Backing up the catalog and the images',
-  repository: 'Working on the repository',
 };
 
 const zh: typeof en = {
@@ -126,10 +122,6 @@ const zh: typeof en = {
   data: '数据',
   snapshot: 'restic 快照',
   separate: '未与其堆栈同时',
-  opening: '正在打开仓库',
-  locked: '正在等待另一个 restic 释放锁',
-  catalog: '正在备份目录和镜像',
-  repository: '正在处理仓库',
 };
 
 /** Works like `t`, for off-site backups, which are not part of the first load. */

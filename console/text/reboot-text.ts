@@ -23,8 +23,6 @@ const en = {
   move: 'Down while it moves to another host',
   noOutages: 'No app is expected to be down.',
   rebalance: 'The hosts may be unevenly loaded now. Review a rebalance',
-  cancelDescription:
-    'A host that is upgrading or rebooting finishes first. Containers that have moved do not move back.',
   reboot: 'Reboot hosts',
   description:
     'One host at a time is drained, rebooted and uncordoned. The run stops at the first host that does not return.',
@@ -75,7 +73,6 @@ const zh: typeof en = {
   move: '迁移期间中断',
   noOutages: '预计没有应用中断。',
   rebalance: '主机负载可能不均。查看再平衡',
-  cancelDescription: '正在升级或重启的主机会先完成。已迁移的容器不会迁回。',
   reboot: '重启主机',
   description: '逐台排空、重启并恢复调度。遇到未能恢复的主机即停止。',
   review: '查看计划',

@@ -65,7 +65,6 @@ interface Schemas {
   DatabaseLink: Static<typeof import('../schemas/data/database-link.ts').DatabaseLink>;
   DatabaseRequest: Static<typeof import('../schemas/data/database.ts').DatabaseRequest>;
   DatabaseUpgradeRequest: Static<typeof import('../schemas/data/database.ts').DatabaseUpgradeRequest>;
-  Decision: Static<typeof import('../schemas/foundation/operation.ts').Decision>;
   DeployRequest: Static<typeof import('../schemas/workloads/app.ts').DeployRequest>;
   Deployment: Static<typeof import('../schemas/workloads/app.ts').Deployment>;
   DeploymentPlan: Static<typeof import('../schemas/workloads/plan.ts').DeploymentPlan>;
@@ -150,6 +149,7 @@ interface Schemas {
   OidcStart: Static<typeof import('../schemas/foundation/user.ts').OidcStart>;
   OldCopyConversion: Static<typeof import('../schemas/storage/standby.ts').OldCopyConversion>;
   Operation: Static<typeof import('../schemas/foundation/operation.ts').Operation>;
+  OperationDecision: Static<typeof import('../schemas/foundation/operation.ts').OperationDecision>;
   OwnerChange: Static<typeof import('../schemas/tenancy/team-requests.ts').OwnerChange>;
   Ownership: Static<typeof import('../schemas/tenancy/team.ts').Ownership>;
   PasswordChange: Static<typeof import('../schemas/foundation/user.ts').PasswordChange>;
@@ -1177,9 +1177,9 @@ export interface RouteTypes {
     item: Schemas['Database'];
   };
   listDecisions: {
-    request: { params: { operation: string | number }; query?: never; body?: never };
-    response: { items: Array<Schemas['Decision']>; nextCursor?: string };
-    item: Schemas['Decision'];
+    request: { params: { operation: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['OperationDecision']>; nextCursor?: string };
+    item: Schemas['OperationDecision'];
   };
   listDeployments: {
     request: { params: { stack: string | number; app: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
@@ -1646,6 +1646,10 @@ export interface RouteTypes {
   retireImageBucket: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['BucketStatus'];
+  };
+  retryOperation: {
+    request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
   };
   revokeAccessToken: {
     request: { params: { accessToken: string | number }; query?: never; body?: never };
@@ -2267,6 +2271,7 @@ export const routes = {
   resumeMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/resume', hasBody: true, hasIdempotencyKey: true },
   resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasIdempotencyKey: true },
   retireImageBucket: { method: 'DELETE', path: '/v1/image-bucket' },
+  retryOperation: { method: 'POST', path: '/v1/operations/{operation}/retry', hasBody: true, hasIdempotencyKey: true },
   revokeAccessToken: { method: 'DELETE', path: '/v1/access-tokens/{accessToken}' },
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
   revokeInvitation: { method: 'DELETE', path: '/v1/invitations/{invitation}' },

@@ -40,6 +40,8 @@ export const databases = {
   'databases.event-dump-failed': 'A dump of database {database} broke off: {reason}',
   'databases.event-import': 'An import into database {database} was started',
   'databases.event-upgrade': 'An upgrade of database {database} was started',
+  'databases.send-dump-again':
+    'An import cannot be retried, because Shoal does not keep the dump. Send it again with `shoal db import`.',
   'databases.waiting-for-dump': 'waiting for the dump',
   'databases.waiting-for-server': 'waiting until {database} accepts queries',
   'databases.waiting-for-deletion': 'waiting until the app of {database} is gone',

@@ -4,6 +4,12 @@ export const operations = {
   'operations.locked': 'Operation {id} ({title}) is still running. Wait for it with `shoal op watch {id}`.',
   'operations.committed':
     'Operation {id} has passed the point from which it cannot be undone, so it cannot be cancelled. Wait for it with `shoal op watch {id}`.',
+  'operations.not-failed':
+    'Only an operation that has failed or was cancelled can be retried. See `shoal op show {id}`.',
+  'operations.no-retry': 'Operation {id} cannot be retried. Repeat the command that started it.',
+  'operations.subject-changed':
+    'Operation {id} cannot be retried, because what it worked on has been deleted or replaced. Repeat the command that started it.',
+  'operations.named': '{name}',
   'operations.event-cancel': 'Operation {id} is being cancelled',
   'operations.timed-out': 'Timed out after {duration}: {what}',
   'operations.no-progress': 'Step "{step}" made no progress for {duration}.',

@@ -21,7 +21,6 @@ export const stackSnapshots = {
   'stack-snapshots.host-returned':
     'Volume "{volume}" is available on {host}, but the restore had chosen another host. Start the restore again.',
   'stack-snapshots.repeated': 'The restore names volume "{volume}" more than once.',
-  'stack-snapshots.already-switched': 'Operation {id} has already switched the volumes, and cannot be cancelled.',
   'stack-snapshots.is-part':
     'Operation {id} is a part of operation {parent}. Cancel that one: shoal op cancel {parent}',
   'stack-snapshots.is-member':
@@ -52,6 +51,9 @@ export const stackSnapshots = {
     'The data is from revision {revision}, which the stack no longer has. Deploy the code that matches it.',
   'stack-snapshots.before-first-revision':
     'The data is from before the first successful deploy, and may not match the code that runs now.',
+  'stack-snapshots.step-part': 'volume {volumes}',
+  'stack-snapshots.paused-for': 'paused for {seconds} s',
+  'stack-snapshots.stopped-for': 'stopped for {seconds} s',
   'stack-snapshots.operation-snapshot': 'snapshot of stack {stack}',
   'stack-snapshots.operation-restore': 'restore of stack {stack}',
   'stack-snapshots.event-requested': 'Snapshot of stack {stack} requested',

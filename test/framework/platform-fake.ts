@@ -10,6 +10,7 @@ import { type EventFilter, matchesEvent } from '../../agent/foundation/events/ev
 import type { ReadinessStatus } from '../../agent/foundation/hosts/api.ts';
 import { tokenView } from '../../agent/foundation/hosts/core/tokens.ts';
 import { systemClock } from '../../agent/foundation/lib/system-clock.ts';
+import { showSteps } from '../../agent/foundation/operations/core/steps.ts';
 import { createUsersApi } from '../../agent/foundation/users/api.ts';
 import { composeImageOperation, type ObservedHost } from '../../agent/images/registry/core/image-operation-view.ts';
 import { mergeTraffic } from '../../agent/inspection/metrics/core/traffic-history.ts';
@@ -22,6 +23,7 @@ import type { NetworkApp } from '../../agent/traffic/network/core/network-state.
 import { createNetworkApi } from '../../agent/traffic/network/create-api.ts';
 import { composeMoves } from '../../agent/workloads/apps/core/moves/compose-moves.ts';
 import { composeOperation } from '../../agent/workloads/apps/core/operation-view.ts';
+import { retryCommand } from '../../agent/workloads/apps/core/operations.ts';
 import { readStackDefaults } from '../../agent/workloads/apps/core/stacks.ts';
 import { diffVersions } from '../../agent/workloads/apps/core/version-diff.ts';
 import { fileRecords, runRecords } from '../../agent/workloads/apps/records.ts';
@@ -29,7 +31,8 @@ import { listSecrets } from '../../agent/workloads/secrets/core/secrets.ts';
 import type { Digest } from '../../protocol/digest.ts';
 import { ShoalError } from '../../protocol/errors.ts';
 import type { HostId, MeshId, OperationId } from '../../protocol/ids.ts';
-import { msg, verbatim } from '../../protocol/messages/message.ts';
+import { msg, toDetail, verbatim } from '../../protocol/messages/message.ts';
+import { operationName } from '../../protocol/operation-messages.ts';
 import type { Command, CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Cluster } from '../../protocol/schemas/foundation/cluster.ts';
 import type { CredentialRecord } from '../../protocol/schemas/foundation/credential.ts';
@@ -47,6 +50,7 @@ import {
   isStackOperation,
   isVolumeOperation,
   type Move,
+  type Operation,
   type OperationRecord,
   type VolumeOperation,
   type VolumeOperationRecord,
@@ -496,17 +500,33 @@ export class FakePlatform implements Platform {
     const stack = operation && 'stack' in operation ? operation.stack : undefined;
     return { kind: 'operation.cancel', operationId: id as OperationId, stewardKey: id, ...(stack && { stack }) };
   };
+  retryOf = async (id: string): Promise<Command> => {
+    const record = this.world.get<OperationRecord>(`operations/${id}`);
+    const command = record && isAppOperation(record) ? retryCommand(this.world, record) : undefined;
+    if (command === undefined) throw new ShoalError('conflict', msg('operations.no-retry', { id }));
+    return command;
+  };
   operations = ({ app }: { readonly app?: string } = {}) =>
     this.#list<OperationRecord>('operations/')
       .filter(({ item }) => app === undefined || ('app' in item && item.app === app))
-      .map(({ item }) => {
+      .map(({ item }): Operation => {
         if (isImageOperation(item)) return composeImageOperation(item, (hostId) => this.#seen(hostId));
         if (isAppOperation(item))
           return composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) });
         if (isVolumeOperation(item)) return this.#volumeOperation(item);
-        if (isStackDataOperation(item)) return { ...item, steps: [], done: 0, total: item.parts.length };
-        if (isBackupOperation(item)) return { ...item, done: 0, active: [] };
-        if (isSequential(item)) return { ...item, steps: [], done: 0, total: 1 };
+        const named = { title: toDetail(operationName(item)), steps: [], done: 0 };
+        if (isStackDataOperation(item))
+          return { ...item, ...named, subject: { type: 'stack' }, total: item.parts.length };
+        if (isBackupOperation(item))
+          return { ...item, ...named, subject: { type: 'backup-target', name: item.target } };
+        if (isSequential(item))
+          return {
+            ...item,
+            ...named,
+            steps: showSteps(item, [], (id) => this.host(id)?.name ?? id),
+            ...(item.notes && { warnings: item.notes }),
+            total: 1,
+          };
         if (item.kind === 'mesh-upgrade' || item.kind === 'reboot')
           return { ...item, done: 0, total: item.steps.length };
         if (isStackOperation(item)) {
@@ -521,7 +541,8 @@ export class FakePlatform implements Platform {
           nowMs: 0,
           nameOf: (hostId) => hostId,
         });
-      });
+      })
+      .map((operation): Operation => ({ ...operation, canCancel: operation.state === 'running' }));
   /** The addresses of the apps with their endpoints, by `stack/app`. */
   readonly liveApps = new Map<string, NetworkApp>();
   readonly networkChecks: NetworkCheck[] = [];

@@ -108,6 +108,7 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
     'finishRestore',
     'resumeRestore',
   ],
+  'It sends the command of another action': ['retryOperation'],
   'It is the last step of removeHost': ['evictMember'],
   'It needs a second build of the agent. See test/upgrade': [
     'addRelease',

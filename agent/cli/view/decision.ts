@@ -1,10 +1,5 @@
-import type {
-  AppOperation,
-  Decision,
-  OfferView,
-  Refusal,
-  SkippedHost,
-} from '../../../protocol/schemas/foundation/operation.ts';
+import type { Decision, OfferView, Refusal, SkippedHost } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
 import { count, formatBytes, printableLine } from './format.ts';
 import type { Paint } from './paint.ts';
 import { type Column, tableLines } from './table.ts';
@@ -77,16 +72,10 @@ export function decisionLines(decision: Decision, names: ReadonlyMap<string, str
 const section = (title: string, size: number, lines: readonly string[]): string[] =>
   size === 0 ? [] : ['', title, ...lines];
 
-/** Maps host ids to the names that appear in an operation. */
-export function hostNames(operation: AppOperation): Map<string, string> {
-  const names = new Map<string, string>();
-  for (const decision of operation.decisions) {
-    for (const { hostId, hostName } of [...decision.offers, ...decision.refusals]) names.set(hostId, hostName);
-  }
-  for (const { hostId, hostName } of operation.steps) {
-    if (hostId !== undefined && hostName !== undefined) names.set(hostId, hostName);
-  }
-  return names;
+/** Maps host ids to the names that appear in auctions and steps. */
+export function hostNames(decisions: readonly Decision[], steps: readonly Step[]): Map<string, string> {
+  const named = [...decisions.flatMap(({ offers, refusals }) => [...offers, ...refusals]), ...steps];
+  return new Map(named.flatMap(({ hostId, hostName }) => (hostId && hostName ? [[hostId, hostName] as const] : [])));
 }
 
 /** Names a host that a global app skips, and the reason. */

@@ -1,31 +1,11 @@
-import {
-  type AppOperation,
-  type BackupOperation,
-  isBackupOperation,
-  isImageOperation,
-  isMoveOperation,
-  isSequential,
-  isStackDataOperation,
-  isStackOperation,
-  isVolumeOperation,
-  type MeshUpgrade,
-  type Operation,
-  type OperationStep,
-  type RebootOperation,
-  type SequentialOperation,
-  type StackDataOperation,
-  type StackOperation,
-  type VolumeOperation,
-} from '../../../protocol/schemas/foundation/operation.ts';
-import { backupOperationTitle, backupStepText } from './backups.ts';
-import { count, formatAge, formatBytes, printableLine } from './format.ts';
-import { IMAGE_URGENCY, imageOperationTitle, imageStepLines } from './image-steps.ts';
-import { blobsLine, dnsLine, MOVE_URGENCY, moveOperationTitle, moveStepLines } from './move-steps.ts';
-import { type Paint, toneOf } from './paint.ts';
-import { amount, bar, sources } from './progress.ts';
-import { rebootStepText } from './reboots.ts';
-import { APP_URGENCY, appProgress, stackOperationTitle } from './stacks.ts';
-import { volumeOperationTitle, volumeStepText } from './volumes.ts';
+import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
+import type { StepRow } from '../../../protocol/step-rows.ts';
+import { holdOf, mostUrgent, stepRows, urgentFirst } from '../../../protocol/step-rows.ts';
+import { formatAge, printableLine } from './format.ts';
+import { amountOf, hostsOf, noteLines, stepText, titleOfStep, wordOf } from './operation-text.ts';
+import type { Paint, Tone } from './paint.ts';
+import { bar } from './progress.ts';
 
 /** The inputs of a frame of the live view, other than the operation. */
 export interface FrameContext {
@@ -36,240 +16,83 @@ export interface FrameContext {
   readonly isUnicode: boolean;
 }
 
-type Step = OperationStep['step'];
-type OperationWithSteps = Exclude<
-  Operation,
-  | VolumeOperation
-  | StackOperation
-  | StackDataOperation
-  | MeshUpgrade
-  | RebootOperation
-  | BackupOperation
-  | SequentialOperation
->;
-
-const MARKS: Readonly<Record<Step, readonly [unicode: string, ascii: string]>> = {
-  waiting: ['·', '.'],
-  auction: ['·', '.'],
-  reserved: ['○', 'o'],
-  pulling: ['◔', '~'],
-  created: ['◑', '~'],
-  started: ['◕', '~'],
-  healthy: ['●', '*'],
-  backoff: ['↻', '!'],
-  failed: ['✗', 'x'],
-  removing: ['◌', '-'],
-  removed: ['–', '-'],
+const LOOKS: Readonly<Record<Step['state'], readonly [tone: Tone, unicode: string, ascii: string]>> = {
+  pending: ['plain', '·', '.'],
+  running: ['busy', '◑', '~'],
+  waiting: ['busy', '○', 'o'],
+  done: ['good', '●', '*'],
+  skipped: ['dim', '–', '-'],
+  failed: ['bad', '✗', 'x'],
+  cancelled: ['dim', '–', '-'],
 };
-/** The order in which steps are kept when not all of them fit on the screen. */
-const URGENCY: readonly Step[] = [
-  'failed',
-  'backoff',
-  'auction',
-  'reserved',
-  'pulling',
-  'created',
-  'started',
-  'removing',
-  'waiting',
-  'healthy',
-  'removed',
-];
 
 /** Returns a title such as `deploy shop/web v3, 5 replicas in default`. */
-export function operationTitle(operation: Operation): string {
-  if (isImageOperation(operation)) return imageOperationTitle(operation);
-  if (isMoveOperation(operation)) return moveOperationTitle(operation);
-  if (isVolumeOperation(operation)) return volumeOperationTitle(operation);
-  if (isStackDataOperation(operation)) return `${operation.kind.replace('-', ' ')} ${operation.stack}`;
-  if (isBackupOperation(operation)) return backupOperationTitle(operation);
-  if (isSequential(operation)) return operation.title.detail;
-  if (isStackOperation(operation)) return stackOperationTitle(operation);
-  if (operation.kind === 'mesh-upgrade') return `upgrade mesh to ${operation.release}`;
-  if (operation.kind === 'reboot') return 'rolling reboot';
-  const version = operation.version === undefined ? '' : ` v${operation.version}`;
-  const isJob = operation.runId !== undefined;
-  const counted = operation.replicas === undefined || isJob ? '' : `, ${count(operation.replicas, 'replica')}`;
-  // Only operations on global apps have `skipped`.
-  const replicas = operation.skipped === undefined ? counted : ', one replica per host';
-  const cluster = operation.cluster === undefined ? '' : ` in ${operation.cluster}`;
-  return `${operation.kind} ${operation.stack}/${operation.app}${version}${replicas}${cluster}`;
-}
+export const operationTitle = ({ title }: Operation): string => printableLine(title.detail);
 
-/** Renders one frame of an operation's live view: a title, one line per replica or host, and a summary. */
+/** Renders one frame of the live view of any operation: a title, one line per step, and a summary. */
 export function operationFrame(operation: Operation, context: FrameContext): string[] {
-  const { paint, nowMs } = context;
+  const { paint, nowMs, height } = context;
   const age = formatAge(operation.createdAt, Date.parse(operation.finishedAt ?? '') || nowMs);
-  const title = `${paint('strong', operationTitle(operation))}  ${paint('dim', `${operation.id}  ${age}`)}`;
-  if (isVolumeOperation(operation)) return [title, `  ${volumeStepText(operation, context)}`];
-  if (isStackDataOperation(operation))
-    return [
-      title,
-      ...operation.steps.slice(0, Math.max(1, context.height - 2)).map((step) => `  ${volumeStepText(step, context)}`),
-    ];
-  if (isBackupOperation(operation)) return [title, `  ${backupStepText(operation)}`];
-  if (isSequential(operation)) return [title];
-  if (isStackOperation(operation)) return [title, ...appLines(operation, context)];
-  if (operation.kind === 'mesh-upgrade') return [title, ...upgradeLines(operation, context)];
-  if (operation.kind === 'reboot') {
-    const urgency = [
-      'failed',
-      'draining',
-      'upgrading',
-      'rebooting',
-      'recovering',
-      'uncordoning',
-      'skipped',
-      'waiting',
-      'done',
-    ] as const;
-    const shown = mostUrgent(operation.steps, urgency, Math.max(1, context.height - 2));
-    return [
-      title,
-      ...shown.map((step) => `  ${rebootStepText(step, operation)}`),
-      `${operation.done}/${operation.total} done`,
-    ];
-  }
-  const moves = ((isMoveOperation(operation) && operation.volumeMoves) || []).map((move) => ({
-    move,
-    step: move.state,
-  }));
-  const shownMoves = mostUrgent(moves, ['running', 'failed', 'cancelled', 'succeeded'], Math.ceil(context.height / 3));
-  const lines = [
-    ...stepLines(operation, context, Math.max(1, context.height - 3 - shownMoves.length)),
-    ...shownMoves.map(({ move }) => `  ${volumeStepText(move, context)}`),
-  ];
-  const hidden = operation.steps.length + moves.length - lines.length;
+  const rows = stepRows(operation);
+  const notesBeside = (steps: readonly StepRow[]) => noteLines(operation, steps, (hold) => holdText(hold, nowMs));
+  const shown = mostUrgent(rows, Math.max(1, height - 3 - notesBeside([]).length));
   return [
-    title,
-    ...lines,
-    ...noteLines(operation, paint),
-    ...(hidden > 0 ? [paint('dim', `  and ${hidden} more`)] : []),
+    `${paint('strong', operationTitle(operation))}  ${paint('dim', `${operation.id}  ${age}`)}`,
+    ...rowLines(shown, context),
+    ...notesBeside(shown).map((line) => `  ${paint('dim', line)}`),
+    ...(shown.length < rows.length ? [paint('dim', `  and ${rows.length - shown.length} more`)] : []),
     `${operation.done}/${operation.total} done${summary(operation)}`,
   ];
 }
 
-function upgradeLines({ steps, done, total }: MeshUpgrade, { height, paint }: FrameContext): string[] {
-  const shown = mostUrgent(
-    steps,
-    ['failed', 'restarting', 'downloading', 'skipped', 'waiting', 'done'],
-    Math.max(1, height - 2),
+function rowLines(rows: readonly StepRow[], context: FrameContext): string[] {
+  const titleOf = (row: StepRow) => '  '.repeat(row.depth) + titleOfStep(row);
+  const [titleWidth = 0, hostWidth = 0, wordWidth = 0] = [titleOf, hostsOf, wordOf].map((cell) =>
+    Math.max(0, ...rows.map((row) => cell(row).length)),
   );
-  const width = Math.max(0, ...shown.map(({ hostName }) => hostName.length));
+  return rows.map((row, index) => {
+    const [tone, unicode, ascii] = LOOKS[row.state];
+    const inner = (rows[index + 1]?.depth ?? 0) > row.depth ? rows.slice(index + 1) : undefined;
+    const cells = [
+      titleOf(row).padEnd(titleWidth),
+      hostsOf(row).padEnd(hostWidth),
+      context.paint(tone, `${context.isUnicode ? unicode : ascii} ${wordOf(row).padEnd(wordWidth)}`),
+      progressOf(row, context),
+      ...remarksOf(row, inner, context).map((remark) => context.paint('dim', remark)),
+    ];
+    return `  ${cells.filter(Boolean).join('  ')}`.trimEnd();
+  });
+}
+
+function progressOf(row: StepRow, { isUnicode }: FrameContext): string {
+  const { child, state, bytes = 0, totalBytes = 0 } = row;
+  if (child !== undefined && child.total > 1) return `${child.done}/${child.total}`;
+  const hasBar = state === 'running' && totalBytes > 0;
+  return (hasBar ? `${bar({ bytes, totalBytes }, isUnicode)} ` : '') + amountOf(row);
+}
+
+/** @param inner the rows from its first inner one on, if that is shown. Otherwise the row itself says what its child is doing. */
+function remarksOf(row: StepRow, inner: readonly StepRow[] | undefined, { nowMs, height }: FrameContext): string[] {
+  const { child, state, since, attempt, detail, operationIds = [] } = row;
+  const hold = child && holdOf(child, inner ?? []);
+  const busy = inner || hold ? undefined : child?.steps.findLast((step) => step.state === 'running');
   return [
-    ...shown.map(({ hostName, step }) => `  ${printableLine(hostName).padEnd(width)}  ${paint(toneOf(step), step)}`),
-    `${done}/${total} done`,
-  ];
+    attempt && `attempt ${attempt}`,
+    detail && (state === 'waiting' ? holdText({ detail, ...(since && { since }) }, nowMs) : printableLine(detail)),
+    hold && holdText(hold, nowMs),
+    busy && stepText(busy),
+    // `op show` has no limit on its lines, and names the children so that users can look at them.
+    !Number.isFinite(height) && operationIds.join(' '),
+  ].flatMap((remark) => remark || []);
 }
 
-function appLines(
-  { apps, done, total, state, phase, activity }: StackOperation,
-  { height, paint }: FrameContext,
-): string[] {
-  const steps = apps.map((app) => ({ ...app, step: app.state }));
-  const shown = mostUrgent(steps, APP_URGENCY, Math.max(1, height - 3));
-  const width = Math.max(0, ...shown.map(({ name }) => name.length));
-  return [
-    ...shown.map((app) => `  ${app.name.padEnd(width)}  ${appProgress(app, paint)}`),
-    ...(shown.length < steps.length ? [paint('dim', `  and ${steps.length - shown.length} more`)] : []),
-    `${done}/${total} done${state === 'running' ? `, ${activity ? printableLine(activity.detail) : phase}` : ''}`,
-  ];
-}
+/** Says for what something waits, and for how long it has. */
+export const holdText = ({ detail, since }: { readonly detail: string; readonly since?: string }, nowMs: number) =>
+  printableLine(detail) + (since === undefined ? '' : ` (for ${formatAge(since, nowMs)})`);
 
-function stepLines(operation: OperationWithSteps, context: FrameContext, maxLines: number): string[] {
-  if (isImageOperation(operation)) {
-    return imageStepLines(mostUrgent([...operation.steps].sort(byHost), IMAGE_URGENCY, maxLines), context);
-  }
-  if (isMoveOperation(operation)) return moveStepLines(mostUrgent(operation.steps, MOVE_URGENCY, maxLines), context);
-  // The error of a failed operation follows the frame, and reports the causes.
-  const causes = new Set(operation.state === 'failed' ? operation.failures.map(({ detail }) => detail) : []);
-  const steps = operation.steps.map(({ detail, ...step }) =>
-    detail === undefined || causes.has(detail) ? step : { ...step, detail },
-  );
-  return replicaLines({ ...operation, steps }, context, maxLines);
-}
-
-/** Returns the notes that appear below the steps. */
-function noteLines(operation: OperationWithSteps, paint: Paint): string[] {
-  if (isImageOperation(operation)) return [];
-  if (isMoveOperation(operation)) return [blobsLine(operation) ?? [], dnsLine(operation) ?? []].flat();
-  return rolloutLines(operation).map((line) => `  ${paint('dim', line)}`);
-}
-
-/** Describes a rollout's progress and what it is waiting for. */
-export function rolloutLines({ rollout, replicas, stack, app }: AppOperation): string[] {
-  if (rollout === undefined) return [];
-  const { phase, open, proven, from, to, paused, stopFirst, reverting } = rollout;
-  const name = `${stack}/${app}`;
-  return [
-    `${phase}: v${from.version} -> v${to}, ${open} of ${replicas ?? open} replicas updated or updating, ${proven} healthy`,
-    ...(stopFirst === undefined ? [] : [`old containers stop first: ${printableLine(stopFirst)}`]),
-    ...(reverting === undefined ? [] : [`rolling back: ${printableLine(reverting.detail)}`]),
-    ...(paused === undefined
-      ? []
-      : [
-          `paused (${paused.by}): ${printableLine(paused.detail)}`,
-          `to resume: shoal rollout resume ${name}; to roll back: shoal rollout abort ${name}`,
-        ]),
-    ...(phase === 'holding'
-      ? [`on hold; to proceed: shoal rollout continue ${name}; to roll back: shoal rollout abort ${name}`]
-      : []),
-  ];
-}
-
-function replicaLines(operation: AppOperation, context: FrameContext, maxLines: number): string[] {
-  const steps = [...operation.steps].sort((a, b) => a.replica - b.replica || urgency(a) - urgency(b));
-  const shown = mostUrgent(steps, URGENCY, maxLines);
-  const hostWidth = Math.max(1, ...shown.map((step) => (step.hostName ?? '').length));
-  const replicaWidth = String(Math.max(0, ...shown.map((step) => step.replica))).length;
-  return shown.map((step) => stepLine(step, { ...context, hostWidth, replicaWidth }));
-}
-
-interface LineContext extends FrameContext {
-  readonly hostWidth: number;
-  readonly replicaWidth: number;
-}
-
-function stepLine(step: OperationStep, context: LineContext): string {
-  const { paint, hostWidth, replicaWidth } = context;
-  const mark = MARKS[step.step]?.[context.isUnicode ? 0 : 1] ?? '?';
-  const host = (step.hostName ?? '-').padEnd(hostWidth);
-  const state = paint(toneOf(step.step), `${mark} ${step.step.padEnd(8)}`);
-  return `  ${String(step.replica).padStart(replicaWidth)}  ${host}  ${state}${progress(step, context)}`.trimEnd();
-}
-
-function progress(step: OperationStep, { isUnicode, paint }: FrameContext): string {
-  const detail = step.detail === undefined ? '' : `  ${paint('dim', printableLine(step.detail))}`;
-  if (step.step !== 'pulling' || step.pull === undefined) return detail;
-  const { bytes, totalBytes } = step.pull;
-  if (totalBytes === 0) return `  ${formatBytes(bytes)}${sources(step.pull)}${detail}`;
-  return `  ${bar(step.pull, isUnicode)} ${amount(step.pull)}${sources(step.pull)}${detail}`;
-}
-
-const urgency = ({ step }: OperationStep): number => URGENCY.indexOf(step);
-const byHost = (a: { hostName: string }, b: { hostName: string }): number =>
-  a.hostName.localeCompare(b.hostName, 'en', { numeric: true });
-
-/** Selects the most urgent steps that fit in `maxLines`, and keeps their original order. */
-function mostUrgent<S extends { readonly step: string }>(
-  steps: readonly S[],
-  order: readonly S['step'][],
-  maxLines: number,
-): readonly S[] {
-  if (steps.length <= maxLines) return steps;
-  const first = [...steps].sort((a, b) => order.indexOf(a.step) - order.indexOf(b.step)).slice(0, maxLines);
-  const kept = new Set(first);
-  return steps.filter((step) => kept.has(step));
-}
-
-function summary(operation: OperationWithSteps): string {
-  const order: readonly string[] = isImageOperation(operation)
-    ? IMAGE_URGENCY
-    : isMoveOperation(operation)
-      ? MOVE_URGENCY
-      : URGENCY;
-  const counts = new Map<string, number>();
-  for (const { step } of operation.steps) counts.set(step, (counts.get(step) ?? 0) + 1);
-  const parts = order.flatMap((step) => (counts.has(step) ? [`${counts.get(step)} ${step}`] : []));
+function summary({ steps }: Operation): string {
+  const own = steps.filter(({ depth }) => depth === 0);
+  const sorted = own.sort((a, b) => urgentFirst.indexOf(a.state) - urgentFirst.indexOf(b.state));
+  const parts = [...Map.groupBy(sorted, wordOf)].map(([word, { length }]) => `${length} ${word}`);
   return parts.length < 2 ? '' : `: ${parts.join(', ')}`;
 }

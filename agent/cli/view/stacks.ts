@@ -1,37 +1,6 @@
-import type { StackOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Stack, StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
-import { printableLine } from './format.ts';
-import { type Paint, toneOf } from './paint.ts';
+import type { Paint } from './paint.ts';
 import { fieldLines, tableLines } from './table.ts';
-
-type Step = StackOperation['apps'][number];
-
-/** The order in which apps are kept when not all of them fit on the screen. */
-export const APP_URGENCY: readonly Step['state'][] = ['failed', 'reverting', 'running', 'waiting', 'reverted', 'done'];
-
-const VERBS: Readonly<Record<Step['change'], readonly [running: string, done: string]>> = {
-  create: ['creating', 'created'],
-  update: ['updating', 'updated'],
-  recreate: ['recreating', 'recreated'],
-  unchanged: ['checking', 'unchanged'],
-  remove: ['removing', 'removed'],
-};
-
-/** Returns a title such as `deploy stack shop`. */
-export const stackOperationTitle = ({ kind, stack }: StackOperation): string =>
-  kind === 'stack-fork' ? `create fork ${stack}` : `${kind.replace('stack-', '')} stack ${stack}`;
-
-/** Returns an app's progress, such as `updating 1/3`. */
-export function appProgress(
-  { state, change, done = 0, total = 0, detail, releaseCommandOf }: Step,
-  paint: Paint = (_, text) => text,
-): string {
-  const verbs = releaseCommandOf === undefined ? VERBS[change] : (['running', 'succeeded'] as const);
-  const word = state === 'running' || state === 'done' ? verbs[state === 'done' ? 1 : 0] : state;
-  const isBusy = state === 'running' || state === 'reverting';
-  const steps = isBusy && total > 1 ? ` ${done}/${total}` : '';
-  return `${paint(isBusy ? 'busy' : toneOf(state), word)}${steps}${detail ? `  ${paint('dim', printableLine(detail))}` : ''}`;
-}
 
 export const shortImage = ({ image }: { readonly image: string }): string =>
   image.replace(/(@sha256:\w{12})\w+$/, '$1');

@@ -1,3 +1,4 @@
+import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
@@ -14,6 +15,13 @@ import type { DatabasesDeps } from './deps.ts';
 export const removeDatabase = (deps: DatabasesDeps): OperationKind =>
   defineOperation(databaseRemoval, {
     stewardKey: ({ stack = '' }) => stewardKeyOf(stack),
+    retry({ id, stack = '', createdAt, input: { database, volumes = [] } }) {
+      // A database that was created again under this name must keep its data.
+      const parts = [readDatabase(deps.records, stack, database), readApp(deps.records, stack, database)];
+      if (parts.some((part) => part !== undefined && part.createdAt > createdAt))
+        throw new ShoalError('conflict', msg('operations.subject-changed', { id }));
+      return { kind: 'database.delete', stack, database, ...(volumes.length > 0 && { volumes: true }) };
+    },
     async run(op) {
       const { records } = deps;
       const { stack } = op;

@@ -23,6 +23,7 @@ import { databaseImport, databaseUpgrade, readDatabase } from '../../storage/vol
 import { canFailOverAutomatically } from '../../storage/volumes/core/standby-copies.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
+import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { Server } from './container-tasks.ts';
 import { databaseWrite, dataOf, deployedVersionOf, fullNameOf, keptVolumesOf } from './core/databases.ts';
@@ -54,6 +55,10 @@ export function upgradeDatabase(deps: DatabasesDeps): OperationKind {
   });
   return defineOperation(databaseUpgrade, {
     ...onSteward,
+    async retry({ stack = '', input: { database, to } }, { actor, signal }) {
+      const command = { kind: 'database.upgrade', stack, database, image: to.image } as const;
+      return { ...command, ...(await resolveSpec(deps.platform, command, { actor, stack, signal })) };
+    },
     async run(op) {
       const replacer = new DataReplacer(deps, op);
       const { database, from, to } = op.input;
@@ -83,6 +88,10 @@ export function upgradeDatabase(deps: DatabasesDeps): OperationKind {
 export const importDatabase = (deps: DatabasesDeps): OperationKind =>
   defineOperation(databaseImport, {
     ...onSteward,
+    canRetry: () => false,
+    retry() {
+      throw new ShoalError('conflict', msg('databases.send-dump-again'));
+    },
     async run(op) {
       const replacer = new DataReplacer(deps, op);
       const { id } = op.record;

@@ -6,6 +6,7 @@ import type { MachineRecord, PoolRecord } from '../../../protocol/schemas/fleet/
 import type { CreatedToken, Token } from '../../../protocol/schemas/foundation/join-token.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { tokenRecords } from '../../foundation/hosts/records.ts';
+import { drainCancellation } from '../../workloads/apps/core/drains.ts';
 import type { Step } from './core/next-step.ts';
 import { hostSettingsOf, POOL_DEFAULTS } from './core/pools.ts';
 import { userDataOf } from './core/user-data.ts';
@@ -91,7 +92,7 @@ export class MachineActions {
         const { hostId } = step;
         const operationId = this.#deps.view.host(hostId)?.drainedBy;
         await this.run(
-          operationId ? { kind: 'drain.cancel', hostId, operationId } : { kind: 'host.set', hostId, cordoned: false },
+          operationId ? drainCancellation(hostId, operationId) : { kind: 'host.set', hostId, cordoned: false },
         );
         break;
       }

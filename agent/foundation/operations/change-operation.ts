@@ -1,9 +1,9 @@
+import { endEvent } from '../../../protocol/operation-messages.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Write } from '../catalog/core/verdict.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { Steward } from '../catalog/steward.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
-import { endEvent } from './core/messages.ts';
 
 type Events = Pick<EventRecorder, 'record'>;
 

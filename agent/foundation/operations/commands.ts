@@ -4,7 +4,7 @@ import { defineCommand } from '../catalog/core/command.ts';
 import type { CatalogView, Verdict } from '../catalog/core/verdict.ts';
 import { refuse } from '../catalog/core/verdict.ts';
 import { operationRecords } from '../catalog/records.ts';
-import { readOperation, requestCancel } from './core/lifecycle.ts';
+import { alreadyEnded, canCancel, readOperation, requestCancel } from './core/lifecycle.ts';
 import { stackOf } from './core/locks.ts';
 
 /**
@@ -13,11 +13,15 @@ import { stackOf } from './core/locks.ts';
  */
 function cancel({ operationId: id, stack, hostId }: CommandOf<'operation.cancel'>, view: CatalogView): Verdict {
   const operation = readOperation(view, id);
-  const isOfHost = hostId === undefined || (operation?.kind === 'drain' && operation.hostId === hostId);
+  const isOfHost = hostId === undefined || (operation && 'hostId' in operation && operation.hostId === hostId);
   if (operation === undefined || stackOf(operation) !== stack || !isOfHost)
     return refuse('not-found', msg('operations.not-found', { id }));
-  if (operation.state === 'running' && operation.isCommitted && operation.problem === undefined)
+  if (operation.state === 'running' && !canCancel(operation))
     return refuse('conflict', msg('operations.committed', { id }));
+  if (operation.state === 'succeeded' && 'app' in operation) {
+    const sentences = [alreadyEnded(id, operation.state), msg('apps.deploy-or-scale-instead')];
+    return refuse('conflict', msg('common.sentences', { sentences }));
+  }
   return requestCancel(operation);
 }
 

@@ -1,7 +1,9 @@
 import type Type from 'typebox';
 import type { ShoalError } from '../../../protocol/errors.ts';
-import type { OperationRecord, SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import type { Operation, OperationRecord, SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
+import type { CommandContext } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { Quorum } from './core/may-run.ts';
@@ -16,6 +18,12 @@ export interface OperationKind<R extends OperationRecord = OperationRecord> {
   isReferenced?(view: CatalogView, record: R): boolean;
   /** Returns why a running operation will not go on without a user, which fails an operation that waits for it. */
   failureOf?(record: R): ShoalError | undefined;
+  /** Returns the ordinary command that tries a failed or cancelled operation again. @throws ShoalError what to do instead */
+  retry?(record: R, context: CommandContext): Command | Promise<Command>;
+  /** Returns false if `retry` would only say what to do instead, so that clients do not offer it. */
+  canRetry?(record: R): boolean;
+  /** Adds live progress to the record of a controller's operation. Lists do not need the steps of one that has ended. */
+  present?(record: R, hasSteps: boolean): Operation;
   readonly sequence?: Sequence<object> & { readonly input: Type.TSchema };
 }
 

@@ -1,41 +1,31 @@
+import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { Command } from '../../../protocol/schemas/commands.ts';
 import { AppName, Name, OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import {
-  AppOperation,
-  BackupOperation,
-  Decision,
-  ImageOperation,
-  isAppOperation,
-  isBackupOperation,
-  isImageOperation,
-  isMoveOperation,
-  isStackDataOperation,
-  isStackOperation,
-  isVolumeOperation,
-  MeshUpgrade,
-  MoveOperation,
   Operation,
+  OperationDecision,
+  OperationKindName,
   OperationState,
-  RebootOperation,
-  SequentialOperation,
-  StackDataOperation,
-  StackOperation,
-  VolumeOperation,
 } from '../../../protocol/schemas/foundation/operation.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
+import { actorOf } from '../http/command.ts';
 import type { EventStream } from '../http/event-stream.ts';
 import { pageOfItems } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
 import type { RouteContext, Routes } from '../http/route-context.ts';
 import { eventStream, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { OperationsPlatform } from './api.ts';
+import type { ReadChild } from './core/children.ts';
+import { decisionsUnder, runningChildrenOf } from './core/children.ts';
 import { resourceOfOperation } from './resource-of-operation.ts';
 import { runOperation } from './run-operation.ts';
 
+type Context = RouteContext<OperationsPlatform>;
+
 const params = Type.Object({ operation: OperationIdSchema });
+const PROGRESS_TOPICS = ['operations', 'apps', 'containers', 'hosts'] as const;
 const tags = ['operations'];
 
 export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
@@ -54,20 +44,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
           stack: Type.Optional(Name),
           app: Type.Optional(AppName),
           state: Type.Optional(OperationState),
-          kind: Type.Optional(
-            Type.Union([
-              AppOperation.properties.kind,
-              ImageOperation.properties.kind,
-              MoveOperation.properties.kind,
-              VolumeOperation.properties.kind,
-              StackOperation.properties.kind,
-              MeshUpgrade.properties.kind,
-              RebootOperation.properties.kind,
-              SequentialOperation.properties.kind,
-              BackupOperation.properties.kind,
-              StackDataOperation.properties.kind,
-            ]),
-          ),
+          kind: Type.Optional(OperationKindName),
         }),
         response: responses({ 200: pageOf(Operation) }),
       },
@@ -89,7 +66,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       config: requires('read', 'operation'),
       schema: { operationId: 'getOperation', tags, params, response: responses({ 200: ref(Operation) }) },
     },
-    (request) => find(context, request.params.operation),
+    (request) => withChildren(context, request, find(context, request.params.operation)),
   );
 
   app.get(
@@ -99,15 +76,19 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       schema: {
         operationId: 'listDecisions',
         summary: "List an operation's placement decisions",
-        description: 'Explains placement: returns the offers, refusals and awards of each auction.',
+        description:
+          'Explains placement: returns the offers, refusals and awards of each auction, also of child operations.',
         tags,
         params,
-        response: responses({ 200: pageOf(Decision) }),
+        querystring: query(pageQuery),
+        response: responses({ 200: pageOf(OperationDecision) }),
       },
     },
     (request) => {
       const operation = find(context, request.params.operation);
-      return { items: isAppOperation(operation) ? operation.decisions : [] };
+      const decisions = decisionsUnder(operation, childReader(context, request, operation));
+      const keys = new Map(decisions.map((each, at) => [each, `${each.operationId} ${String(at).padStart(6, '0')}`]));
+      return pageOfItems(decisions, (each) => keys.get(each) ?? '', request.query);
     },
   );
 
@@ -118,7 +99,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       schema: {
         operationId: 'watchOperation',
         description:
-          'Streams server-sent events: `operation` with the full operation, immediately and on every change, and `end` when it finishes.',
+          'Streams server-sent events: `operation` with the full operation and its running children, immediately and on every change, and `end` when it finishes.',
         tags,
         params,
         response: responses({ 200: eventStream({ operation: ref(Operation), end: Type.Object({}) }) }),
@@ -126,7 +107,7 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
     },
     (request, reply) => {
       const { id } = find(context, request.params.operation);
-      return streams.sendEvents(reply, (stream) => follow(context, id, stream));
+      return streams.sendEvents(reply, (stream) => follow(context, request, id, stream));
     },
   );
 
@@ -137,50 +118,72 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
       schema: {
         operationId: 'cancelOperation',
         description:
-          'Cancels an operation. A deploy is reverted to the previous state. Hosts stop their part of an image operation. Containers that have already moved stay on their new hosts.',
+          'Cancels an operation, which undoes its changes where it can. Containers that have already moved stay on their new hosts.',
         tags,
         params,
         body: ref(NoRequest),
         response: responses({ 202: ref(Operation) }),
       },
     },
-    (request, reply) => {
-      const operation = find(context, request.params.operation);
-      return runOperation(platform, request, reply, cancellationOf(platform, operation));
+    (request, reply) => runOperation(platform, request, reply, platform.cancellationOf(request.params.operation)),
+  );
+
+  app.post(
+    '/v1/operations/:operation/retry',
+    {
+      config: requires('operation.retry', 'operation'),
+      schema: {
+        operationId: 'retryOperation',
+        description:
+          'Tries a failed or cancelled operation again, and returns the new operation. It needs the same permission as the original request.',
+        tags,
+        params,
+        body: ref(NoRequest),
+        response: responses({ 202: ref(Operation) }),
+      },
+    },
+    async (request, reply) => {
+      const sender = { actor: actorOf(request), signal: request.signal };
+      return runOperation(platform, request, reply, await platform.retryOf(request.params.operation, sender));
     },
   );
 };
 
-function cancellationOf(platform: OperationsPlatform, operation: Operation): Command {
-  const { id: operationId } = operation;
-  if (operation.kind === 'mesh-upgrade') return { kind: 'mesh-upgrade.control', operationId, action: 'cancel' };
-  if (operation.kind === 'reboot') return { kind: 'reboot.cancel', operationId };
-  if (isBackupOperation(operation)) return { kind: 'backup-operation.cancel', operationId };
-  if (isImageOperation(operation)) return { kind: 'image-operation.cancel', operationId };
-  if (isStackOperation(operation)) return { kind: 'stack-operation.cancel', stack: operation.stack, operationId };
-  if (isStackDataOperation(operation)) return { kind: 'stack-snapshot.cancel', stack: operation.stack, operationId };
-  if (isVolumeOperation(operation)) return { kind: 'volume-operation.cancel', stack: operation.stack, operationId };
-  if (isMoveOperation(operation)) {
-    const { hostId } = operation;
-    return hostId === undefined
-      ? { kind: 'rebalance.cancel', operationId }
-      : { kind: 'drain.cancel', hostId, operationId };
-  }
-  return platform.cancellationOf(operationId);
-}
-
-function find({ platform }: RouteContext<OperationsPlatform>, id: string): Operation {
+function find({ platform }: Context, id: string): Operation {
   const operation = platform.operation(id);
   if (operation === undefined) throw new ShoalError('not-found', msg('operations.not-found', { id }));
   return operation;
 }
 
-/** Sends the operation on every change until it finishes. Returns a function that unsubscribes. */
-function follow({ platform }: RouteContext<OperationsPlatform>, id: string, stream: EventStream): () => void {
+/** A response is redacted by the stack of its operation, so it has a child in another stack only if nothing of that is hidden. */
+function childReader({ platform }: Context, request: FastifyRequest, parent: Operation): ReadChild {
+  const own = resourceOfOperation(parent);
+  return (id) => {
+    const child = platform.operation(id);
+    if (child === undefined) return undefined;
+    const resource = resourceOfOperation(child);
+    const isForeign = own.type === 'stack' && (resource.type !== 'stack' || resource.stack !== own.stack);
+    return request.may(isForeign ? 'config.read' : 'read', resource) ? child : undefined;
+  };
+}
+
+function withChildren(context: Context, request: FastifyRequest, operation: Operation): Operation {
+  const children = runningChildrenOf(operation.steps ?? [], childReader(context, request, operation));
+  return children.length === 0 ? operation : { ...operation, children };
+}
+
+/** Sends the operation on every change until it finishes. A slow client skips updates. Returns a function that unsubscribes. */
+function follow(context: Context, request: FastifyRequest, id: string, stream: EventStream): () => void {
+  const { platform } = context;
   let sent = '';
   let sequence = 0;
   const sendIfChanged = (): void => {
-    const operation = platform.operation(id);
+    if (stream.isFull) {
+      stream.whenRead(() => queueMicrotask(sendIfChanged));
+      return;
+    }
+    const found = platform.operation(id);
+    const operation = found && withChildren(context, request, found);
     const now = JSON.stringify(operation);
     if (operation !== undefined && now !== sent) {
       stream.send({ id: String(++sequence), event: 'operation', data: operation });
@@ -191,7 +194,7 @@ function follow({ platform }: RouteContext<OperationsPlatform>, id: string, stre
     stream.end();
   };
   const unwatch = platform.watch((topics) => {
-    if (topics.has('operations') || topics.has('containers') || topics.has('hosts')) sendIfChanged();
+    if (PROGRESS_TOPICS.some((topic) => topics.has(topic))) sendIfChanged();
   });
   sendIfChanged();
   return unwatch;

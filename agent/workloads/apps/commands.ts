@@ -6,16 +6,15 @@ import { isAppOperation } from '../../../protocol/schemas/foundation/operation.t
 import { type CommandEvent, defineCommand } from '../../foundation/catalog/core/command.ts';
 import { appResource, meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
 import type { Accepted } from '../../foundation/catalog/core/verdict.ts';
-import { operationRecords } from '../../foundation/catalog/records.ts';
 import { onCluster, onHost } from '../../foundation/hosts/commands.ts';
 import { clusterRecords, rebalanceRecord } from '../../foundation/hosts/records.ts';
 import { deleteApp, putApp } from './core/apps.ts';
 import { deleteUnusedCluster } from './core/clusters.ts';
 import { deleteVersion } from './core/delete-versions.ts';
 import { deploy, scale, undeploy } from './core/deployments.ts';
-import { cancelDrain, drainHost } from './core/drains.ts';
+import { drainHost } from './core/drains.ts';
 import { chunkKeysOf } from './core/file-chunks.ts';
-import { cancelRebalance, startRebalance } from './core/rebalances.ts';
+import { startRebalance } from './core/rebalances.ts';
 import { restart } from './core/restart.ts';
 import { actOnRollout, rollback, setTraffic } from './core/rollouts.ts';
 import { putStack, setStackDefaults } from './core/stacks.ts';
@@ -197,17 +196,6 @@ const moveCommands = [
       host: hostId,
     }),
   }),
-  defineCommand('drain.cancel', {
-    ...onHost,
-    action: 'drain.cancel',
-    references: (command) => [...onHost.references(command), operationRecords.key(command.operationId)],
-    decide: cancelDrain,
-    event: ({ hostId }, hostName) => ({
-      kind: 'host.drain-cancelled',
-      message: msg('apps.event-cancel-drain', { host: hostName(hostId) }),
-      host: hostId,
-    }),
-  }),
   defineCommand('rebalance.start', {
     action: 'rebalance.start',
     resource: meshResource,
@@ -217,17 +205,6 @@ const moveCommands = [
     event: ({ moves }) => ({
       kind: 'mesh.rebalance',
       message: msg('apps.event-rebalance', { count: moves.length }),
-    }),
-  }),
-  defineCommand('rebalance.cancel', {
-    action: 'rebalance.cancel',
-    resource: meshResource,
-    stewardKey: () => rebalanceRecord.key(),
-    references: ({ operationId }) => [operationRecords.key(operationId)],
-    decide: cancelRebalance,
-    event: ({ operationId }) => ({
-      kind: 'operation.cancel',
-      message: msg('apps.event-cancel-rebalance', { id: operationId }),
     }),
   }),
 ];

@@ -2,7 +2,6 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import { isMoveOperation, type MoveOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
@@ -14,8 +13,7 @@ import type { HostsApi } from '../../foundation/hosts/api.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
-import { endOrphanedOperations } from '../../foundation/operations/end-orphaned-operations.ts';
-import { operationKind, operationPresenter } from '../../foundation/operations/extension-points.ts';
+import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { AuctioneerDeps } from '../placement/auctioneer.ts';
 import { Auctioneer } from '../placement/auctioneer.ts';
@@ -30,7 +28,6 @@ import { AppController } from './controller/app-controller.ts';
 import { appOfKey, definePerApp } from './controller/define-per-app.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
-import { isCurrentMove, moveStewardKey } from './core/drains.ts';
 import { isPausedByRestore } from './core/restore-pause.ts';
 import { readStackDefaults } from './core/stacks.ts';
 import { diffVersions } from './core/version-diff.ts';
@@ -43,7 +40,7 @@ import { FileCopies } from './file-copies.ts';
 import { MoveController } from './moves/move-controller.ts';
 import type { ObserveMovesDeps } from './moves/observe-moves.ts';
 import { rebalancePlan } from './moves/rebalance-plan.ts';
-import { appOperationKind, appOperationPresenter } from './present-operation.ts';
+import { appOperationKind, moveOperationKind } from './operation-kinds.ts';
 import {
   appRecords,
   fileRecords,
@@ -92,7 +89,7 @@ export const appsModule = {
     canariesValid: commandCheck('app.deploy'),
     deployApp: commandHandler('app.deploy'),
     appOperations: operationKind('deploy', 'upgrade', 'restart', 'rollback', 'scale', 'delete-app', 'undeploy'),
-    operationPresenter,
+    moveOperations: operationKind('drain', 'rebalance'),
     containerFiles,
   },
 };
@@ -138,19 +135,12 @@ export function createAppsModule(deps: AppsModuleDeps & AppsUpcalls & FileCopies
     name: 'apps',
     create: (stack, app, own) => new AppController(stack, app, { ...controllerDeps, auctioneer, operations, ...own }),
   });
-  endOrphanedOperations<MoveOperationRecord>(deps, {
-    name: 'orphaned-move-operations',
-    isOfKind: isMoveOperation,
-    subjectKey: moveStewardKey,
-    isReferenced: isCurrentMove,
-    reason: msg('apps.superseded-by-other-side'),
-  });
   const moves = new MoveController(controllerDeps);
   const adds: Implementations<typeof appsModule.adds> = {
     canariesValid: (command) => checkCanaries(hostsApi, command),
     deployApp: (command, context) => submitWithStack(deps, command, context),
-    appOperations: appOperationKind(catalogViewOf(deps.catalog)),
-    operationPresenter: appOperationPresenter(deps),
+    appOperations: appOperationKind(deps),
+    moveOperations: moveOperationKind(deps),
     containerFiles: {
       contentOf: (file, signal) => files.fetch(file, signal),
       copyOf: (...request) => fileCopies.provide(...request),

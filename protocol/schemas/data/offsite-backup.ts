@@ -233,5 +233,4 @@ export const offsiteBackupCommands = [
     target: Type.Optional(Name),
     isScheduled: Type.Optional(Type.Boolean()),
   }),
-  command('backup-operation.cancel', { operationId: OperationIdSchema }),
 ] as const;

@@ -53,6 +53,33 @@ export const StepRecord = Type.Object({
 });
 export type StepRecord = Type.Static<typeof StepRecord>;
 
+/** Says more than its state about a step that follows a container or a copy of data. */
+const StepPhase = Type.Enum([
+  'waiting',
+  'auction',
+  'reserved',
+  'pulling',
+  'created',
+  'started',
+  'healthy',
+  'backoff',
+  'replacing',
+  'blocked',
+  'moved',
+  'stayed',
+  'lost',
+  'removing',
+  'removed',
+  'copying',
+  'stopping',
+  'finalizing',
+  'starting',
+  'switched',
+  'done',
+  'failed',
+]);
+export type StepPhase = Type.Static<typeof StepPhase>;
+
 /** A step of any operation, as the API shows it. */
 export const Step = Type.Object(
   {
@@ -62,7 +89,10 @@ export const Step = Type.Object(
     state: Type.Enum(['pending', ...startedStates]),
     since: Type.Optional(Type.String({ ...Timestamp, description: 'When it entered its state.' })),
     ...shown,
+    phase: Type.Optional(StepPhase),
     hostName: Type.Optional(Type.String()),
+    toHostName: Type.Optional(Type.String({ description: 'The host that something moves to.' })),
+    peers: Type.Optional(Type.Integer({ minimum: 0, description: 'The number of hosts that it is downloading from.' })),
   },
   { $id: 'Step' },
 );
@@ -70,10 +100,39 @@ export type Step = Type.Static<typeof Step>;
 
 /** What an operation works on, within its stack if it has one. */
 export const OperationSubject = Type.Object({
-  type: Type.Enum(['mesh', 'host', 'image', 'stack', 'app', 'database', 'volume']),
+  type: Type.Enum(['mesh', 'host', 'image', 'stack', 'app', 'database', 'volume', 'backup-target']),
   name: Type.Optional(Type.String({ maxLength: 512, description: 'Absent for the mesh and for a stack.' })),
 });
 export type OperationSubject = Type.Static<typeof OperationSubject>;
+
+/** The fields from which a client can show any operation, without knowing its kind. */
+export const progressFields = {
+  title: detailOf(512),
+  subject: OperationSubject,
+  steps: Type.Array(Step),
+  waiting: Type.Optional(
+    Type.Object(
+      { ...detailOf(STEP_DETAIL_MAX).properties, since: Timestamp },
+      { description: 'What holds up the operation, or one of its children.' },
+    ),
+  ),
+  paused: Type.Optional(
+    Type.Object(detailOf(STEP_DETAIL_MAX).properties, { description: 'Why it waits for a user to resume it.' }),
+  ),
+};
+
+/** A running operation that a step of another one waits for. If it has many steps, only the most urgent ones are listed. */
+export const ChildOperation = Type.Object(
+  {
+    id: OperationIdSchema,
+    stack: Type.Optional(Name),
+    ...progressFields,
+    done: Type.Integer({ minimum: 0 }),
+    total: Type.Integer({ minimum: 0 }),
+  },
+  { $id: 'ChildOperation' },
+);
+export type ChildOperation = Type.Static<typeof ChildOperation>;
 
 export const operationCommands = [
   Type.Object(

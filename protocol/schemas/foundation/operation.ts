@@ -8,7 +8,7 @@ import { DigestSchema, RepositoryName } from '../images/image.ts';
 import { DataNotices, RestoreTargets, StackSnapshotRecord, snapshotOptions } from '../stacks/stack-snapshot.ts';
 import { SnapshotTask, StackSnapshotId } from '../storage/snapshot.ts';
 import { AwaitedPorts } from '../traffic/route-health.ts';
-import { RolloutView } from '../workloads/rollout.ts';
+import { Canary, CanaryTraffic, RolloutPolicy, RolloutView } from '../workloads/rollout.ts';
 import { RunId } from '../workloads/run.ts';
 import {
   AppName,
@@ -22,10 +22,9 @@ import {
   VolumeName,
 } from './common.ts';
 import { Role } from './credential.ts';
-import { ContainerPhase, PullProgress } from './host.ts';
 import { CodedMessage, codedDetail, detailOf } from './message.ts';
 import type { SequentialKind } from './operation-step.ts';
-import { OperationSubject, STEP_DETAIL_MAX, Step, StepRecord, sequentialKinds } from './operation-step.ts';
+import { ChildOperation, OperationSubject, progressFields, StepRecord, sequentialKinds } from './operation-step.ts';
 
 /** The rule that made a host refuse replicas, or made the auctioneer exclude the host. */
 export const RefusalRule = Type.Union([
@@ -136,6 +135,13 @@ export const Decision = Type.Object(
 );
 export type Decision = Type.Static<typeof Decision>;
 
+/** An auction of an operation, or of one of its children. */
+export const OperationDecision = Type.Object(
+  { operationId: OperationIdSchema, stack: Name, app: AppName, ...Decision.properties },
+  { $id: 'OperationDecision' },
+);
+export type OperationDecision = Type.Static<typeof OperationDecision>;
+
 const AppOperationKind = Type.Union([
   Type.Literal('deploy'),
   Type.Literal('upgrade'),
@@ -219,6 +225,10 @@ export const AppOperationRecord = Type.Object({
   /** The number of containers that it removes, relative to the desired state when it was accepted. Absent means 0. */
   toRemove: Type.Optional(Type.Integer({ minimum: 0 })),
   awaitedPorts: Type.Optional(AwaitedPorts),
+  /** How the request wanted it rolled out. A retry must not skip the canaries. */
+  rolloutOptions: Type.Optional(
+    Type.Partial(Type.Object({ rollout: RolloutPolicy, canary: Canary, traffic: CanaryTraffic, hold: Type.Boolean() })),
+  ),
   /** Present if replicas have had to wait for a machine pool. */
   awaitedMachines: Type.Optional(detailOf(1_024)),
   /** The latest auction rounds, newest last. */
@@ -576,46 +586,23 @@ export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   !isStackDataOperation(operation) &&
   !isStackOperation(operation);
 
-/** The progress of one replica in a running operation. */
-export const OperationStep = Type.Object({
-  replica: Type.Integer({ minimum: 0 }),
-  containerId: Type.Optional(ContainerIdSchema),
-  hostId: Type.Optional(HostIdSchema),
-  hostName: Type.Optional(Name),
-  /**
-   * `waiting` while its old container runs and its turn has not come, `auction` until it is placed, and `reserved` once it is
-   * claimed. It then follows the container's phase, and ends as `healthy` or `removed`.
-   */
-  step: Type.Union([
-    Type.Literal('waiting'),
-    Type.Literal('auction'),
-    Type.Literal('reserved'),
-    Type.Literal('pulling'),
-    Type.Literal('created'),
-    Type.Literal('started'),
-    Type.Literal('healthy'),
-    Type.Literal('backoff'),
-    Type.Literal('failed'),
-    Type.Literal('removing'),
-    Type.Literal('removed'),
-  ]),
-  phase: Type.Optional(ContainerPhase),
-  detail: Type.Optional(Type.String()),
-  codedDetail,
-  pull: Type.Optional(PullProgress),
-});
-export type OperationStep = Type.Static<typeof OperationStep>;
-
 /** The fields that the API adds to every operation record. */
 const apiFields = {
   warnings: Type.Optional(
     Type.Array(detailOf(1_024), {
-      description: 'For a rollout that has just succeeded: the hosts whose proxy is out of date.',
+      description: 'What its user should know, although it is no failure.',
     }),
   ),
   steward: Type.Optional(HostIdSchema),
   done: Type.Integer({ minimum: 0, description: 'The number of completed steps.' }),
   total: Type.Integer({ minimum: 0 }),
+  canCancel: Type.Optional(Type.Boolean({ description: 'Whether it can be cancelled now, with the permission to.' })),
+  canRetry: Type.Optional(Type.Boolean({ description: 'Whether it can be tried again, as a new operation.' })),
+  children: Type.Optional(
+    Type.Array(ChildOperation, {
+      description: 'The running operations that its steps name, and theirs. Lists of operations leave them out.',
+    }),
+  ),
 };
 
 /** An operation on an app, as returned by the API. It adds live steps, built from the hosts' reports, to the record. */
@@ -623,7 +610,7 @@ export const AppOperation = Type.Object(
   {
     ...AppOperationRecord.properties,
     ...apiFields,
-    steps: Type.Array(OperationStep, { maxItems: 2 * limits.replicas }),
+    ...progressFields,
     /** Present during a rollout. */
     rollout: Type.Optional(RolloutView),
   },
@@ -664,31 +651,6 @@ export const ImageOperation = Type.Object(
 );
 export type ImageOperation = Type.Static<typeof ImageOperation>;
 
-/** The progress of one container in a drain or rebalance. */
-export const MoveStep = Type.Object({
-  containerId: ContainerIdSchema,
-  name: Type.String(),
-  stack: Name,
-  app: AppName,
-  hostId: HostIdSchema,
-  hostName: Type.String(),
-  /** The host of its replacement. */
-  toHostName: Type.Optional(Type.String()),
-  /** `waiting` for its turn, `replacing` until its replacement is ready, then `removing`. For `blocked`, `detail` has the reason. */
-  step: Type.Union([
-    Type.Literal('waiting'),
-    Type.Literal('replacing'),
-    Type.Literal('removing'),
-    Type.Literal('moved'),
-    Type.Literal('blocked'),
-    Type.Literal('stayed'),
-    Type.Literal('lost'),
-  ]),
-  detail: Type.Optional(Type.String()),
-  codedDetail,
-});
-export type MoveStep = Type.Static<typeof MoveStep>;
-
 export const VolumeOperation = Type.Object(
   {
     ...VolumeOperationRecord.properties,
@@ -701,21 +663,7 @@ export const VolumeOperation = Type.Object(
 export type VolumeOperation = Type.Static<typeof VolumeOperation>;
 
 export const MoveOperation = Type.Object(
-  {
-    ...MoveOperationRecord.properties,
-    ...apiFields,
-    steps: Type.Array(MoveStep, { maxItems: 2 * limits.containersPerHost }),
-    /** The drained host's pinned bytes that have not yet been replicated to other hosts. Absent until it is known. */
-    blobsLeftBytes: Type.Optional(Bytes),
-    dnsWaitMs: Type.Optional(
-      Type.Integer({
-        minimum: 0,
-        description: "A running drain lasts at least this long, until the host's address has expired in DNS caches.",
-      }),
-    ),
-    /** The latest move of each volume that the drain has started. */
-    volumeMoves: Type.Optional(Type.Array(VolumeOperation)),
-  },
+  { ...MoveOperationRecord.properties, ...apiFields, ...progressFields },
   { $id: 'MoveOperation' },
 );
 export type MoveOperation = Type.Static<typeof MoveOperation>;
@@ -747,31 +695,19 @@ export const RebootOperation = Type.Object(
 export type RebootOperation = Type.Static<typeof RebootOperation>;
 
 export const SequentialOperation = Type.Object(
-  {
-    ...sequential,
-    ...apiFields,
-    steps: Type.Array(Step),
-    waiting: Type.Optional(
-      Type.Object({ ...detailOf(STEP_DETAIL_MAX).properties, since: Timestamp }, { description: 'What holds it up.' }),
-    ),
-  },
+  { ...sequential, ...apiFields, ...progressFields },
   { $id: 'SequentialOperation' },
 );
 export type SequentialOperation = Type.Static<typeof SequentialOperation>;
 
 export const StackDataOperation = Type.Object(
-  { ...StackDataOperationRecord.properties, ...apiFields, steps: Type.Array(VolumeOperation) },
+  { ...StackDataOperationRecord.properties, ...apiFields, ...progressFields },
   { $id: 'StackDataOperation' },
 );
 export type StackDataOperation = Type.Static<typeof StackDataOperation>;
 
 export const BackupOperation = Type.Object(
-  {
-    ...BackupOperationRecord.properties,
-    ...apiFields,
-    /** The volumes and host paths that are being backed up, and how much of each has been read. */
-    active: Type.Array(Type.Object({ hostName: Type.String(), name: Type.String(), bytes: Bytes })),
-  },
+  { ...BackupOperationRecord.properties, ...apiFields, ...progressFields },
   { $id: 'BackupOperation' },
 );
 export type BackupOperation = Type.Static<typeof BackupOperation>;
@@ -794,3 +730,8 @@ export const Operation = Type.Union(
   },
 );
 export type Operation = Type.Static<typeof Operation>;
+
+/** The kind of any operation. */
+export const OperationKindName = Type.Unsafe<Operation['kind']>(
+  Type.Union(Operation.anyOf.map(({ properties }) => properties.kind)),
+);

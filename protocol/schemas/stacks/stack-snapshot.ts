@@ -121,5 +121,4 @@ export const stackSnapshotCommands = [
     notices: Type.Optional(DataNotices),
   }),
   command('stack-snapshot.delete', StackSnapshotParams.properties),
-  command('stack-snapshot.cancel', { stack: Name, operationId: OperationIdSchema }),
 ] as const;

@@ -26,6 +26,8 @@ export const StuckRecord = Type.Object({
 });
 export type StuckRecord = Type.Static<typeof StuckRecord>;
 
+export const DRAIN_DEADLINE_MAX_MS = 7 * 86_400_000;
+
 export const DrainRequest = requestBody('DrainRequest', {
   moveVolumes: Type.Optional(
     Type.Boolean({ description: "Move the host's volumes too. The deadline does not interrupt a move." }),
@@ -33,7 +35,7 @@ export const DrainRequest = requestBody('DrainRequest', {
   deadlineMs: Type.Optional(
     Type.Integer({
       minimum: 0,
-      maximum: 7 * 86_400_000,
+      maximum: DRAIN_DEADLINE_MAX_MS,
       description: 'Containers that have not moved after this many milliseconds are stopped. Default: 10 minutes.',
     }),
   ),
@@ -50,7 +52,5 @@ const moves = Type.Array(Move, { maxItems: limits.moves });
 
 export const moveCommands = [
   command('host.drain', { hostId: HostIdSchema, ...DrainRequest.properties, moves }),
-  command('drain.cancel', { hostId: HostIdSchema, operationId: OperationIdSchema }),
   command('rebalance.start', { moves }),
-  command('rebalance.cancel', { operationId: OperationIdSchema }),
 ] as const;

@@ -341,7 +341,6 @@ it("shows the output of a stack's failed release command", async () => {
   const { body } = await cluster.host(1).api<{ id: string }>('PUT', '/v1/stacks/blog', request);
   await page.goto(`${proxy.url}/#/operations/${body.id}`);
   await page.getByRole('main').getByText('last output: 4242').waitFor({ timeout: 120_000 });
-  await page.getByRole('link', { name: 'web-release-command' }).click();
   await page.getByRole('log').getByText('4242').waitFor();
 });
 

@@ -69,9 +69,9 @@ describe('a deploy of an image that no engine has', () => {
     const { id } = accepted(await requestDeploy(h1, 'team/web', { spec, replicas: 3 }));
     const pulling = await waitFor('a step with pull progress and peers', async () => {
       const { steps } = await request<AppOperation>(h2, 'GET', `/v1/operations/${id}`, 200);
-      return steps.find(({ pull }) => pull !== undefined && pull.bytes > 0 && (pull.peers ?? 0) > 0);
+      return steps.find(({ bytes = 0, peers = 0 }) => bytes > 0 && peers > 0);
     });
-    expect(pulling.pull?.totalBytes).toBeGreaterThan(30 * MB);
+    expect(pulling.totalBytes).toBeGreaterThan(30 * MB);
     succeeded(await ended(h2, { id }));
     await waitForReplicas(all, 'web', 3);
     const resolved = `registry.test/x/web@${image.manifest.digest}`;

@@ -61,7 +61,7 @@ describe('a drain', () => {
     const operation = await drain(two, home, { deadlineMs: 8_000 });
     await waitFor('the blocker', async () =>
       (await fetchOperation(one, operation)).steps.some(
-        ({ step, detail }) => step === 'blocked' && /volume/.test(detail ?? ''),
+        ({ phase, detail }) => phase === 'blocked' && /volume/.test(detail ?? ''),
       ),
     );
     const last = await ended(one, operation);

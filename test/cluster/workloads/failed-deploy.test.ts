@@ -167,7 +167,7 @@ describe('a deploy that fails', () => {
       expect({ state, code: problem?.code }).toEqual({ state: 'failed', code });
       expect(problem?.detail).toMatch(detail);
       expect(failures[0]).toMatchObject({ code, detail: expect.stringMatching(detail) });
-      expect(steps.every(({ step }) => step === 'failed')).toBe(true);
+      expect(steps.every((step) => step.state === 'failed')).toBe(true);
     });
 
     it('is rejected immediately if no engine has the image and its registry is unreachable', async () => {

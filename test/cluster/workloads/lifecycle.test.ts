@@ -259,7 +259,7 @@ describe('an app', () => {
     }
     expect(last).toBe('end');
     expect(seen.at(-1)).toMatchObject({ state: 'succeeded', done: 2, total: 2 });
-    const steps = new Set(seen.flatMap((state) => state.steps.map(({ step }) => step)));
+    const steps = new Set(seen.flatMap((state) => state.steps.map(({ phase }) => phase)));
     expect([...steps]).toEqual(expect.arrayContaining(['started', 'healthy']));
     expect((await received).filter((kind) => kind === 'container.started')).toHaveLength(2);
     await deleteApp(h1, name);

@@ -2,10 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { Step } from '../../../protocol/schemas/foundation/operation-step.ts';
 import { digestOf } from '../images/registry/fixtures.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
-import { HOST, hostStep, OP, preheatOf } from './operations.ts';
+import { HOST, OP, operationOf, stepOf } from './operations.ts';
 
 let api: FakeApi;
 let directory: string;
@@ -135,15 +136,15 @@ describe('transfers', () => {
 
 describe('image operations', () => {
   const post = 'POST /v1/images/preheat';
+  const preheatOf = (step: Step, change = {}) =>
+    operationOf('preheat of team/app:1 on 1 host', [step], { kind: 'preheat', ...change });
+  const pull = (state: Step['state'], more = {}) => stepOf('Pull the image on h1', state, more);
 
   test('a preheat is followed host by host', async () => {
     const progress = { bytes: 34_000_000, totalBytes: 120_000_000, peers: 2 };
     api
       .json(post, {}, 202, accepted)
-      .operation(OP, [
-        preheatOf([hostStep('h1', 'running', progress)]),
-        preheatOf([hostStep('h1', 'done')], { state: 'succeeded' }),
-      ]);
+      .operation(OP, [preheatOf(pull('running', progress)), preheatOf(pull('done'), { state: 'succeeded' })]);
     const { exitCode, stdout } = await shoal(api.url, [
       'image',
       'preheat',
@@ -154,8 +155,8 @@ describe('image operations', () => {
       'h3',
     ]);
     expect(exitCode).toBe(0);
-    expect(stdout).toContain('h1 running 34/120 MB from 2 hosts\n');
-    expect(stdout).toContain('h1 done\n');
+    expect(stdout).toContain('Pull the image on h1: running, 34/120 MB from 2 hosts\n');
+    expect(stdout).toContain('Pull the image on h1: done\n');
     expect(api.asked(post)[0]?.body).toEqual({ image: 'team/app:1', hosts: ['h1', 'h2', 'h3'] });
   });
 
@@ -173,24 +174,25 @@ describe('image operations', () => {
 
   test('a failed operation names the hosts, and does not exit with the code for a running one', async () => {
     const problem = { title: 'Timed out', detail: 'h1 is away', code: 'timeout' };
-    api.operation(OP, [{ ...preheatOf([hostStep('h1', 'lost')], { state: 'failed' }), problem }]);
+    api.operation(OP, [{ ...preheatOf(pull('failed'), { state: 'failed' }), problem }]);
     const { exitCode, stderr } = await shoal(api.url, ['op', 'watch', OP]);
     expect(exitCode).toBe(1);
-    expect(stderr).toContain('preheat team/app:1 on 1 host failed: Timed out: h1 is away');
+    expect(stderr).toContain('preheat of team/app:1 on 1 host failed: Timed out: h1 is away');
   });
 
-  test('op ls, show and cancel accept an image operation, but why does not', async () => {
-    const operation = preheatOf([hostStep('h1', 'waiting')]);
+  test('op ls, show, cancel and why accept an image operation', async () => {
+    const operation = preheatOf(pull('waiting'));
     api
       .list('GET /v1/operations', [operation])
+      .list(`GET /v1/operations/${OP}/decisions`, [])
       .json(`GET /v1/operations/${OP}`, operation)
       .json(`POST /v1/operations/${OP}/cancel`, operation, 202);
     const list = await shoal(api.url, ['op', 'ls', '--kind', 'preheat']);
-    expect(list.stdout).toMatch(/running +0\/1 .* preheat team\/app:1 on 1 host/);
+    expect(list.stdout).toMatch(/running +0\/1 .* preheat of team\/app:1 on 1 host/);
     expect(api.asked('GET /v1/operations')[0]?.query.get('kind')).toBe('preheat');
-    expect((await shoal(api.url, ['op', 'show', OP])).stdout).toContain('h1  . waiting');
+    expect((await shoal(api.url, ['op', 'show', OP])).stdout).toContain('h1  o waiting');
     expect((await shoal(api.url, ['op', 'cancel', OP])).exitCode).toBe(0);
-    expect((await shoal(api.url, ['op', 'why', OP])).exitCode).toBe(2);
+    expect((await shoal(api.url, ['op', 'why', OP])).stdout).toContain('it has recorded no auction');
   });
 });
 

@@ -7,7 +7,7 @@ import { problemOf } from '../../../protocol/problem.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { FakeApi } from './api-fake.ts';
 import { fakeIo, shoal } from './io-fake.ts';
-import { deployOf, HOST, OP, step } from './operations.ts';
+import { deployOf, HOST, OP, operationOf, step, stepOf } from './operations.ts';
 
 let api: FakeApi;
 beforeEach(async () => {
@@ -367,6 +367,25 @@ describe('watching', () => {
         .map((line) => JSON.parse(line)),
     ).toEqual(states);
     expect(stderr).toBe('');
+  });
+
+  test('ends when an operation is paused and no step is under way', async () => {
+    const paused = { detail: 'h2 has failed' };
+    const at = (detail: string) =>
+      operationOf('upgrade', [stepOf('Upgrade h2', 'waiting', { detail })], { kind: 'mesh-upgrade', paused });
+    api.operation(OP, [at('waiting for its agent'), at(paused.detail)]);
+    const { exitCode, stdout, stderr } = await shoal(api.url, ['op', 'watch', OP]);
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('Upgrade h2: waiting, h2 has failed')]);
+    expect(stderr).toContain('shoal mesh resume');
+  });
+
+  test('suggests a retry after a failure, and follows the new operation', async () => {
+    const problem = { code: 'internal', title: 'No', detail: 'why' };
+    api.operation('op_1', [operationOf('backup', [], { id: 'op_1', state: 'failed', problem, canRetry: true })]);
+    expect((await shoal(api.url, ['op', 'watch', 'op_1'])).stderr).toContain('shoal op retry op_1');
+    api.json('POST /v1/operations/op_1/retry', {}, 202, accepted);
+    api.operation(OP, [operationOf('backup', [], { state: 'succeeded' })]);
+    expect((await shoal(api.url, ['op', 'retry', 'op_1'])).stderr).toContain('backup: done');
   });
 
   test('redraws in place on a terminal', async () => {

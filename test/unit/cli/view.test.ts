@@ -7,7 +7,8 @@ import { operationFrame } from '../../../agent/cli/view/operation-frame.ts';
 import { OperationLines } from '../../../agent/cli/view/operation-lines.ts';
 import type { Paint } from '../../../agent/cli/view/paint.ts';
 import { tableLines } from '../../../agent/cli/view/table.ts';
-import { deployOf, HOST, hostStep, OP, preheatOf, step } from './operations.ts';
+import type { OperationId } from '../../../protocol/ids.ts';
+import { deployOf, HOST, OP, operationOf, step, stepOf } from './operations.ts';
 
 const plain: Paint = (_tone, text) => text;
 const frame = { nowMs: Date.parse('2025-01-01T00:00:12Z'), height: 20, paint: plain, isUnicode: false };
@@ -15,16 +16,16 @@ const frame = { nowMs: Date.parse('2025-01-01T00:00:12Z'), height: 20, paint: pl
 describe('the live view of an operation', () => {
   test('shows one line per replica with its step', () => {
     const steps = [
-      step(2, 'auction'),
       step(0, 'healthy', { hostName: 'h2' }),
-      step(1, 'pulling', { hostName: 'host-10', pull: { bytes: 34_000_000, totalBytes: 120_000_000 } }),
+      step(1, 'pulling', { hostName: 'host-10', bytes: 34_000_000, totalBytes: 120_000_000 }),
+      step(2, 'auction'),
     ];
     expect(operationFrame(deployOf(steps), frame)).toEqual([
       `deploy shop/web v3, 3 replicas in default  ${OP}  12s`,
-      '  0  h2       * healthy',
-      '  1  host-10  ~ pulling   ####............ 34/120 MB',
-      '  2  -        . auction',
-      '1/3 done: 1 auction, 1 pulling, 1 healthy',
+      '  shop/web/0  h2       * healthy',
+      '  shop/web/1  host-10  ~ pulling  ####............ 34/120 MB',
+      '  shop/web/2           ~ auction',
+      '1/3 done: 1 pulling, 1 auction, 1 healthy',
     ]);
   });
 
@@ -32,14 +33,13 @@ describe('the live view of an operation', () => {
     const steps = Array.from({ length: 50 }, (_, at) => step(at, at === 40 ? 'failed' : 'healthy', { hostName: 'h1' }));
     const lines = operationFrame(deployOf(steps), { ...frame, height: 8 });
     expect(lines).toHaveLength(8);
-    expect(lines).toContain('  40  h1  x failed');
+    expect(lines).toContain('  shop/web/40  h1  x failed');
     expect(lines).toContain('  and 45 more');
   });
 
   test('as plain lines, prints each change once and a pull at every quarter', () => {
     const lines = new OperationLines();
-    const at = (bytes: number) =>
-      deployOf([step(0, 'pulling', { hostName: 'h1', pull: { bytes, totalBytes: 100_000_000 } })]);
+    const at = (bytes: number) => deployOf([step(0, 'pulling', { hostName: 'h1', bytes, totalBytes: 100_000_000 })]);
     expect(lines.next(deployOf([step(0, 'auction')]))).toEqual([
       `deploy shop/web v3, 1 replica in default  ${OP}`,
       'shop/web/0 auction',
@@ -50,31 +50,53 @@ describe('the live view of an operation', () => {
   });
 });
 
-describe('the live view of an image operation', () => {
-  const progress = { bytes: 34_000_000, totalBytes: 120_000_000 };
+describe('the view of an operation with children', () => {
+  const since = '2025-01-01T00:00:02Z';
+  const starting = [step(0, 'healthy'), step(1, 'started', { detail: 'waiting for port 80', since })];
+  const web = { ...deployOf(starting), id: 'op_web' as OperationId };
+  const parentOf = (child: typeof web, others = 0) => {
+    const deploys = Array.from({ length: others }, (_, at) => stepOf(`Deploy a${at}`, 'running'));
+    const own = [stepOf('Prepare', 'done'), stepOf('Deploy web', 'running', { operationIds: [child.id] })];
+    return operationOf('deploy', [...own, ...deploys, stepOf('Clean up', 'pending')], { children: [child] });
+  };
 
-  test('shows one line for each host', () => {
-    const steps = [
-      hostStep('h10', 'running', { ...progress, peers: 2 }),
-      hostStep('h2', 'done', { bytes: 2 * 1024 ** 2 }),
-      hostStep('h3', 'failed', { detail: 'disk full' }),
-    ];
-    expect(operationFrame(preheatOf(steps), frame)).toEqual([
-      `preheat team/app:1 on 3 hosts  ${OP}  12s`,
-      '  h2   * done     2M',
-      '  h3   x failed   disk full',
-      '  h10  ~ running  ####............ 34/120 MB from 2 hosts',
-      '1/3 done: 1 failed, 1 running, 1 done',
+  test('shows the steps of a child below the step that waits for it', () => {
+    expect(operationFrame(parentOf(web), frame).slice(1)).toEqual([
+      '  Prepare       * done',
+      '  Deploy web    ~ running  1/2',
+      '    shop/web/0  * healthy',
+      '    shop/web/1  o started  waiting for port 80 (for 10s)',
+      '  Clean up      . pending',
+      '1/3 done: 1 running, 1 pending, 1 done',
     ]);
   });
 
-  test('as plain lines, prints each change once', () => {
+  test('says in one line what a child is doing, if its steps do not fit', () => {
+    const pulling = { ...deployOf([step(0, 'pulling', { hostName: 'h1' })]), id: web.id };
+    expect(operationFrame(parentOf(web, 100), frame)[1]).toMatch(/Deploy web .* shop\/web\/1: waiting for port 80/);
+    expect(operationFrame(parentOf(pulling, 100), frame)[1]).toMatch(/Deploy web .* shop\/web\/0 on h1 pulling$/);
+    expect(operationFrame(parentOf(web, 100), frame)).toHaveLength(frame.height);
+  });
+
+  test('as plain lines, prints the steps that have started, and a hold of a child once', () => {
     const lines = new OperationLines();
-    const at = (...steps: Parameters<typeof preheatOf>[0]) => lines.next(preheatOf(steps, { kind: 'verify' }));
-    expect(at(hostStep('h1', 'waiting'))).toEqual([`verify team/app:1 on 1 host  ${OP}`, 'h1 waiting']);
-    expect(at(hostStep('h1', 'running', progress))).toEqual(['h1 running 34/120 MB']);
-    expect(at(hostStep('h1', 'running', { ...progress, bytes: 35_000_000 }))).toEqual([]);
-    expect(at(hostStep('h1', 'lost'))).toEqual(['h1 lost']);
+    const rollout = { phase: 'holding', openedAt: since } as never;
+    const held = { ...deployOf([step(0, 'healthy')], { rollout }), id: web.id };
+    expect(lines.next(parentOf(web)).slice(1)).toEqual([
+      'Prepare: done',
+      'Deploy web: running',
+      'shop/web/0 healthy',
+      'shop/web/1 started: waiting for port 80',
+    ]);
+    expect(lines.next({ ...parentOf(held), ...(held.waiting && { waiting: held.waiting }) })).toEqual([
+      'Deploy web: waiting, the canary is running; go on with: shoal rollout continue shop/web',
+    ]);
+  });
+
+  test('shows what holds up the operation itself', () => {
+    const operation = operationOf('deploy', [], { waiting: { detail: 'waiting for members', since } });
+    expect(operationFrame(operation, frame)).toContain('  waiting for members (for 10s)');
+    expect(new OperationLines().next(operation)).toContain('waiting for members');
   });
 });
 

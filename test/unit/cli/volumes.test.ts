@@ -4,6 +4,7 @@ import { isAppName } from '../../../protocol/names.ts';
 import { scratchNameOf } from '../../../protocol/volume-mounts.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
+import { operationOf, stepOf } from './operations.ts';
 
 let api: FakeApi;
 beforeEach(async () => {
@@ -27,18 +28,7 @@ const data = {
   users: [{ app: 'db', target: '/data', readOnly: false }],
   oldCopies: [{ hostName: 'h3', dockerName: 'old' }],
 };
-const move = {
-  id: 'op_1',
-  kind: 'volume-move',
-  stack: 'shop',
-  volumes: ['data'],
-  hostName: 'h1',
-  toHostName: 'h2',
-  state: 'running',
-  phase: 'copying',
-  bytes: 30e6,
-  totalBytes: 100e6,
-};
+const move = operationOf('move of volume shop/data', [], { id: 'op_1', kind: 'volume-move' });
 
 test('volume ls and show print the host, size, users and last snapshot', async () => {
   api.list('GET /v1/volumes', [data]).json(`GET ${PATH}`, data);
@@ -105,17 +95,26 @@ test('marks the last snapshot before a reset, and does not restore a later one u
 });
 
 test('a move shows its progress in bytes, alone and in a drain', async () => {
-  const states = [move, { ...move, bytes: 31e6 }, { ...move, state: 'succeeded', bytes: 100e6 }];
-  const progress =
-    'volume shop/data from h1 to h2 copying 30/100 MB\nvolume shop/data from h1 to h2 succeeded 100/100 MB';
+  const copy = (state: 'running' | 'done', bytes: number) => stepOf('Copy', state, { bytes, totalBytes: 100e6 });
+  const states = [copy('running', 30e6), copy('running', 31e6), copy('done', 100e6)].map((step) => ({
+    ...move,
+    state: step.state === 'done' ? 'succeeded' : 'running',
+    steps: [step],
+  }));
+  const progress = 'Copy: running, 30/100 MB\nCopy: done, 100/100 MB';
   api.json(`POST ${PATH}/move`, move, 202, accepted).operation('op_1', states);
   expect((await run('volume move shop/data --to h2')).stdout).toContain(progress);
-  const drains = states.map((one) => ({ kind: 'drain', state: one.state, steps: [], volumeMoves: [one] }));
+  const drains = states.map((one) =>
+    operationOf('drain', [stepOf('Move', 'running', { operationIds: [move.id] })], {
+      state: one.state,
+      children: [one],
+    }),
+  );
   api.json('POST /v1/hosts/h1/drain', {}, 202, accepted).operation('op_1', drains);
   expect((await run('host drain h1 --move-volumes --wait')).stdout).toContain(progress);
   expect(bodies('POST /v1/hosts/h1/drain')).toEqual([{ moveVolumes: true }]);
   api.json('GET /v1/operations/op_1', drains[0]);
-  expect((await run('op show op_1')).stdout).toContain('copying ####............ 30/100 MB');
+  expect((await run('op show op_1')).stdout).toContain('running  ####............ 30/100 MB');
 });
 
 test("flags and spec files declare mounts alike, and a deploy names the image's volumes", async () => {

@@ -15,7 +15,9 @@ it.each([
 
 type Parts = Parameters<typeof stagesOf>;
 const builds = [{ services: ['web'], buildId: 'b' }] as Push['builds'];
-const releaseCommand = (state: 'waiting' | 'running' | 'done' | 'failed') => [{ releaseCommandOf: 'web', state }];
+const releaseCommand = (state: 'waiting' | 'running' | 'done' | 'failed') => [
+  { name: 'release-command web', depth: 0, state },
+];
 
 it.each<[Parts[0], Parts[1], string]>([
   [{ state: 'queued', builds: [] }, undefined, 'fetch running, rollout waiting, live waiting'],
@@ -25,22 +27,22 @@ it.each<[Parts[0], Parts[1], string]>([
   [{ state: 'succeeded', builds: [] }, undefined, 'fetch done, rollout done, live done'],
   [
     undefined,
-    { state: 'running', apps: releaseCommand('running') },
+    { state: 'running', steps: releaseCommand('running') },
     'releaseCommand running, rollout waiting, live waiting',
   ],
   [
     undefined,
-    { state: 'failed', apps: releaseCommand('failed') },
+    { state: 'failed', steps: releaseCommand('failed') },
     'releaseCommand failed, rollout skipped, live skipped',
   ],
   [
     undefined,
-    { state: 'failed', apps: releaseCommand('waiting') },
+    { state: 'failed', steps: releaseCommand('waiting') },
     'releaseCommand skipped, rollout failed, live skipped',
   ],
   [
     undefined,
-    { state: 'cancelled', apps: releaseCommand('done') },
+    { state: 'cancelled', steps: releaseCommand('done') },
     'releaseCommand done, rollout skipped, live skipped',
   ],
 ])('lists the stages of %j and %j', (push, operation, stages) =>

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import type { Detail } from '../../../../protocol/messages/message.ts';
 import {
   type AppOperation,
   isAppOperation,
@@ -8,11 +9,13 @@ import {
 import { CliError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import type { DetachFlag } from '../../flags/detach.ts';
+import { followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { parseApp } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { decisionLines, hostNames } from '../../view/decision.ts';
 import { formatAge, printable, printableLine } from '../../view/format.ts';
-import { operationFrame, operationTitle } from '../../view/operation-frame.ts';
+import { holdText, operationFrame, operationTitle } from '../../view/operation-frame.ts';
 import { operationError, watchOperation } from '../../watch.ts';
 
 const PREEMPTIONS_SHOWN = 10;
@@ -52,14 +55,16 @@ function addOperation(program: Command, handle: Handle): void {
   handle(
     op
       .command('cancel')
-      .description('Cancel an operation; placements are reverted, but pulled images are kept')
+      .description('Cancel an operation, and undo its changes where possible')
       .argument('<operation>'),
     cancelOperation,
   );
+  const retry = op.command('retry').description('Try a failed or cancelled operation again, as a new operation');
+  handle(withDetachFlag(retry.argument('<operation>')), retryOperation);
   const why = op
     .command('why')
     .description('Explain where replicas were placed, why hosts refused them, and what was displaced');
-  handle(why.argument('<operation>', "An operation ID, or STACK/APP for the app's latest operation"), explain);
+  handle(why.argument('<operation>', "The ID of any operation, or STACK/APP for the app's latest operation"), explain);
 }
 
 async function listOperations(session: Session, flags: ListFlags): Promise<void> {
@@ -75,7 +80,8 @@ async function listOperations(session: Session, flags: ListFlags): Promise<void>
       { title: 'DONE', cell: (operation) => `${operation.done}/${operation.total}`, isNumber: true },
       { title: 'AGE', cell: (operation) => formatAge(operation.createdAt, nowMs), isNumber: true },
       { title: 'DESCRIPTION', cell: operationTitle },
-      { title: 'PROBLEM', cell: (operation) => operation.problem?.detail.slice(0, 100) },
+      { title: 'WAITING', cell: ({ waiting }) => waiting && holdText(clipped(waiting), nowMs) },
+      { title: 'PROBLEM', cell: (operation) => operation.problem && clipped(operation.problem).detail },
     ],
     operations.sort((a, b) => b.id.localeCompare(a.id)),
     (operation) => operation.id,
@@ -83,12 +89,15 @@ async function listOperations(session: Session, flags: ListFlags): Promise<void>
   );
 }
 
+const clipped = <T extends Detail>(text: T): T => ({ ...text, detail: text.detail.slice(0, 100) });
+
 async function showOperation(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const api = await session.api();
   const operation = await api.call('getOperation', { params: { operation: positionals(args)[0] } });
   if (session.options.json === true) return session.json(operation);
   const frame = { nowMs: Date.now(), height: Number.POSITIVE_INFINITY, paint: session.paint, isUnicode: false };
   session.lines([...operationFrame(operation, frame), `state: ${operation.state}`]);
+  session.lines((operation.warnings ?? []).map(({ detail }) => `warning: ${printableLine(detail)}`));
   if (operation.state === 'running') return session.suggest(`shoal op watch ${operation.id}`);
   if (operation.state === 'succeeded') return;
   const failure = operationError(session, operation);
@@ -104,6 +113,12 @@ async function cancelOperation(session: Session, _flags: object, args: readonly 
   session.suggest(`shoal op watch ${id}`);
 }
 
+async function retryOperation(session: Session, flags: DetachFlag, args: readonly string[]): Promise<void> {
+  const api = await session.api();
+  const response = await api.send('retryOperation', { params: { operation: positionals(args)[0] } });
+  await followOperation(session, flags, response, 'nothing was left to do');
+}
+
 async function explain(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
   const api = await session.api();
@@ -114,19 +129,30 @@ async function explain(session: Session, _flags: object, args: readonly string[]
     if (lines.length > 0) return session.lines(lines);
     throw new CliError(exitCodes.notFound, `no recent operations found for ${text}`, { next: 'shoal app ls' });
   }
-  if (!isAppOperation(operation)) {
-    throw new CliError(exitCodes.usage, `${operationTitle(operation)} has no placement decisions`, {
-      next: `shoal op show ${operation.id}`,
-    });
-  }
-  if (session.options.json === true) return session.json(operation.decisions);
+  const decisions = await api.list('listDecisions', { params: { operation: operation.id } });
+  if (session.options.json === true) return session.json(decisions);
   session.print(`${operationTitle(operation)}  ${operation.id}  ${operation.state}`);
-  if (operation.decisions.length === 0) session.print('no auction was held');
-  const names = hostNames(operation);
-  for (const decision of operation.decisions) session.lines(['', ...decisionLines(decision, names, session.paint)]);
+  if (operation.waiting !== undefined) session.print(holdText(operation.waiting, Date.now()));
+  if (decisions.length === 0) session.print('it has recorded no auction');
+  const names = hostNames(decisions, operation.steps);
+  const ofChildren: string[] = [];
+  for (const [id, own] of Map.groupBy(decisions, ({ operationId }) => operationId)) {
+    const { stack = '', app = '' } = own[0] ?? {};
+    const isChild = id !== operation.id;
+    if (isChild) session.lines(['', session.paint('strong', `${stack}/${app}  ${id}`)]);
+    for (const decision of own) session.lines(['', ...decisionLines(decision, names, session.paint)]);
+    // An auction that displaces a replica has a note.
+    if (isChild && own.some(({ notes }) => notes?.length))
+      ofChildren.push(...(await preemptionLines(api, { stack, app, operation: id })));
+  }
   if (operation.problem !== undefined) session.lines(['', printable(operation.problem.detail)]);
-  const { stack, app, id } = operation;
-  const preemptions = await preemptionLines(api, { stack, app, ...(!isApp && { operation: id }) });
+  const preemptions = isAppOperation(operation)
+    ? await preemptionLines(api, {
+        stack: operation.stack,
+        app: operation.app,
+        ...(!isApp && { operation: operation.id }),
+      })
+    : ofChildren;
   if (preemptions.length > 0) session.lines(['', ...preemptions]);
 }
 

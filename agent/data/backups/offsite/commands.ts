@@ -1,16 +1,8 @@
 import { msg } from '../../../../protocol/messages/message.ts';
+import { operationKindName } from '../../../../protocol/operation-messages.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../../foundation/catalog/core/permission.ts';
-import { operationRecords } from '../../../foundation/catalog/records.ts';
-import { operationKindName } from '../../../foundation/operations/core/messages.ts';
-import {
-  cancelOperation,
-  deleteSchedule,
-  deleteTarget,
-  putTarget,
-  setSchedule,
-  startOperation,
-} from './core/decisions.ts';
+import { deleteSchedule, deleteTarget, putTarget, setSchedule, startOperation } from './core/decisions.ts';
 import { BACKUPS_STEWARD_KEY, backupScheduleRecord, targetRecords } from './records.ts';
 
 const onBackups = { resource: meshResource, stewardKey: () => BACKUPS_STEWARD_KEY };
@@ -56,16 +48,6 @@ export const offsiteCommands = [
     event: ({ operation }) => ({
       kind: 'backup.requested',
       message: msg('offsite.event-requested', { operation: operationKindName(operation) }),
-    }),
-  }),
-  defineCommand('backup-operation.cancel', {
-    ...onBackups,
-    action: 'backup.start',
-    references: ({ operationId }) => [operationRecords.key(operationId)],
-    decide: cancelOperation,
-    event: ({ operationId: id }) => ({
-      kind: 'operation.cancel-requested',
-      message: msg('volumes.event-cancel', { id }),
     }),
   }),
 ];

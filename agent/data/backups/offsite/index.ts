@@ -1,29 +1,22 @@
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { BACKUP_DETAIL_MAX } from '../../../../protocol/schemas/data/backup-manifest.ts';
 import type { BackupStatus } from '../../../../protocol/schemas/data/offsite-backup.ts';
-import {
-  type BackupOperation,
-  type BackupOperationRecord,
-  isBackupOperation,
-} from '../../../../protocol/schemas/foundation/operation.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
-import { operationPresenter } from '../../../foundation/operations/extension-points.ts';
-import { stewardField } from '../../../foundation/operations/steward-field.ts';
+import { operationKind } from '../../../foundation/operations/extension-points.ts';
 import type { OffsiteApi } from './api.ts';
+import { backupOperationKind } from './backup-operation-kind.ts';
 import { TargetChecks } from './check-target.ts';
 import { offsiteCommands } from './commands.ts';
-import { backupRecordsOf, describeBackup, sumOf } from './core/backup-index.ts';
+import { backupRecordsOf, describeBackup } from './core/backup-index.ts';
 import { backupProblems, nextBackupMs, stateOf } from './core/schedule.ts';
-import { keyOfVolume, openVolumesOf, tasksOf } from './core/tasks.ts';
 import type { OffsiteDeps, OffsiteModuleDeps } from './deps.ts';
 import { currentLeftOut } from './finish-backup.ts';
 import { indexBackups } from './maintenance.ts';
 import {
-  BACKUPS_STEWARD_KEY,
   backupRecords,
   backupScheduleRecord,
   pageRecords,
@@ -44,7 +37,7 @@ export const offsiteModule = {
   routes: [targetRoutes, scheduleRoutes, backupListRoutes],
   adds: {
     meshResumed: commandCheck('backup.start'),
-    operationPresenter,
+    operations: operationKind('backup-run', 'backup-prune', 'backup-check'),
   },
 };
 
@@ -78,7 +71,7 @@ export function createOffsiteModule(base: OffsiteModuleDeps) {
   };
   const adds: Implementations<typeof offsiteModule.adds> = {
     meshResumed: () => checkResumed(records),
-    operationPresenter: (record) => (isBackupOperation(record) ? present(deps, record) : undefined),
+    operations: backupOperationKind(deps),
   };
   return { api: { offsite }, adds };
 }
@@ -95,26 +88,5 @@ function statusOf(deps: OffsiteDeps): BackupStatus {
       ...problem,
       ...toDetail(message, BACKUP_DETAIL_MAX),
     })),
-  };
-}
-
-function present({ records, view }: OffsiteDeps, record: BackupOperationRecord): BackupOperation {
-  const isRunning = record.state === 'running';
-  const tasks = isRunning ? tasksOf(records, record.id) : [];
-  const done = sumOf(
-    tasks,
-    (task) => task.wanted.length - openVolumesOf(task).length + Number(task.isDone && task.hostPath !== undefined),
-  );
-  return {
-    ...record,
-    ...stewardField(view, BACKUPS_STEWARD_KEY),
-    done: isRunning ? Math.min(done, record.total) : record.phase === 'catalog' ? record.total : 0,
-    active: tasks
-      .filter((task) => !task.isDone && (task.hostPath !== undefined || openVolumesOf(task).length > 0))
-      .map((task) => ({
-        hostName: view.nameOf(task.hostId),
-        name: task.hostPath ?? openVolumesOf(task).map(keyOfVolume)[0] ?? '',
-        bytes: task.bytes,
-      })),
   };
 }

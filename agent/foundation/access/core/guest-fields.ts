@@ -13,7 +13,7 @@ const names = `acceptedBy actor additionalApps address app appUid auctioneer aut
   dockerName driver emptyVolumes failedApp field host hostName hosts id image instance label lanAddress missing missingVariables name
   operation parent parentStack passwordSecret platforms previewOf privileges ref reference refs releaseCommandJob releaseCommandOf
   repository resolvedImage revokedGrants role secrets service services snapshot stack steward subdomain tag team toHostName toImage
-  tokenSecret uid updatedBy version volume volumes withheldSecrets zone`;
+  tokenSecret uid updatedBy version volume volumes withheldSecrets zone operationIds`;
 
 const groups = `active activity additionalDeploys affinity alerts apps approval attempts auth autoscale awaitedMachines baseImages builds
   bulkUpgrade certificateWarning changes constraints cookie cron decisions deliveries deploy deployments draft drills endpoints
@@ -22,7 +22,7 @@ const groups = `active activity additionalDeploys affinity alerts apps approval 
   others overrides owner partOf parts paths paused placed plugin policies policy pollProblem ports portWarning preview probation problem
   problems push pushes recipe records refusals remedy removesOthers reset reusedFrom reverting revision revisions roles rollout schedule
   schedules scratch settings sidecars skipped slowest source spec spread standby stats steps targets template traffic users variables
-  versionIds versions warnings writable`;
+  versionIds versions warnings writable children waiting`;
 
 const details = `$.adopt $.allowList $.changedFiles $.command $.confinedTo $.description $.env $.from $.holders $.inheritedRules
   $.options $.partial $.path $.profiles $.routes $.shellCommand $.standbys $.target $.to $.user allow at at.file auth.secret backup.target

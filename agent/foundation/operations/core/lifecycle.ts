@@ -44,6 +44,10 @@ const alreadyEndedCodes = {
 export const alreadyEnded = (id: string, state: Exclude<OperationState, 'running'>): Message =>
   msg(alreadyEndedCodes[state], { id });
 
+/** After its point of no return, only the undo steps of an operation can be cancelled. */
+export const canCancel = ({ state, isCommitted, problem }: OperationRecord): boolean =>
+  state === 'running' && (!isCommitted || problem !== undefined);
+
 /** Asks the controller of a running operation to cancel it. Repeating the request changes nothing. */
 export function requestCancel(before: OperationRecord, primaryKey: string = operationRecords.key(before.id)): Verdict {
   if (before.state !== 'running') return refuse('conflict', alreadyEnded(before.id, before.state));

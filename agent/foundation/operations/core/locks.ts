@@ -1,10 +1,10 @@
 import { msg } from '../../../../protocol/messages/message.ts';
+import { operationName } from '../../../../protocol/operation-messages.ts';
 import { isSequential, type OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView, Refused } from '../../catalog/core/verdict.ts';
 import { refuse } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
 import { compareText } from '../../lib/core/order.ts';
-import { operationName } from './messages.ts';
 
 /** Names something that operations use one at a time. `name` is relative to the stack, or to the mesh if there is none. */
 export interface Lock {

@@ -1,10 +1,11 @@
 import type { HostId, OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { fromDetail, toDetail } from '../../../../protocol/messages/message.ts';
+import { fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../protocol/messages/template.ts';
 import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Step, StepName } from '../../../../protocol/schemas/foundation/operation-step.ts';
 import {
+  type ChildOperation,
   STEP_CHILDREN_MAX,
   STEP_DETAIL_MAX,
   type StepRecord,
@@ -93,4 +94,12 @@ export function showSteps(
     .filter((name) => findStep(steps, name) === undefined)
     .map((name): Step => ({ ...titled(name), depth: 0, state: isOver ? 'skipped' : 'pending' }));
   return [...started.filter(({ isUndo }) => !isUndo), ...others, ...started.filter(({ isUndo }) => isUndo)];
+}
+
+/** Returns the `waiting` of a controller's operation: what its first waiting step waits for. */
+export function waitingOfSteps(steps: readonly Step[], createdAt: string): ChildOperation['waiting'] {
+  const step = steps.find(({ state, detail }) => state === 'waiting' && detail !== undefined);
+  if (step === undefined) return undefined;
+  const params = { label: fromDetail(step.title), text: fromDetail({ detail: '', ...step }) };
+  return { ...toDetail(msg('common.labelled', params), STEP_DETAIL_MAX), since: step.since ?? createdAt };
 }

@@ -1,5 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { formatMessage, fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
+import { operationName } from '../../../../protocol/operation-messages.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { HostAlert } from '../../../../protocol/schemas/health/alert.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
@@ -10,7 +11,6 @@ import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
 import { parseHlc } from '../../../foundation/mesh/core/records/hlc.ts';
-import { operationName } from '../../../foundation/operations/core/messages.ts';
 import type { OperationsServices } from '../../../foundation/operations/index.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import type { Incident } from '../core/incidents.ts';

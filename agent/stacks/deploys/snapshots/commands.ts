@@ -1,12 +1,11 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
-import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { deleteStackSnapshot } from './core/stack-snapshots.ts';
-import { cancelOperation, startRestore, startSnapshot } from './core/start-operations.ts';
+import { startRestore, startSnapshot } from './core/start-operations.ts';
 
 const inStack = {
   resource: ({ stack }: { readonly stack: string }): Resource => ({ type: 'stack', stack }),
@@ -49,17 +48,6 @@ export const stackSnapshotCommands = [
     event: ({ stack, snapshot: id }) => ({
       kind: 'stack-snapshot.deleted',
       message: msg('snapshots.event-deleted', { id }),
-      stack,
-    }),
-  }),
-  defineCommand('stack-snapshot.cancel', {
-    ...inStack,
-    action: 'volume-operation.cancel',
-    references: ({ operationId }) => [operationRecords.key(operationId)],
-    decide: cancelOperation,
-    event: ({ stack, operationId: id }) => ({
-      kind: 'operation.cancel',
-      message: msg('volumes.event-cancel', { id }),
       stack,
     }),
   }),

@@ -1,29 +1,22 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import {
-  isStackDataOperation,
-  type StackDataOperation,
-  type StackDataOperationRecord,
-} from '../../../../protocol/schemas/foundation/operation.ts';
+import { isStackDataOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RestoreTarget, StackRestoreRequest } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { counted } from '../../../foundation/lib/archive-file.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
-import { operationPresenter } from '../../../foundation/operations/extension-points.ts';
-import { stewardField } from '../../../foundation/operations/steward-field.ts';
+import { operationKind } from '../../../foundation/operations/extension-points.ts';
 import { stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { readVolume, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
-import { stewardKeyOf } from '../../../storage/volumes/records.ts';
 import { stackEmptyCheck } from '../../../workloads/apps/extension-points.ts';
 import { restoreSource } from '../extension-points.ts';
 import type { StackSnapshotsApi } from './api.ts';
 import { stackSnapshotCommands } from './commands.ts';
 import { coordinateOperations, deleteUnfinished, performParts } from './controllers.ts';
-import { partsOf } from './core/next-writes.ts';
 import { planRestore, targetOfMember } from './core/plan-restore.ts';
 import { fullNameOf, stackDataOf } from './core/stack-data.ts';
 import { isSameTeam, listStackSnapshots, stackSnapshotsOf } from './core/stack-snapshots.ts';
@@ -31,6 +24,7 @@ import { toNotices } from './core/start-operations.ts';
 import type { StackSnapshotsDeps, StackSnapshotsModuleDeps } from './deps.ts';
 import { placeTargets } from './place-targets.ts';
 import { stackSnapshotRoutes } from './routes.ts';
+import { stackDataOperationKind } from './stack-data-operation-kind.ts';
 
 export const stackSnapshotsModule = {
   commands: stackSnapshotCommands,
@@ -40,7 +34,7 @@ export const stackSnapshotsModule = {
     volumesAvailable: commandCheck('stack-snapshot.create'),
     stackHasNoSnapshots: stackEmptyCheck,
     databaseNotBusy: commandCheck('database.import', 'database.upgrade'),
-    operationPresenter,
+    operations: operationKind('snapshot-stack', 'restore-stack'),
     fillFromSnapshot: restoreSource('snapshot'),
   },
 };
@@ -93,7 +87,7 @@ export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
       const id = record && runningOperationOf(records, readVolume(records, stack, record.volume))?.parentId;
       if (id) throw new ShoalError('in-progress', msg('databases.busy', { database: `${stack}/${database}`, id }));
     },
-    operationPresenter: (record) => (isStackDataOperation(record) ? present(deps, record) : undefined),
+    operations: stackDataOperationKind(deps),
     fillFromSnapshot: async ({ stack, id }, host, dockerName, onProgress, signal) => {
       const { archive } = await deps.snapshotStore.open(stack, id, signal);
       await host.volumeFiles.extract(dockerName, counted(archive, onProgress), signal);
@@ -125,15 +119,4 @@ function createApi(deps: StackSnapshotsDeps): StackSnapshotsApi {
       },
     },
   };
-}
-
-function present({ records, view }: StackSnapshotsDeps, record: StackDataOperationRecord): StackDataOperation {
-  const steps = partsOf(records, record).map((part) => ({
-    ...part,
-    hostName: view.nameOf(part.hostId),
-    done: Number(part.state === 'succeeded'),
-    total: 1,
-  }));
-  const done = steps.filter((step) => step.done).length;
-  return { ...record, ...stewardField(view, stewardKeyOf(record.stack)), steps, done, total: record.parts.length };
 }

@@ -1,12 +1,12 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
+import { operationName } from '../../../../protocol/operation-messages.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
-import { operationName } from '../../../foundation/operations/core/messages.ts';
 import type { AuctionOutcome } from '../../placement/core/auction-types.ts';
 import type { Plan } from '../core/deploy/plan.ts';
 import { startProbation } from '../core/rollout/probation.ts';

@@ -1,6 +1,7 @@
 import { newId, type OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { operationKindName } from '../../../../protocol/operation-messages.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -18,7 +19,6 @@ import {
 import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { endOperation, operationWrite, readOperation } from '../../../foundation/operations/core/lifecycle.ts';
-import { operationKindName } from '../../../foundation/operations/core/messages.ts';
 import { appRecords } from '../records.ts';
 import { withAlerts } from './alert-thresholds.ts';
 import { activeApp, createApp, readApp, refusePolicy, withMetrics } from './apps.ts';
@@ -362,9 +362,15 @@ function operationFor(
     ...(isRollout ? {} : createdBy(change, running)),
     ...reductionOf(current, change.target),
     ...(change.options?.awaitedPorts && { awaitedPorts: change.options.awaitedPorts }),
+    ...rolloutOptionsOf(change.options),
   } as const;
   const isGlobal = change.app.mode === 'global' && change.kind !== 'undeploy';
   return { ...newOperation(change.app, requested, context), ...(isGlobal ? { skipped: [] } : {}) };
+}
+
+function rolloutOptionsOf({ rollout, canary, traffic, hold }: RolloutOptions = {}) {
+  const given = Object.entries({ rollout, canary, traffic, hold }).filter(([, value]) => value !== undefined);
+  return given.length === 0 ? {} : { rolloutOptions: Object.fromEntries(given) };
 }
 
 const targetOf = ({ cluster, version, replicas }: Target): Target => ({ cluster, version, replicas });

@@ -1,8 +1,13 @@
-import type { HostId } from '../../../../protocol/ids.ts';
+import type { HostId, OperationId } from '../../../../protocol/ids.ts';
+import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
-import { isMoveOperation, type MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Container, HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
+import {
+  isMoveOperation,
+  type Move,
+  type MoveOperationRecord,
+} from '../../../../protocol/schemas/foundation/operation.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -12,12 +17,7 @@ import {
 import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';
 import { hostIntentRecords, memberRecords, rebalanceRecord } from '../../../foundation/hosts/records.ts';
-import {
-  beginOperation,
-  operationWrite,
-  readOperation,
-  requestCancel,
-} from '../../../foundation/operations/core/lifecycle.ts';
+import { beginOperation, operationWrite, readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 
 const DEADLINE_MS = 10 * 60_000;
 
@@ -92,11 +92,17 @@ function isLast(view: CatalogView, hostId: string): boolean {
   });
 }
 
-/** Cancels a drain. The host returns to its earlier cordon state, and moved containers stay on their new hosts. Idempotent. */
-export function cancelDrain(command: CommandOf<'drain.cancel'>, view: CatalogView): Verdict {
-  const before = readMoveOperation(view, command.operationId);
-  if (before === undefined || before.hostId !== command.hostId) {
-    return refuse('not-found', msg('apps.drain-not-found', { id: command.operationId }));
-  }
-  return requestCancel(before);
-}
+/** Returns the command that cancels a drain. It names the host, so that the admins of a worker's team may send it. */
+export const drainCancellation = (hostId: HostId, operationId: OperationId): CommandOf<'operation.cancel'> => ({
+  kind: 'operation.cancel',
+  operationId,
+  stewardKey: hostIntentRecords.key(hostId),
+  hostId,
+});
+
+/** Lists the moves that a drain needs, from the containers of its host. Those of global apps only stop. */
+export const drainMoves = (containers: readonly Container[], isGlobal: (container: Container) => boolean): Move[] =>
+  containers
+    .filter((container) => container.phase !== 'failed' && !isGlobal(container))
+    .slice(0, limits.moves)
+    .map(({ id, stack, app, cluster, replica, hostId }) => ({ containerId: id, stack, app, cluster, replica, hostId }));

@@ -1,4 +1,5 @@
 import { msg } from '../../../../protocol/messages/message.ts';
+import { operationKindName } from '../../../../protocol/operation-messages.ts';
 import { isActive, isJob } from '../../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
@@ -14,7 +15,6 @@ import {
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { endOperation, operationWrite } from '../../../foundation/operations/core/lifecycle.ts';
-import { operationKindName } from '../../../foundation/operations/core/messages.ts';
 import { appRecords } from '../records.ts';
 import { newOperation, runningOperation } from './operations.ts';
 import { newRun, refuseAnotherRun, runsOf, runWrite } from './runs.ts';

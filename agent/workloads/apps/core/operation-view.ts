@@ -1,14 +1,13 @@
 import type { HostId } from '../../../../protocol/ids.ts';
+import type { Detail } from '../../../../protocol/messages/message.ts';
 import { copyDetail, fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { ContainerState, Liveness } from '../../../../protocol/schemas/foundation/host.ts';
-import type {
-  AppOperation,
-  AppOperationRecord,
-  OperationStep,
-} from '../../../../protocol/schemas/foundation/operation.ts';
+import type { AppOperation, AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { assertNever } from '../../../foundation/lib/core/context.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
+import type { ReplicaStep } from './describe-operation.ts';
+import { describeOperation } from './describe-operation.ts';
 import { isRolling, type Rolling, viewOf } from './rollout/rollout.ts';
 
 /** A container as reported by its host, with that host's id and name. */
@@ -38,11 +37,12 @@ export function composeOperation(
     rolling === undefined
       ? progress(record, containers.filter(isAffectedBy(record)), nameOf)
       : rollingProgress(rolling, containers.filter(isIn(record, rolling.cluster)), record.failures);
+  const rollout = rolling && viewOf(rolling);
   return {
     ...record,
     ...(steward === undefined ? {} : { steward }),
-    ...(rolling === undefined ? {} : { rollout: viewOf(rolling) }),
-    steps: steps.map((step) => (step.step === 'auction' ? { ...step, ...record.awaitedMachines } : step)),
+    ...(rollout === undefined ? {} : { rollout }),
+    ...describeOperation(record, steps, rollout),
     done,
     total,
   };
@@ -75,7 +75,7 @@ function rollingProgress(
   const waiting = old
     .filter(({ replica }) => !taken.has(replica))
     .slice(0, Math.max(0, replicas - keep.length))
-    .map((container): OperationStep => {
+    .map((container): ReplicaStep => {
       const failed = failures.findLast(({ replica }) => replica === container.replica);
       const old = container.version;
       const message =
@@ -90,7 +90,7 @@ function rollingProgress(
   const unplaced = Array.from(
     { length: Math.max(0, replicas - keep.length - waiting.length) },
     // Replicas that the rollout has not opened yet are not being auctioned.
-    (_, index): OperationStep => ({
+    (_, index): ReplicaStep => ({
       replica: free(),
       step: keep.length + index < rollout.open ? 'auction' : 'waiting',
     }),
@@ -110,7 +110,7 @@ const isIn =
     container.hostStatus !== 'left';
 
 interface Progress {
-  readonly steps: OperationStep[];
+  readonly steps: ReplicaStep[];
   readonly done: number;
   readonly total: number;
 }
@@ -130,7 +130,7 @@ function progress(
     case 'succeeded': {
       const total = wanted + (record.toRemove ?? 0);
       // A job is only known to have started.
-      const started = (c: LocatedContainer): OperationStep => ({ ...reached(c), step: 'started' });
+      const started = (c: LocatedContainer): ReplicaStep => ({ ...reached(c), step: 'started' });
       return { steps: keep.map(record.runId === undefined ? reached : started), done: total, total };
     }
     case 'failed':
@@ -175,11 +175,11 @@ function running(
   const free = freeNumbers(taken);
   const waiting = Array.from(
     { length: wanted - keep.length },
-    (): OperationStep => ({ replica: free(), step: 'auction' }),
+    (): ReplicaStep => ({ replica: free(), step: 'auction' }),
   );
-  const leaving = surplus.map((container): OperationStep => ({ ...stepOf(container), step: 'removing' }));
+  const leaving = surplus.map((container): ReplicaStep => ({ ...stepOf(container), step: 'removing' }));
   const goneCount = Math.max(0, (record.toRemove ?? 0) - surplus.length);
-  const gone = Array.from({ length: goneCount }, (): OperationStep => ({ replica: free(), step: 'removed' }));
+  const gone = Array.from({ length: goneCount }, (): ReplicaStep => ({ replica: free(), step: 'removed' }));
   const steps = [...keep.map(stepOf), ...waiting, ...leaving, ...gone].sort(byReplica);
   const done = steps.filter(({ step }) => step === 'healthy' || step === 'removed').length;
   return { steps, done, total: steps.length };
@@ -194,7 +194,7 @@ function freeNumbers(taken: ReadonlySet<number>): () => number {
   };
 }
 
-const failedSteps = (record: AppOperationRecord, nameOf: NonNullable<OperationContext['nameOf']>): OperationStep[] =>
+const failedSteps = (record: AppOperationRecord, nameOf: NonNullable<OperationContext['nameOf']>): ReplicaStep[] =>
   record.failures.map((failure) => {
     const { replica, containerId, hostId } = failure;
     const hostName = nameOf(hostId);
@@ -208,21 +208,29 @@ const failedSteps = (record: AppOperationRecord, nameOf: NonNullable<OperationCo
     };
   });
 
-function stepOf(container: LocatedContainer): OperationStep {
+function stepOf(container: LocatedContainer): ReplicaStep {
+  const step = stepName(container);
   return {
     replica: container.replica,
     containerId: container.id,
     hostId: container.hostId,
     hostName: container.hostName,
-    step: stepName(container),
-    phase: container.phase,
-    ...(container.reason === undefined ? {} : copyDetail(container.reason)),
-    ...(container.pull === undefined ? {} : { pull: container.pull }),
+    step,
+    since: container.startedAt ?? container.createdAt,
+    ...reasonOf(container),
+    ...(step === 'pulling' && container.pull),
   };
 }
 
+function reasonOf({ reason, health, ready, phase }: LocatedContainer): Detail | undefined {
+  if (reason !== undefined) return copyDetail(reason);
+  return !ready && phase === 'running' && health === 'starting'
+    ? toDetail(msg('apps.step-awaiting-health'))
+    : undefined;
+}
+
 /** All replicas were ready when the operation succeeded, even if the latest report of their host has not arrived here yet. */
-const reached = ({ replica, id, hostId, hostName }: LocatedContainer): OperationStep => ({
+const reached = ({ replica, id, hostId, hostName }: LocatedContainer): ReplicaStep => ({
   replica,
   containerId: id,
   hostId,
@@ -231,7 +239,7 @@ const reached = ({ replica, id, hostId, hostName }: LocatedContainer): Operation
 });
 
 /** A container that a user stopped counts as `healthy`, as it does for the controller. */
-function stepName(container: LocatedContainer): OperationStep['step'] {
+function stepName(container: LocatedContainer): ReplicaStep['step'] {
   if (container.ready || container.wanted === 'stopped') return 'healthy';
   switch (container.phase) {
     case 'claimed':
@@ -260,7 +268,7 @@ function stepName(container: LocatedContainer): OperationStep['step'] {
 }
 
 /** Ranks steps from most to least advanced. A failed container represents its replica only until it is replaced. */
-const rank: Record<OperationStep['step'], number> = {
+const rank: Record<ReplicaStep['step'], number> = {
   healthy: 0,
   started: 1,
   waiting: 1,

@@ -1,6 +1,7 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { isActive, isJob } from '../../../../protocol/run-state.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { type AppOperationRecord, isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import {
@@ -10,7 +11,7 @@ import {
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation, supersedeOperation } from '../../../foundation/operations/core/lifecycle.ts';
-import { appRecords } from '../records.ts';
+import { appRecords, versionRecords } from '../records.ts';
 import { runsOf } from './runs.ts';
 
 export function readAppOperation(view: CatalogView, id: string): AppOperationRecord | undefined {
@@ -62,3 +63,21 @@ export function newOperation(
 /** Cancels a running operation because a newer request for the same app and cluster has a different goal. */
 export const supersede = (operation: AppOperationRecord, by: OperationId, context: { nowMs: number }): Write =>
   supersedeOperation(operation, msg('apps.superseded', { id: by }), context.nowMs);
+
+/** Returns the command that asks for the same as an operation did, or undefined if its app or its version is gone. */
+export function retryCommand(view: CatalogView, record: AppOperationRecord): Command | undefined {
+  const { kind, stack, app, cluster = 'default', version = 0, replicas = 0, rolloutOptions, awaitedPorts } = record;
+  if (view.get(appRecords.key(stack, app))?.uid !== record.appUid) return undefined;
+  const target = { stack, app, cluster };
+  const policy = rolloutOptions?.rollout && { rollout: rolloutOptions.rollout };
+  if (kind === 'delete-app') return { kind: 'app.delete', stack, app };
+  if (kind === 'undeploy') return { kind: 'app.undeploy', ...target };
+  if (kind === 'scale') return { kind: 'app.scale', ...target, replicas };
+  if (kind === 'restart') return { kind: 'app.restart', ...target, ...policy };
+  if (view.get(versionRecords.key(stack, app, version)) === undefined) return undefined;
+  if (kind === 'rollback') return { kind: 'app.rollback', ...target, to: version, ...policy };
+  if (record.runId !== undefined) return { kind: 'app.deploy', ...target, version, startsRun: true };
+  // The app may have been scaled since, and a global app has no count of its own.
+  const count = record.skipped === undefined && replicas !== record.previous?.replicas && { replicas };
+  return { kind: 'app.deploy', ...target, version, ...count, ...rolloutOptions, ...(awaitedPorts && { awaitedPorts }) };
+}

@@ -1,21 +1,10 @@
-import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RebalanceRecord } from '../../../../protocol/schemas/workloads/move.ts';
-import {
-  type CatalogView,
-  type DecideContext,
-  refuse,
-  type Verdict,
-} from '../../../foundation/catalog/core/verdict.ts';
+import type { CatalogView, DecideContext, Verdict } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { rebalanceRecord } from '../../../foundation/hosts/records.ts';
-import {
-  beginOperation,
-  endOperation,
-  operationWrite,
-  requestCancel,
-} from '../../../foundation/operations/core/lifecycle.ts';
+import { beginOperation, endOperation, operationWrite } from '../../../foundation/operations/core/lifecycle.ts';
 import { readMoveOperation } from './drains.ts';
 
 /** Starts a rebalance. The mesh runs one at a time, so if one is already running, that operation is returned. */
@@ -40,13 +29,4 @@ export function startRebalance(
   const record: RebalanceRecord = { operationId: id, moves: command.moves.map(({ containerId }) => containerId) };
   const writes = [operationWrite(operation), ...(isDone ? [] : [{ key: rebalanceRecord.key(), value: record }])];
   return { ok: true, writes, body: operation, primaryKey: operationRecords.key(id), operation };
-}
-
-/** Cancels a rebalance. Containers that have not moved yet stay where they are. */
-export function cancelRebalance(command: CommandOf<'rebalance.cancel'>, view: CatalogView): Verdict {
-  const before = readMoveOperation(view, command.operationId);
-  if (before === undefined || before.kind !== 'rebalance') {
-    return refuse('not-found', msg('apps.rebalance-not-found', { id: command.operationId }));
-  }
-  return requestCancel(before);
 }

@@ -1,4 +1,5 @@
 import { msg } from '../../../../protocol/messages/message.ts';
+import { operationKindName } from '../../../../protocol/operation-messages.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import {
   type CatalogView,
@@ -6,7 +7,6 @@ import {
   refuse,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { operationKindName } from '../../../foundation/operations/core/messages.ts';
 import { healthyDeadlineOf } from '../../placement/core/resolved-spec.ts';
 import { applyChange, deployedIn } from './deployments.ts';
 import { runningOperation } from './operations.ts';

@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
+import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { Move, Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { DrainRequest, RebalanceRequest } from '../../../../protocol/schemas/workloads/move.ts';
 import { run } from '../../../foundation/http/command.ts';
@@ -11,6 +11,7 @@ import type { RouteContext, Routes } from '../../../foundation/http/route-contex
 import { force, query, ref, responses } from '../../../foundation/http/schemas.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
+import { drainCancellation, drainMoves } from '../core/drains.ts';
 
 const params = Type.Object({
   host: Type.String({
@@ -43,14 +44,8 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
     },
     (request, reply) => {
       const { id } = find(context, request.params.host);
-      const moves = platform
-        .containers({ host: id })
-        .filter(({ phase }) => phase !== 'failed')
-        .filter(({ stack, app: name }) => platform.app(stack, name)?.item.mode !== 'global')
-        .slice(0, limits.moves)
-        .map(({ id: containerId, stack, app: name, cluster, replica, hostId }): Move => {
-          return { containerId, stack, app: name, cluster, replica, hostId };
-        });
+      const isGlobal = ({ stack, app: name }: Container) => platform.app(stack, name)?.item.mode === 'global';
+      const moves = drainMoves(platform.containers({ host: id }), isGlobal);
       return runOperation(platform, request, reply, { kind: 'host.drain', hostId: id, ...request.body, moves });
     },
   );
@@ -58,7 +53,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
   app.delete(
     '/v1/hosts/:host/drain',
     {
-      config: requires('drain.cancel', 'host'),
+      config: requires('host.drain', 'host'),
       schema: {
         operationId: 'cancelDrain',
         description:
@@ -71,7 +66,7 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
     (request, reply) => {
       const { id, name, drainedBy } = find(context, request.params.host);
       if (drainedBy === undefined) throw new ShoalError('conflict', msg('apps.host-not-draining', { host: name }));
-      return runOperation(platform, request, reply, { kind: 'drain.cancel', hostId: id, operationId: drainedBy });
+      return runOperation(platform, request, reply, drainCancellation(id, drainedBy));
     },
   );
 

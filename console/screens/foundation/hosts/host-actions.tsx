@@ -22,7 +22,7 @@ export function HostActions({ host }: { readonly host: Host }) {
   if (!canManage(host)) return null;
   if (drainedBy !== undefined) {
     return (
-      <IfAllowed permission="drain.cancel">
+      <IfAllowed permission="host.drain">
         <button type="button" onClick={() => openDialog(() => <CancelDrain host={host} />)}>
           {t('drain.cancel')}
         </button>

@@ -16,7 +16,7 @@ export function DeployWarnings({ operation }: { readonly operation: Operation })
   return (
     <>
       <Notices of={warnings} />
-      {isRecent && 'stack' in operation && (
+      {isRecent && 'stack' in operation && operation.stack && (
         <ClosedPorts stack={operation.stack} app={'app' in operation ? operation.app : undefined} />
       )}
     </>

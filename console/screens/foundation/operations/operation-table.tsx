@@ -6,14 +6,19 @@ import { Age } from '../../../ui/age.tsx';
 import { Progress } from '../../../ui/meter.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
-import { Subject } from './subject.tsx';
+import { Hold } from './steps.tsx';
+import { operationTitle, Subject } from './subject.tsx';
 
 /** Lists operations with their state and progress. */
 export function OperationTable({ operations }: { readonly operations: readonly Operation[] }) {
   const columns: readonly Column<Operation>[] = [
     {
       label: t('operation.one'),
-      cell: (operation) => <a href={linkTo(['operations', operation.id])}>{t(`kind.${operation.kind}`)}</a>,
+      cell: (operation) => (
+        <a class="wrap" href={linkTo(['operations', operation.id])}>
+          {operationTitle(operation)}
+        </a>
+      ),
     },
     { label: t('operation.subject'), cell: (operation) => <Subject operation={operation} /> },
     {
@@ -21,9 +26,16 @@ export function OperationTable({ operations }: { readonly operations: readonly O
       cell: (operation) => {
         const { tone, label } = operationState(operation);
         return (
-          <Status tone={tone} title={detailText(operation.problem)}>
-            {t(label)}
-          </Status>
+          <>
+            <Status tone={tone} title={detailText(operation.problem)}>
+              {t(label)}
+            </Status>
+            {operation.waiting && (
+              <div class="muted small wrap">
+                <Hold of={operation.waiting} />
+              </div>
+            )}
+          </>
         );
       },
     },

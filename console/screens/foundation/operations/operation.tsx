@@ -5,19 +5,18 @@ import { formatElapsed } from '../../../format/time.ts';
 import { nowMs } from '../../../store/clock.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useOperation, useStacks } from '../../../store/lists.ts';
+import { goTo } from '../../../store/router.ts';
 import { newText } from '../../../text/new-text.ts';
-import { rebootText } from '../../../text/reboot-text.ts';
-import { stackText } from '../../../text/stack-text.ts';
 import { t } from '../../../text/text.ts';
-import { upgradeText } from '../../../text/upgrade-text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { PageHead } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Badge } from '../../../ui/status.tsx';
+import { FleetActions } from './fleet-actions.tsx';
 import { ProgressView } from './progress-view.tsx';
-import { isStackOperation, Subject } from './subject.tsx';
+import { operationTitle, Subject } from './subject.tsx';
 
 /** Shows one operation live: its steps, placement decisions and result. */
 export function OperationScreen({ id }: { readonly id: string }) {
@@ -26,24 +25,35 @@ export function OperationScreen({ id }: { readonly id: string }) {
 }
 
 function OperationView({ operation }: { readonly operation: Operation }) {
-  const { id, kind, createdAt, finishedAt, actor } = operation;
+  const { id, createdAt, finishedAt, actor } = operation;
   const { tone, label } = operationState(operation);
   const tookMs = (finishedAt === undefined ? nowMs.value : Date.parse(finishedAt)) - Date.parse(createdAt);
-  const stack = useStacks().value?.find(({ git }) => git?.push?.operationId === id);
+  const stack = useStacks().value?.find(({ git }) => git?.push?.operationId === id || git?.push?.id === id);
   return (
     <>
       <PageHead
         crumbs={<a href={linkTo(['operations'])}>{t('nav.operations')}</a>}
         title={
           <span class="row">
-            {t(`kind.${kind}`)} <Subject operation={operation} /> <Badge tone={tone}>{t(label)}</Badge>
+            <span class="wrap">{operationTitle(operation)}</span> <Badge tone={tone}>{t(label)}</Badge>
           </span>
         }
-        actions={<CancelButton operation={operation} />}
+        actions={
+          <>
+            <FleetActions operation={operation} />
+            <RetryButton operation={operation} />
+            <CancelButton operation={operation} />
+          </>
+        }
       />
-      <ProgressView operation={operation} push={stack?.git?.push} stack={'stack' in operation ? operation.stack : ''}>
+      <ProgressView
+        operation={operation}
+        push={stack?.git?.push}
+        stack={('stack' in operation && operation.stack) || ''}
+      >
         <p class="muted wrap">
-          <Age at={createdAt} /> · {newText('facts', { actor, duration: formatElapsed(tookMs) })} · <code>{id}</code>
+          <Subject operation={operation} /> · <Age at={createdAt} /> ·{' '}
+          {newText('facts', { actor, duration: formatElapsed(tookMs) })} · <code>{id}</code>
         </p>
       </ProgressView>
     </>
@@ -51,7 +61,7 @@ function OperationView({ operation }: { readonly operation: Operation }) {
 }
 
 export const CancelButton = ({ operation }: { readonly operation: Operation }) =>
-  operation.state === 'running' && (
+  operation.canCancel && (
     <IfAllowed permission="operation.cancel">
       <button
         type="button"
@@ -72,13 +82,28 @@ function Cancel({ operation }: { readonly operation: Operation }) {
       isDanger
       onSubmit={() => call('cancelOperation', { params: { operation: operation.id } })}
     >
-      <p>{cancelDescription(operation)}</p>
+      <p>{t('operation.cancelDescription')}</p>
     </ActionDialog>
   );
 }
 
-function cancelDescription(operation: Operation): string {
-  if (operation.kind === 'mesh-upgrade') return upgradeText('cancelDescription');
-  if (operation.kind === 'reboot') return rebootText('cancelDescription');
-  return isStackOperation(operation) ? stackText('cancelDescription') : t('operation.cancelDescription');
+const RetryButton = ({ operation }: { readonly operation: Operation }) =>
+  operation.canRetry && (
+    <IfAllowed permission="operation.retry">
+      <button type="button" onClick={() => openDialog(() => <Retry operation={operation} />)}>
+        {t('operation.retry')}
+      </button>
+    </IfAllowed>
+  );
+
+function Retry({ operation }: { readonly operation: Operation }) {
+  const retry = async () => {
+    const { id } = await call('retryOperation', { params: { operation: operation.id } });
+    goTo(linkTo(['operations', id]));
+  };
+  return (
+    <ActionDialog title={operationTitle(operation)} action={t('operation.retry')} onSubmit={retry}>
+      <p>{t('operation.retryDescription')}</p>
+    </ActionDialog>
+  );
 }

@@ -2,26 +2,17 @@ import type { Operation } from '../../../../protocol/schemas/foundation/operatio
 import { SectionHead } from '../../../shell/section-head.tsx';
 import { useOperations } from '../../../store/lists.ts';
 import { route, setQuery } from '../../../store/router.ts';
+import { en } from '../../../text/en.ts';
+import type { MessageKey } from '../../../text/messages.ts';
 import { t } from '../../../text/text.ts';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { SearchChoice } from '../../../ui/search-field.tsx';
 import { OperationTable } from './operation-table.tsx';
 
-const kinds = [
-  ...(['deploy', 'upgrade', 'restart', 'rollback', 'scale', 'undeploy', 'delete-app'] as const),
-  ...(['stack-deploy', 'stack-rollback', 'stack-fork', 'stack-remove', 'snapshot-stack', 'restore-stack'] as const),
-  ...(['drain', 'rebalance', 'preheat', 'verify', 'collect', 'mesh-upgrade', 'reboot'] as const),
-  ...([
-    'volume-create',
-    'volume-move',
-    'volume-reset',
-    'volume-failover',
-    'volume-snapshot',
-    'volume-restore',
-  ] as const),
-  ...(['backup-run', 'backup-prune', 'backup-check'] as const),
-] as const satisfies readonly Operation['kind'][];
+/** The filter offers the kinds that have a label. */
+const labels = (Object.keys(en) as MessageKey[]).filter((key) => key.startsWith('kind.'));
+const kindOf = (label: MessageKey) => label.slice('kind.'.length) as Operation['kind'];
 const states = ['running', 'succeeded', 'failed', 'cancelled'] as const;
 
 /** Only this many of the newest operations are listed. */
@@ -34,7 +25,7 @@ export function OperationsScreen() {
   const result = useOperations({
     limit: SHOWN,
     state: states.find((one) => one === state),
-    kind: kinds.find((one) => one === kind),
+    kind: labels.map(kindOf).find((one) => one === kind),
   });
   return (
     <>
@@ -45,7 +36,7 @@ export function OperationsScreen() {
               label={t('event.kind')}
               value={kind}
               all={t('filter.anyKind')}
-              options={kinds.map((one) => [one, t(`kind.${one}`)])}
+              options={labels.map((label) => [kindOf(label), t(label)])}
               onChoice={(value) => setQuery({ kind: value })}
             />
             <SearchChoice

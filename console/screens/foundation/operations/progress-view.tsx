@@ -1,8 +1,9 @@
 import type { ComponentChildren } from 'preact';
+import { limits } from '../../../../protocol/limits.ts';
 import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useEach } from '../../../store/resource.ts';
+import { useItem } from '../../../store/resource.ts';
 import { route } from '../../../store/router.ts';
 import { newText } from '../../../text/new-text.ts';
 import { stackText } from '../../../text/stack-text.ts';
@@ -10,6 +11,7 @@ import { detailText, t } from '../../../text/text.ts';
 import { Collapsible } from '../../../ui/collapsible.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Progress } from '../../../ui/meter.tsx';
+import { Notices } from '../../../ui/notices.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
@@ -22,10 +24,10 @@ import { ImageBuild, ReleaseCommandOutput } from './deploy-logs.tsx';
 import { DeployResult } from './deploy-result.tsx';
 import { DeployWarnings } from './deploy-warnings.tsx';
 import { RolloutPanel } from './rollout-panel.tsx';
-import { stagesOf } from './stages.ts';
+import { releaseCommandsOf, stagesOf } from './stages.ts';
 import { startedDeploys } from './started-deploys.ts';
 import { Steps } from './steps.tsx';
-import { isAppOperation, isStackOperation } from './subject.tsx';
+import { isAppOperation } from './subject.tsx';
 import '../../../style/new.css';
 
 const DEPLOYS: readonly Operation['kind'][] = [
@@ -38,7 +40,6 @@ const DEPLOYS: readonly Operation['kind'][] = [
 ];
 /** For these errors the failed containers are already removed, so the screen links to their last logs. */
 const EXITS: readonly string[] = ['container-exited', 'container-unhealthy'];
-const APPS_EXPLAINED_MAX = 32;
 const tones = { waiting: 'idle', running: 'busy', done: 'ok', failed: 'bad', skipped: 'idle' } as const;
 
 interface Props {
@@ -52,12 +53,9 @@ interface Props {
 export function ProgressView({ children, ...props }: Props & { readonly children: ComponentChildren }) {
   const { stack, push, operation } = props;
   const ofApp = operation && isAppOperation(operation) ? operation : undefined;
-  const apps = operation && isStackOperation(operation) ? operation.apps : [];
-  const kept = operation && isStackOperation(operation) ? operation.kept : undefined;
   const isDeploy = operation === undefined || DEPLOYS.includes(operation.kind);
   const { notices = push?.notices ?? [], retryLink, linking } = startedDeploys.find(linkTo(route.value.parts)) ?? {};
   const state = push?.state ?? operation?.state;
-  const placed = apps.flatMap(({ operationId, change }) => (operationId && change !== 'remove' ? operationId : []));
   return (
     <div class="column progress-view">
       <div>{children}</div>
@@ -75,7 +73,7 @@ export function ProgressView({ children, ...props }: Props & { readonly children
       {isDeploy && state === 'succeeded' && <DeployResult stack={stack} app={ofApp?.app} linking={linking} />}
       {linking && state === 'running' && <p class="note">{newText('willLink')}</p>}
       <Failure {...props} retryLink={retryLink} />
-      {kept && <p class="note wrap">{stackText('kept', { reason: detailText(kept) })}</p>}
+      {operation && 'notices' in operation && <Notices of={operation.notices} />}
       {operation && <DeployWarnings operation={operation} />}
       <PlanNotices title={newText('warnings')} of={notices.filter(({ level }) => level !== 'note')} />
       {ofApp?.rollout && (
@@ -96,10 +94,8 @@ export function ProgressView({ children, ...props }: Props & { readonly children
           <Steps operation={operation} />
         </Panel>
       )}
-      {apps.map(
-        ({ name, releaseCommandOf, operationId }) =>
-          releaseCommandOf &&
-          operationId && <ReleaseCommandOutput key={name} app={releaseCommandOf} operationId={operationId} />,
+      {releaseCommandsOf(operation?.steps ?? []).map(({ app, operationIds }) =>
+        operationIds.map((id) => <ReleaseCommandOutput key={id} app={app} operationId={id} />),
       )}
       {push?.builds.map((each) => (
         <ImageBuild key={each.buildId} stack={stack} {...each} />
@@ -109,9 +105,9 @@ export function ProgressView({ children, ...props }: Props & { readonly children
       )}
       <PlanNotices title={newText('notes')} of={notices.filter(({ level }) => level === 'note')} />
       {ofApp && <SkippedHosts skipped={ofApp.skipped} />}
-      {(ofApp?.decisions ?? (isDeploy ? placed : [])).length > 0 && (
+      {operation && (ofApp?.decisions ?? operation.steps.filter((step) => step.operationIds)).length > 0 && (
         <Collapsible title={newText('why')} summary={newText('whyHint')} isLazy>
-          <div class="column">{ofApp ? <Decisions operation={ofApp} /> : <AppDecisions ids={placed} />}</div>
+          <div class="column">{ofApp ? <Decisions operation={ofApp} /> : <ChildDecisions id={operation.id} />}</div>
         </Collapsible>
       )}
     </div>
@@ -169,17 +165,20 @@ function formLinkOf({ stack, push, operation }: Props): string | undefined {
   return linkTo(['deploy'], { stack, app, cluster, ...from, after: id });
 }
 
-function AppDecisions({ ids }: { readonly ids: readonly string[] }) {
-  const requests = ids.slice(0, APPS_EXPLAINED_MAX).map((operation) => ({ params: { operation } }));
+function ChildDecisions({ id }: { readonly id: string }) {
+  const result = useItem('listDecisions', {
+    params: { operation: id },
+    query: { limit: limits.pageItems },
+    topics: ['operations'],
+  });
   return (
-    <ResourceView of={useEach('getOperation', requests, { topics: ['operations'] })}>
-      {(all) => {
-        const decided = all.flatMap((each) => (each && isAppOperation(each) && each.decisions.length > 0 ? each : []));
-        if (decided.length === 0) return <Empty title={newText('noAuction')} />;
-        return decided.map((each) => (
-          <div key={each.id} class="column-tight">
-            <h3>{each.app}</h3>
-            <Decisions operation={each} />
+    <ResourceView of={result}>
+      {({ items }) => {
+        if (items.length === 0) return <Empty title={newText('noAuction')} />;
+        return [...Map.groupBy(items, ({ operationId }) => operationId)].map(([operationId, decisions]) => (
+          <div key={operationId} class="column-tight">
+            <h3>{decisions[0]?.app}</h3>
+            <Decisions operation={{ decisions }} />
           </div>
         ));
       }}

@@ -17,7 +17,7 @@ import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { SearchField } from '../../../ui/search-field.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { useDatabases } from '../../data/databases/display.tsx';
-import { Subject } from '../../foundation/operations/subject.tsx';
+import { operationTitle } from '../../foundation/operations/subject.tsx';
 import { CapacityPanel } from './capacity-panel.tsx';
 import { Checklist } from './checklist.tsx';
 import { useTraffic } from './traffic-chart.tsx';
@@ -231,8 +231,9 @@ const RecentOperations = ({ operations }: { readonly operations: readonly Operat
           return (
             <li key={operation.id}>
               <div class="operation">
-                <a href={linkTo(['operations', operation.id])}>{t(`kind.${operation.kind}`)}</a>
-                <Subject operation={operation} />
+                <a class="wrap" href={linkTo(['operations', operation.id])}>
+                  {operationTitle(operation)}
+                </a>
                 <Age at={operation.createdAt} />
               </div>
               <Status tone={tone}>{t(label)}</Status>

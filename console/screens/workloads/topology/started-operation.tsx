@@ -5,7 +5,7 @@ import { t } from '../../../text/text.ts';
 import { topologyText } from '../../../text/topology-text.ts';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { Badge } from '../../../ui/status.tsx';
-import { Subject } from '../../foundation/operations/subject.tsx';
+import { operationTitle } from '../../foundation/operations/subject.tsx';
 
 /** Follows an operation that the user started from the graph, so that its result is visible without leaving the page. */
 export function StartedOperation({ id, onDismiss }: { readonly id: string; readonly onDismiss: () => void }) {
@@ -15,7 +15,7 @@ export function StartedOperation({ id, onDismiss }: { readonly id: string; reado
   return (
     <div class="column" role="status">
       <div class="row">
-        {t(`kind.${operation.kind}`)} <Subject operation={operation} /> <Badge tone={tone}>{t(label)}</Badge>
+        {operationTitle(operation)} <Badge tone={tone}>{t(label)}</Badge>
         <a href={linkTo(['operations', id])}>{t('column.detail')}</a>
         <button type="button" onClick={onDismiss}>
           {topologyText('dismiss')}

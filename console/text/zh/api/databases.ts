@@ -39,6 +39,7 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.event-dump-failed': '数据库 {database} 的转储已中断：{reason}',
   'databases.event-import': '已开始向数据库 {database} 导入',
   'databases.event-upgrade': '已开始升级数据库 {database}',
+  'databases.send-dump-again': '导入无法重试，因为 Shoal 不保留转储。请用 `shoal db import` 重新发送。',
   'databases.waiting-for-dump': '等待转储',
   'databases.waiting-for-server': '等待 {database} 接受查询',
   'databases.waiting-for-deletion': '等待 {database} 的应用被删除',

@@ -16,7 +16,6 @@ export const stackSnapshots = {
   'stack-snapshots.transferred': '堆栈“{stack}”现在与快照所属的堆栈属于不同的团队。',
   'stack-snapshots.host-returned': '卷“{volume}”在 {host} 上可用，但本次恢复选择了另一台主机。请重新开始恢复。',
   'stack-snapshots.repeated': '本次恢复多次指定了卷“{volume}”。',
-  'stack-snapshots.already-switched': '操作 {id} 已切换卷，无法取消。',
   'stack-snapshots.is-part': '操作 {id} 是操作 {parent} 的一部分。请取消后者：shoal op cancel {parent}',
   'stack-snapshots.is-member':
     '快照 {id} 是堆栈“{stack}”的快照 {set} 的一部分。如需一并删除，请运行 shoal stack rm-snapshot {stack} {set}。',
@@ -43,6 +42,9 @@ export const stackSnapshots = {
     '数据来自修订版本 {revision}，但堆栈正在运行其他代码。如需部署该修订版本，请运行 shoal stack rollback {stack} --to {revision}。',
   'stack-snapshots.revision-gone': '数据来自修订版本 {revision}，堆栈已不再保留该版本。请部署与之匹配的代码。',
   'stack-snapshots.before-first-revision': '数据来自首次成功部署之前，可能与当前运行的代码不一致。',
+  'stack-snapshots.step-part': '卷 {volumes}',
+  'stack-snapshots.paused-for': '暂停了 {seconds} 秒',
+  'stack-snapshots.stopped-for': '停止了 {seconds} 秒',
   'stack-snapshots.operation-snapshot': '创建堆栈 {stack} 的快照',
   'stack-snapshots.operation-restore': '恢复堆栈 {stack}',
   'stack-snapshots.event-requested': '已请求创建堆栈 {stack} 的快照',

@@ -48,7 +48,8 @@ function perform(world: World, what: Act): void {
   }
   const running = runningOnes(world)[0];
   if (running === undefined) return;
-  if (what === 'cancel') world.try({ kind: 'operation.cancel', stack: 'web', app: 'shop', operationId: running.id });
+  if (what === 'cancel')
+    world.try({ kind: 'operation.cancel', stack: 'web', stewardKey: 'apps/web/shop', operationId: running.id });
   else if (running.kind === 'delete-app') finishDeletion(world, running);
   else if (what === 'succeed') world.change(`operations/${running.id}`, { state: 'succeeded' });
   else if (what === 'fail') world.change(`operations/${running.id}`, { state: 'failed' });
@@ -125,7 +126,7 @@ it('done is at most total, and a running deploy has a step for every desired rep
       const { steps, done, total } = composeOperation(operation, located);
       expect(done).toBeLessThanOrEqual(total);
       expect(steps).toHaveLength(total);
-      expect(steps.filter(({ step }) => step !== 'removing' && step !== 'removed')).toHaveLength(replicas);
+      expect(steps.filter(({ phase }) => phase !== 'removing' && phase !== 'removed')).toHaveLength(replicas);
     }),
     { numRuns: 100 },
   );

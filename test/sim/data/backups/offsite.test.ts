@@ -205,7 +205,7 @@ it('waits for a lock, can be cancelled, and prunes neither without a majority no
     await site.start();
     await mesh.advance(10_000);
     const running = first.platform.operations().find(({ state }) => state === 'running') ?? expect.unreachable();
-    await mesh.run(1, { kind: 'backup-operation.cancel', operationId: running.id });
+    await mesh.cancel(1, running.id);
     await site.idle();
     expect([stored.locks.size, site.problems(), await site.rows()]).toEqual([0, [], ['one=a two=a']]);
 

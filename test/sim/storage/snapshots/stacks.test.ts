@@ -76,7 +76,7 @@ it('changes nothing if one host cannot fill its copy, or a user cancels', () =>
     expect([dockerVolumes(mesh), onlyReplica(mesh).engineId]).toEqual(before);
     const operationId = await shop.begin(await shop.restoreOf());
     await mesh.until('one has stopped', () => shop.read().length === 1);
-    await mesh.run(1, { kind: 'stack-snapshot.cancel', stack: 'shop', operationId: shop.operation(operationId).id });
+    await mesh.cancel(1, operationId);
     expect(await shop.problemOf(operationId)).toContain('No volume was changed');
     await shop.areIdle();
     await shop.runs('changed');

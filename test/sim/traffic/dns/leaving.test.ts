@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { isMoveOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { startStackCli } from '../../../framework/stack-cli.ts';
 import { drain, onEngines } from '../../framework/agent-scenario.ts';
 
@@ -28,10 +27,7 @@ it('ends a drain only when the TTL has passed, and does not wait again in the sh
   await mesh.until('h3 to leave the answers', () => isOffered(3) === false);
   await mesh.advance(TTL_MS);
   const operation = mesh.host(1).platform.operation(id);
-  expect(operation && isMoveOperation(operation) && [operation.state, operation.dnsWaitMs]).toEqual([
-    'running',
-    35_000,
-  ]);
+  expect(operation).toMatchObject({ state: 'running', waiting: { detail: expect.stringContaining('at least 35 s') } });
   expect(runsOn(3)).toBe(true);
   await mesh.until('the end of the drain', () => mesh.host(1).platform.operation(id)?.state === 'succeeded', 10_000);
   await mesh.advance(1_000);

@@ -105,7 +105,7 @@ describe('a drain', () => {
       expect((await watching(mesh, 'web', 'the end', isOver(mesh, 1, first))).minReady).toBe(3);
       expect(operation(mesh, 1, first)?.state).toBe('succeeded');
       const second = await drain(mesh, 1, 3);
-      const isBlocked = () => operation(mesh, 1, second)?.steps.some(({ step }) => step === 'blocked') ?? false;
+      const isBlocked = () => operation(mesh, 1, second)?.steps.some(({ phase }) => phase === 'blocked') ?? false;
       expect((await watching(mesh, 'web', 'blocked', isBlocked)).minReady).toBe(3);
       await mesh.advance(20_000);
       expect(replicasOn(mesh, 'web')).toEqual([0, 1, 2]);
@@ -116,9 +116,13 @@ describe('a drain', () => {
     await onMesh({ ...five, hosts: 2, memoryBytes: 256 * MiB }, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 2, { memoryBytes: 150 * MiB }));
       const id = await drain(mesh, 1, 2);
-      await mesh.until('blocked', () => operation(mesh, 1, id)?.steps.some(({ step }) => step === 'blocked') ?? false);
+      await mesh.until(
+        'blocked',
+        () => operation(mesh, 1, id)?.steps.some(({ phase }) => phase === 'blocked') ?? false,
+      );
       const [step] = operation(mesh, 1, id)?.steps ?? [];
       expect(step?.detail).toMatch(/needs 150 MiB/);
+      expect(operation(mesh, 1, id)?.waiting?.detail).toMatch(/^team-web-.*needs 150 MiB/s);
       await mesh.advance(20_000);
       expect(replicasOn(mesh, 'web')).toEqual([0, 1]);
       await mesh.run(1, { kind: 'app.scale', stack: 'team', app: 'web', cluster: 'default', replicas: 1 });
@@ -137,7 +141,7 @@ describe('a drain', () => {
       );
       const before = onEngines(mesh, 'db');
       const id = await drain(mesh, 1, 2, 60_000);
-      await mesh.until('blocked', () => operation(mesh, 3, id)?.steps[0]?.step === 'blocked');
+      await mesh.until('blocked', () => operation(mesh, 3, id)?.steps[0]?.phase === 'blocked');
       expect(operation(mesh, 3, id)?.steps[0]?.detail).toMatch(/volume/);
       expect(onEngines(mesh, 'db')).toEqual(before);
       await mesh.until('the end', isOver(mesh, 1, id), 120_000);
@@ -161,7 +165,7 @@ describe('a drain', () => {
       await deployed(mesh, 1, deployOf('web', 10));
       const id = await drain(mesh, 1, 2);
       await mesh.advance(2_000);
-      await mesh.run(3, { kind: 'drain.cancel', hostId: mesh.host(2).id, operationId: id as never });
+      await mesh.cancel(3, id);
       await mesh.until('the end', isOver(mesh, 1, id));
       expect(operation(mesh, 1, id)?.state).toBe('cancelled');
       expect(hostOf(mesh, 1, 2)).toMatchObject({ cordoned: false });
@@ -221,7 +225,10 @@ describe('a drain', () => {
         await deployed(mesh, 1, deployOf('web', 10));
         await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web', rollout: { batch: 1 } });
         const id = await drain(mesh, 1, 3);
-        await mesh.until('its images to be safe', () => operation(mesh, 1, id)?.blobsLeftBytes === 0);
+        await mesh.until(
+          'its images to be safe',
+          () => operation(mesh, 1, id)?.steps.find(({ name }) => name === 'images')?.state === 'done',
+        );
         expect(mesh.host(3).engine.containers).not.toEqual([]);
         mesh.kill(3);
         mesh.host(3).engine.crash();

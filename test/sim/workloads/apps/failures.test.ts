@@ -70,7 +70,7 @@ describe('cancelling and superseding', () => {
       await onMesh({ ...three, seed }, async (mesh) => {
         const operationId = await begin(mesh, 1, deployOf('web', 3, slow));
         await mesh.advance(100 * (seed % 12));
-        await mesh.run(2, { kind: 'operation.cancel', stack: 'team', app: 'web', operationId: operationId as never });
+        await mesh.cancel(2, operationId ?? '');
         expect(await mesh.finished(3, operationId)).toMatchObject({
           state: 'cancelled',
           problem: { code: 'cancelled' },
@@ -87,7 +87,7 @@ describe('cancelling and superseding', () => {
         await deployed(mesh, 1, deployOf('web', 3));
         const operationId = await begin(mesh, 1, deployOf('web', 2, slow));
         await mesh.advance(100 * (seed % 12));
-        await mesh.run(2, { kind: 'operation.cancel', stack: 'team', app: 'web', operationId: operationId as never });
+        await mesh.cancel(2, operationId ?? '');
         expect(await mesh.finished(3, operationId)).toMatchObject({ state: 'cancelled' });
         await settledAt(mesh, 'web', 3);
         await mesh.advance(5_000);

@@ -32,7 +32,7 @@ const isShown = (path: readonly string[]) =>
 
 it('shows and hides exactly the texts in the reviewed table', async () => {
   const ofStacks = `App AppAddress AppOperation Autoscaler Build BuildDefinition BuildWebhook Container Database DatabaseLink
-    DatabaseOperation Decision DomainCheck Event GitStack Previews Route Run Secret Snapshot SnapshotSchedule Stack StackBackup
+    Decision DomainCheck Event GitStack Previews Route Run Secret Snapshot SnapshotSchedule Stack StackBackup
     StackDataOperation StackDrills StackExport StackForge StackOperation StackSnapshot TrafficHistory Version Volume VolumeOperation`;
   const others = Object.keys(schemas).filter((name) => schemas[name]?.properties?.stack !== undefined);
   const lines = [...new Set([...ofStacks.split(/\s+/), ...others])].sort().map((name) => {

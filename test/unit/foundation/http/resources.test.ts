@@ -131,7 +131,9 @@ describe('deployments', () => {
     const { id } = (await deploy(ask)).json();
     const decision = { at: '', auctioneer: hostB, wanted: 2, offers: [], refusals: [], placed: [] };
     platform.world.change<AppOperationRecord>(`operations/${id}`, { decisions: [decision] });
-    expect((await ask({ url: `/v1/operations/${id}/decisions` })).json()).toEqual({ items: [decision] });
+    expect((await ask({ url: `/v1/operations/${id}/decisions` })).json()).toEqual({
+      items: [{ ...decision, operationId: id, stack: 'web', app: 'shop' }],
+    });
   });
 });
 

@@ -77,7 +77,9 @@ describe('an image operation', () => {
     const world = withImage();
     const operationId = world.do(verify).operation?.id as OperationId;
     const cancel = { kind: 'image-operation.cancel', operationId } as const;
-    expect(world.ask({ kind: 'operation.cancel', stack: 'web', app: 'shop', operationId })).toMatchObject({
+    expect(
+      world.ask({ kind: 'operation.cancel', stack: 'web', stewardKey: 'apps/web/shop', operationId }),
+    ).toMatchObject({
       ok: false,
       code: 'not-found',
     });
@@ -117,7 +119,7 @@ describe('the steward', () => {
     [verify, 'settings/images'],
     [{ kind: 'image.gc', hosts: [hostA] }, 'settings/images'],
     [{ kind: 'image-operation.cancel', operationId }, 'settings/images'],
-    [{ kind: 'operation.cancel', stack: 'g', app: 'a', operationId }, 'apps/g/a'],
+    [{ kind: 'operation.cancel', stack: 'g', stewardKey: 'apps/g/a', operationId }, 'apps/g/a'],
     [{ kind: 'token.create', expiresInMs: 1_000, maxUses: 1 }, 'tokens/new'],
     [{ kind: 'credential.create', credential: 'ci', role: 'guest' }, 'credentials/all'],
     [{ kind: 'credential.revoke', credential: 'ci' }, 'credentials/all'],

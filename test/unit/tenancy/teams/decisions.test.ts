@@ -247,7 +247,7 @@ describe.each<[Privilege, Partial<VersionSpec>, string]>([
       [{ kind: 'app.scale', ...old, replicas: 1 }, 'forbidden'],
       [{ kind: 'app.restart', ...old }, 'forbidden'],
       [{ kind: 'app.rollback', ...old, to: 1 }, 'forbidden'],
-      [{ kind: 'operation.cancel', stack: 'red', app: 'old', operationId }, 'forbidden'],
+      [{ kind: 'operation.cancel', stack: 'red', stewardKey: 'apps/red/old', operationId }, 'forbidden'],
       [{ kind: 'app.scale', ...old, replicas: 0 }, 'conflict'],
       [{ ...deploy(), ...old }, 'conflict'],
     ];

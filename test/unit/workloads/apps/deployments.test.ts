@@ -195,7 +195,7 @@ describe('while an operation runs', () => {
   it('one that is being cancelled is not joined', () => {
     const world = newWorld();
     const first = started(world, deploy(3));
-    world.do({ kind: 'operation.cancel', ...names, operationId: first.id });
+    world.do({ kind: 'operation.cancel', stack: 'web', stewardKey: 'apps/web/shop', operationId: first.id });
     expect(world.do(deploy(3)).operation?.id).not.toBe(first.id);
   });
 
@@ -211,13 +211,13 @@ describe('while an operation runs', () => {
 });
 
 describe('cancel', () => {
-  it('is recorded once, and is refused if the operation has ended or belongs to another app', () => {
+  it('is recorded once, and is refused if the operation has ended or belongs to another stack', () => {
     const world = newWorld();
     const { id } = started(world, deploy(3));
-    const cancel = { kind: 'operation.cancel', ...names, operationId: id } as const;
+    const cancel = { kind: 'operation.cancel', stack: 'web', stewardKey: 'apps/web/shop', operationId: id } as const;
     expect(world.do(cancel).body).toMatchObject({ id, state: 'running', cancelRequested: true });
     expect(world.do(cancel).writes).toEqual([]);
-    expect(world.ask({ ...cancel, app: 'other' })).toMatchObject({ code: 'not-found' });
+    expect(world.ask({ ...cancel, stack: 'other' })).toMatchObject({ code: 'not-found' });
     world.change<AppOperationRecord>(`operations/${id}`, { state: 'cancelled' });
     expect(world.ask(cancel)).toMatchObject({ ok: false, code: 'conflict' });
   });
@@ -241,7 +241,9 @@ describe('delete', () => {
     const world = newWorld();
     finish(world, started(world, deploy(3)));
     const { id } = started(world, { kind: 'app.delete', ...names });
-    expect(world.ask({ kind: 'operation.cancel', ...names, operationId: id })).toMatchObject({ code: 'conflict' });
+    expect(
+      world.ask({ kind: 'operation.cancel', stack: 'web', stewardKey: 'apps/web/shop', operationId: id }),
+    ).toMatchObject({ code: 'conflict' });
     for (const command of [deploy(1), scale(1), { kind: 'app.put', ...names } as const]) {
       expect(world.ask(command)).toMatchObject({ ok: false, code: 'in-progress' });
     }

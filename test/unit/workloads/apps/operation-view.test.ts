@@ -53,7 +53,7 @@ const container = (change: Partial<LocatedContainer> = {}): LocatedContainer => 
 /** Formats the steps as `replica:step`, followed by the progress. */
 function shown(operation: AppOperationRecord, containers: readonly LocatedContainer[]): string {
   const { steps, done, total } = composeOperation(operation, containers);
-  return `${steps.map(({ replica, step }) => `${replica}:${step}`).join(' ')} (${done}/${total})`;
+  return `${steps.map(({ title, phase }) => `${title.detail.split('/').at(-1)}:${phase}`).join(' ')} (${done}/${total})`;
 }
 
 describe('the step of a container', () => {
@@ -73,8 +73,9 @@ describe('the step of a container', () => {
   ];
   it.each(rows)('%s', (_name, change, step) => {
     const { steps } = composeOperation(record({ replicas: 1 }), [container(change)]);
-    expect(steps).toMatchObject([{ replica: 0, step, hostId: hostA, hostName: 'h1', phase: change.phase }]);
-    expect(steps[0]?.pull).toEqual(change.pull);
+    expect(steps).toMatchObject([
+      { title: { detail: 'web/shop/0' }, phase: step, hostId: hostA, hostName: 'h1', ...change.pull },
+    ]);
   });
 });
 
@@ -185,10 +186,10 @@ it('shows earlier failures of a rollout, and no auction for replicas that are no
   const old = [0, 1].map((replica) => container({ replica, version: 1 }));
   const upgrade = record({ kind: 'upgrade', replicas: 4, failures: [failure as never] });
   expect(composeOperation(upgrade, old, { deployment }).steps).toMatchObject([
-    { replica: 0, step: 'waiting', detail: 'running v1; v2 failed: why' },
-    { replica: 1, step: 'waiting', detail: 'running v1' },
-    { replica: 2, step: 'auction' },
-    { replica: 3, step: 'waiting' },
+    { title: { detail: 'web/shop/0' }, phase: 'waiting', detail: 'running v1; v2 failed: why' },
+    { title: { detail: 'web/shop/1' }, phase: 'waiting', detail: 'running v1' },
+    { title: { detail: 'web/shop/2' }, phase: 'auction' },
+    { title: { detail: 'web/shop/3' }, phase: 'waiting' },
   ]);
 });
 
@@ -196,6 +197,17 @@ it('names the hosts on which it failed', () => {
   const failure = { replica: 1, hostId: hostB, containerId: 'ct_1' as ContainerId, at: '', code: 'x', detail: 'why' };
   const failed = record({ state: 'failed', failures: [failure as never] });
   const nameOf = (hostId: string) => (hostId === hostB ? 'h2' : undefined);
-  expect(composeOperation(failed, [], { nameOf }).steps).toMatchObject([{ replica: 1, hostName: 'h2', detail: 'why' }]);
+  expect(composeOperation(failed, [], { nameOf }).steps).toMatchObject([
+    { state: 'failed', hostName: 'h2', detail: 'why' },
+  ]);
   expect(composeOperation(failed, []).steps[0]).not.toHaveProperty('hostName');
+});
+
+it('says for what a replica waits, and since when', () => {
+  const startedAt = '2030-01-01T00:00:05.000Z';
+  const starting = container({ ready: false, health: 'starting', startedAt });
+  expect(composeOperation(record({ replicas: 1 }), [starting])).toMatchObject({
+    title: { detail: 'deploy web/shop v2, 1 replica in default' },
+    waiting: { detail: 'web/shop/0: waiting for its health check to pass', since: startedAt },
+  });
 });

@@ -15,12 +15,7 @@ import {
 } from '../../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../../foundation/catalog/records.ts';
 import { memberRecords } from '../../../../foundation/hosts/records.ts';
-import {
-  beginOperation,
-  operationWrite,
-  readOperation,
-  requestCancel,
-} from '../../../../foundation/operations/core/lifecycle.ts';
+import { beginOperation, operationWrite } from '../../../../foundation/operations/core/lifecycle.ts';
 import { backupScheduleRecord, targetRecords, targetStateRecords } from '../records.ts';
 import { isDamaged, nextBackupMs, stateOf, stateWrite } from './schedule.ts';
 
@@ -135,11 +130,4 @@ export function startOperation(
   const isDue = kind === 'backup-run' && schedule?.target === target && nextBackupMs(view, schedule) <= context.nowMs;
   const scheduled = isDue ? [stateWrite(view, target, { scheduledAt: operation.createdAt })] : [];
   return { ...accept({}, operationWrite(operation), ...scheduled), operation };
-}
-
-export function cancelOperation({ operationId: id }: CommandOf<'backup-operation.cancel'>, view: CatalogView): Verdict {
-  const before = readOperation(view, id);
-  return before && isBackupOperation(before)
-    ? requestCancel(before)
-    : refuse('not-found', msg('operations.not-found', { id }));
 }

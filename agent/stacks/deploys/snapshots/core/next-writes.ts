@@ -117,7 +117,7 @@ function switchWrites(view: CatalogView, parent: Parent, parts: readonly Part[],
         ...(replaced ? [expiry(replaced, nowMs + KEEP_REPLACED_MS)] : []),
       ];
     });
-  return [...writes, operationWrite({ ...parent, phase: 'starting' })];
+  return [...writes, operationWrite({ ...parent, phase: 'starting', isCommitted: true })];
 }
 
 /** Records the stack snapshot, and applies retention in the same write. */

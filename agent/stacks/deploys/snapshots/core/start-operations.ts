@@ -20,12 +20,7 @@ import {
   type Write,
 } from '../../../../foundation/catalog/core/verdict.ts';
 import { mayUseHost } from '../../../../foundation/hosts/core/hosts.ts';
-import {
-  beginOperation,
-  operationWrite,
-  readOperation,
-  requestCancel,
-} from '../../../../foundation/operations/core/lifecycle.ts';
+import { beginOperation, operationWrite, readOperation } from '../../../../foundation/operations/core/lifecycle.ts';
 import { stackSnapshotIdOf } from '../../../../storage/snapshots/core/members.ts';
 import { snapshotRecords } from '../../../../storage/snapshots/records.ts';
 import { readVolume } from '../../../../storage/volumes/core/copies.ts';
@@ -172,15 +167,4 @@ export function startRestore(
     view,
     context,
   );
-}
-
-export function cancelOperation(
-  { stack, operationId: id }: CommandOf<'stack-snapshot.cancel'>,
-  view: CatalogView,
-): Verdict {
-  const before = readStackDataOperation(view, id);
-  if (before?.stack !== stack) return refuse('not-found', msg('operations.not-found', { id }));
-  if (before.state === 'running' && before.phase === 'starting')
-    return refuse('conflict', msg('stack-snapshots.already-switched', { id }));
-  return requestCancel(before);
 }

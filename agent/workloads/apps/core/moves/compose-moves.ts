@@ -1,11 +1,17 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
-import { copyDetail, msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import { copyDetail, fromDetail, msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../../protocol/messages/template.ts';
+import { operationName } from '../../../../../protocol/operation-messages.ts';
 import type {
   Move,
   MoveOperation,
   MoveOperationRecord,
-  MoveStep,
+  OperationRecord,
 } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { Step } from '../../../../../protocol/schemas/foundation/operation-step.ts';
+import { STEP_DETAIL_MAX } from '../../../../../protocol/schemas/foundation/operation-step.ts';
+import { formatBytesRoundedDown } from '../../../../../protocol/units.ts';
+import { waitingOfSteps } from '../../../../foundation/operations/core/steps.ts';
 import { phaseName } from '../messages.ts';
 import {
   type ObservedContainer,
@@ -15,6 +21,17 @@ import {
   replacementOf,
 } from './evaluate-moves.ts';
 
+/** A container is `waiting` for its turn, `replacing` until its replacement is ready, and then `removing`. */
+const states = {
+  waiting: 'pending',
+  replacing: 'running',
+  removing: 'running',
+  moved: 'done',
+  blocked: 'waiting',
+  stayed: 'skipped',
+  lost: 'failed',
+} as const;
+
 interface HostLookup {
   readonly nameOf: (hostId: HostId) => string;
   /** The containers in which to look for replacements. */
@@ -22,14 +39,14 @@ interface HostLookup {
 }
 
 /**
- * Builds the API view of a drain or rebalance: its record, plus one step per container. Progress is never stored. It is computed
+ * Builds the API view of a drain or rebalance: its record, plus one step per container and volume. Progress is never stored. It is computed
  * from the hosts' current reports.
  *
  * @param hasTargets whether to look up the new host of each moved container. Lists of operations skip this.
  */
 export function composeMoves(
   record: MoveOperationRecord,
-  given: ObservedMoves & Pick<HostLookup, 'nameOf'>,
+  given: ObservedMoves & Pick<HostLookup, 'nameOf'> & { readonly volumeMoves?: readonly OperationRecord[] },
   steward?: HostId,
   hasTargets = true,
 ): MoveOperation {
@@ -45,42 +62,86 @@ export function composeMoves(
         : remainingMoves(record, observed)
     ).map((container) => [container.id, container]),
   );
-  const steps = [
-    ...record.moves.map((move): MoveStep => {
+  const moves = [
+    ...record.moves.map((move): Step => {
       const container = left.get(move.containerId);
       left.delete(move.containerId);
       return container === undefined ? finishedStep(move, record, places) : leavingStep(container, observed);
     }),
     ...[...left.values()].map((container) => leavingStep(container, observed)),
   ];
-  const { host } = observed;
   const isOpen = record.state === 'running' && record.kind === 'drain';
+  const done = moves.filter(({ state }) => state === 'done').length;
+  const hostSteps = isOpen ? stepsOfHost(record, observed, done === moves.length) : [];
+  const steps = [...moves, ...(given.volumeMoves ?? []).map(volumeStep), ...hostSteps];
+  const waiting = waitingOfSteps(steps, record.createdAt);
+  const hostName = observed.host?.name ?? record.hostName;
+  const named = { ...record, ...(hostName && { hostName }) };
+  const title = hostName ? operationName(named) : msg('apps.title-rebalance', { count: record.moves.length });
   return {
-    ...record,
+    ...named,
     ...(steward === undefined ? {} : { steward }),
-    ...(host === undefined ? {} : { hostName: host.name }),
-    ...(isOpen && host?.blobsLeftBytes !== undefined ? { blobsLeftBytes: host.blobsLeftBytes } : {}),
-    ...(isOpen && observed.dnsWaitMs ? { dnsWaitMs: observed.dnsWaitMs } : {}),
+    title: toDetail(title),
+    subject: hostName ? { type: 'host', name: hostName } : { type: 'mesh' },
     steps,
-    done: steps.filter(({ step }) => step === 'moved').length,
-    total: steps.length,
+    ...(waiting && { waiting }),
+    done,
+    total: moves.length,
   };
 }
 
+/** Lists what keeps a drain running besides its containers. Images hold it up only once those have left. */
+function stepsOfHost({ createdAt }: MoveOperationRecord, observed: ObservedMoves, isEmpty: boolean): Step[] {
+  const { host, dnsWaitMs = 0, nowMs } = observed;
+  const stepOf = (name: string, title: Message, state: Step['state'], reason: Message | false): Step => ({
+    name,
+    title: toDetail(title),
+    depth: 0,
+    ...(reason ? { state, since: createdAt, ...toDetail(reason) } : { state: 'done' }),
+  });
+  const steps: Step[] = [];
+  if (host?.blobsLeftBytes !== undefined) {
+    const size = formatBytesRoundedDown(host.blobsLeftBytes);
+    const reason = host.blobsLeftBytes > 0 && msg('apps.drain-images-left', { size });
+    steps.push(stepOf('images', msg('apps.step-images'), isEmpty ? 'waiting' : 'running', reason));
+  }
+  if (dnsWaitMs > 0) {
+    const isCached = nowMs < Date.parse(createdAt) + dnsWaitMs;
+    const reason = isCached && msg('apps.step-dns-wait', { seconds: dnsWaitMs / 1_000 });
+    steps.push(stepOf('dns', msg('apps.step-dns'), 'waiting', reason));
+  }
+  return steps;
+}
+
+const volumeStep = (move: OperationRecord): Step => ({
+  name: `volume ${move.id}`,
+  title: toDetail(operationName(move), 512),
+  depth: 0,
+  state: move.state === 'succeeded' ? 'done' : move.state,
+  since: move.finishedAt ?? move.createdAt,
+  operationIds: [move.id],
+  ...(move.problem && toDetail(fromDetail(move.problem), STEP_DETAIL_MAX)),
+});
+
+const containerStep = (id: string, name: string, phase: keyof typeof states): Step => ({
+  name: `container ${id}`,
+  title: toDetail(msg('operations.named', { name })),
+  depth: 0,
+  state: states[phase],
+  phase,
+});
+
 /** Returns the step of a container that has left its host, or whose operation has ended. */
-function finishedStep(move: Move, record: MoveOperationRecord, { nameOf, containers }: HostLookup): MoveStep {
+function finishedStep(move: Move, record: MoveOperationRecord, { nameOf, containers }: HostLookup): Step {
   const ended = record.unmoved.find(({ containerId }) => containerId === move.containerId);
   const step = ended?.outcome ?? (record.state === 'cancelled' ? 'stayed' : 'moved');
   const replacement = step === 'moved' ? containers.find(isReplacementOf(move, record)) : undefined;
+  const name = `${move.stack}-${move.app}-${move.replica}-${move.containerId.slice(-4).toLowerCase()}`;
   return {
-    containerId: move.containerId,
-    name: `${move.stack}-${move.app}-${move.replica}-${move.containerId.slice(-4).toLowerCase()}`,
-    stack: move.stack,
-    app: move.app,
+    ...containerStep(move.containerId, name, step),
     hostId: move.hostId,
     hostName: nameOf(move.hostId),
     ...(replacement === undefined ? {} : { toHostName: replacement.hostName }),
-    step,
     ...(ended === undefined ? {} : copyDetail(ended)),
   };
 }
@@ -97,22 +158,18 @@ const isReplacementOf =
     c.createdAt >= createdAt &&
     c.createdAt <= finishedAt;
 
-function leavingStep(container: ObservedContainer, observed: ObservedMoves): MoveStep {
+function leavingStep(container: ObservedContainer, observed: ObservedMoves): Step {
   const replacement = replacementOf(container, observed);
   const stuck = observed.stuck.get(container.id);
-  const { id: containerId, name, stack, app, hostId, hostName } = container;
+  const { id, name, hostId, hostName } = container;
   const step = container.phase === 'removing' ? 'removing' : replacement ? 'replacing' : stuck ? 'blocked' : 'waiting';
   return {
-    containerId,
-    name,
-    stack,
-    app,
+    ...containerStep(id, name, step),
     hostId,
     hostName,
-    step,
     ...(replacement === undefined ? {} : { toHostName: replacement.hostName }),
     ...(step === 'waiting' && container.isGlobal === true ? toDetail(msg('apps.move-global')) : {}),
-    ...(step === 'blocked' && stuck ? copyDetail(stuck) : {}),
+    ...(step === 'blocked' && stuck ? { ...copyDetail(stuck), since: stuck.at } : {}),
     ...(step === 'replacing' && replacement ? toDetail(phaseName(replacement.phase)) : {}),
   };
 }

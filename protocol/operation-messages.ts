@@ -1,11 +1,11 @@
-import { fromDetail, type Message, msg, verbatim } from '../../../../protocol/messages/message.ts';
+import { fromDetail, type Message, msg, verbatim } from './messages/message.ts';
 import {
   type AppOperationRecord,
   type BackupOperationRecord,
   isMoveOperation,
   isSequential,
   type OperationRecord,
-} from '../../../../protocol/schemas/foundation/operation.ts';
+} from './schemas/foundation/operation.ts';
 
 const nameCodes = {
   deploy: 'apps.kind-deploy',

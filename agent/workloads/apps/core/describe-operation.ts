@@ -1,0 +1,93 @@
+import type { ContainerId } from '../../../../protocol/ids.ts';
+import { copyDetail, fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../protocol/messages/template.ts';
+import type { AppOperation, AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Step } from '../../../../protocol/schemas/foundation/operation-step.ts';
+import { STEP_DETAIL_MAX } from '../../../../protocol/schemas/foundation/operation-step.ts';
+import type { RolloutView } from '../../../../protocol/schemas/workloads/rollout.ts';
+import { waitingOfSteps } from '../../../foundation/operations/core/steps.ts';
+
+/**
+ * A replica is `waiting` while its old container runs and its turn has not come, `auction` until it is placed, and `reserved` once it
+ * is claimed. It then follows the container's phase, and ends as `healthy` or `removed`.
+ */
+const states = {
+  waiting: 'pending',
+  auction: 'running',
+  reserved: 'running',
+  pulling: 'running',
+  created: 'running',
+  started: 'running',
+  healthy: 'done',
+  backoff: 'waiting',
+  failed: 'failed',
+  removing: 'running',
+  removed: 'done',
+} as const;
+
+/** The progress of one replica. */
+export interface ReplicaStep
+  extends Pick<Step, 'hostId' | 'hostName' | 'since' | 'detail' | 'codedDetail' | 'bytes' | 'totalBytes' | 'peers'> {
+  readonly replica: number;
+  readonly containerId?: ContainerId;
+  readonly step: keyof typeof states;
+}
+
+const titleCodes = {
+  deploy: 'apps.title-deploy',
+  upgrade: 'apps.title-upgrade',
+  restart: 'apps.title-restart',
+  rollback: 'apps.title-rollback',
+  scale: 'apps.title-scale',
+  undeploy: 'apps.title-undeploy',
+  'delete-app': 'apps.title-delete',
+} as const;
+
+/** Returns the fields that an app operation shares with all others. */
+export function describeOperation(
+  record: AppOperationRecord,
+  replicas: readonly ReplicaStep[],
+  rollout: RolloutView | undefined,
+): Pick<AppOperation, 'title' | 'subject' | 'steps' | 'waiting' | 'paused'> {
+  const steps = replicas.map((replica) => toStep(record, replica));
+  const hold = rollout && holdOfRollout(`${record.stack}/${record.app}`, rollout);
+  const waiting = hold ?? waitingOfSteps(steps, record.createdAt);
+  return {
+    title: toDetail(titleOf(record), 512),
+    subject: { type: 'app', name: record.app },
+    steps,
+    ...(waiting && { waiting }),
+    ...(hold && rollout.paused && { paused: copyDetail(hold) }),
+  };
+}
+
+/** Returns a title such as `deploy shop/web v3, 5 replicas in default`. */
+function titleOf({ kind, stack, app, version, replicas, cluster, skipped, runId }: AppOperationRecord): Message {
+  let title = msg(titleCodes[kind], { app: `${stack}/${app}${version === undefined ? '' : ` v${version}`}` });
+  // Only operations on global apps have `skipped`, and only those on jobs have a run.
+  if (skipped !== undefined) title = msg('apps.title-global', { title });
+  else if (replicas !== undefined && runId === undefined) title = msg('apps.title-replicas', { title, replicas });
+  return cluster === undefined ? title : msg('apps.title-cluster', { title, cluster });
+}
+
+function toStep(record: AppOperationRecord, { replica, containerId, step: phase, ...rest }: ReplicaStep): Step {
+  const fields = { ...rest, ...(phase === 'auction' && record.awaitedMachines) };
+  const isHeldUp = (phase === 'auction' || phase === 'started') && fields.detail !== undefined;
+  return {
+    name: containerId === undefined ? `replica ${replica}` : `container ${containerId}`,
+    title: toDetail(msg('operations.named', { name: `${record.stack}/${record.app}/${replica}` })),
+    depth: 0,
+    state: record.state === 'succeeded' ? 'done' : isHeldUp ? 'waiting' : states[phase],
+    phase,
+    ...fields,
+  };
+}
+
+function holdOfRollout(app: string, { phase, paused, openedAt }: RolloutView): AppOperation['waiting'] {
+  if (paused !== undefined)
+    return {
+      ...toDetail(msg('apps.waiting-for-resume', { app, reason: fromDetail(paused) }), STEP_DETAIL_MAX),
+      since: paused.at,
+    };
+  return phase === 'holding' ? { ...toDetail(msg('apps.waiting-for-continue', { app })), since: openedAt } : undefined;
+}

@@ -1,0 +1,97 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import { fromDetail, msg } from '../../../protocol/messages/message.ts';
+import type { AppOperationRecord, MoveOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import { DRAIN_DEADLINE_MAX_MS } from '../../../protocol/schemas/workloads/move.ts';
+import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
+import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
+import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
+import { readApp } from './core/apps.ts';
+import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
+import { drainMoves, isCurrentMove, moveStewardKey } from './core/drains.ts';
+import { composeMoves } from './core/moves/compose-moves.ts';
+import { composeOperation } from './core/operation-view.ts';
+import { isReferencedByApp, retryCommand } from './core/operations.ts';
+import type { ObserveMovesDeps } from './moves/observe-moves.ts';
+import { observeMoves } from './moves/observe-moves.ts';
+import { rebalancePlan } from './moves/rebalance-plan.ts';
+import { appRecords } from './records.ts';
+
+type Deps = WithVolumePlacement &
+  Parameters<typeof rebalancePlan>[0] &
+  Pick<ObserveMovesDeps, 'dnsLeaveDelayMs'> & {
+    readonly catalog: Catalog;
+    readonly view: MeshView;
+    readonly clock: Clock;
+  };
+
+/** Describes deploys, rollouts and the other operations that the controller of an app performs. */
+export function appOperationKind({ catalog, view }: Deps): OperationKind<AppOperationRecord> {
+  const records = catalogViewOf(catalog);
+  const stewardKey = ({ stack, app }: AppOperationRecord) => appRecords.key(stack, app);
+  const deploymentOf = ({ id, stack, app }: AppOperationRecord) =>
+    readApp(records, stack, app)?.deployments.find(({ operationId }) => operationId === id);
+  return {
+    stewardKey,
+    isReferenced: isReferencedByApp,
+    failureOf(record) {
+      const { paused } = deploymentOf(record)?.rollout ?? {};
+      return paused?.by === 'failure' ? new ShoalError('container-unhealthy', fromDetail(paused)) : undefined;
+    },
+    present(record, hasSteps) {
+      const containers = hasSteps ? view.containersOf(record.stack, record.app) : [];
+      return composeOperation(
+        record,
+        containers.map((container) => ({ ...container, hostName: view.nameOf(container.hostId) })),
+        {
+          steward: view.stewardOf(stewardKey(record)),
+          deployment: deploymentOf(record),
+          nameOf: (hostId) => view.host(hostId)?.name,
+        },
+      );
+    },
+    canRetry: (record) => retryCommand(records, record) !== undefined,
+    retry(record) {
+      const command = retryCommand(records, record);
+      if (command === undefined) throw new ShoalError('conflict', msg('apps.retry-version-deleted', { id: record.id }));
+      return command;
+    },
+  };
+}
+
+/** Describes drains and rebalances. A retry plans its moves anew. */
+export function moveOperationKind(deps: Deps): OperationKind<MoveOperationRecord> {
+  const { catalog, view, clock } = deps;
+  const records = catalogViewOf(catalog);
+  return {
+    stewardKey: moveStewardKey,
+    isReferenced: isCurrentMove,
+    present(record, hasSteps) {
+      const started = hasSteps ? deps.volumePlacement().movesOf(record) : [];
+      const observed = {
+        ...observeMoves(record, deps, clock.nowMs()),
+        nameOf: (hostId: HostId) => view.nameOf(hostId),
+        volumeMoves: started.flatMap(({ id }) => readOperation(records, id) ?? []),
+      };
+      const operation = composeMoves(record, observed, view.stewardOf(moveStewardKey(record)), hasSteps);
+      return hasSteps ? operation : { ...operation, steps: [] };
+    },
+    retry({ hostId, moves, moveVolumes, createdAt, deadlineAt = createdAt }) {
+      if (hostId === undefined) {
+        const planned = rebalancePlan(deps, moves.length).map(({ codedWhy: _, ...move }) => move);
+        return { kind: 'rebalance.start', moves: planned };
+      }
+      const containers = view.containers().filter((container) => container.hostId === hostId);
+      return {
+        kind: 'host.drain',
+        hostId,
+        moves: drainMoves(containers, ({ stack, app }) => readApp(records, stack, app)?.mode === 'global'),
+        deadlineMs: Math.min(Math.max(0, Date.parse(deadlineAt) - Date.parse(createdAt)), DRAIN_DEADLINE_MAX_MS),
+        ...(moveVolumes && { moveVolumes }),
+      };
+    },
+  };
+}
