@@ -55,6 +55,8 @@ interface TaskOptions {
   readonly isOnce?: boolean;
   /** Waits for a host that is down, as during its reboot, until the step's time limit. */
   readonly waitsForHost?: boolean;
+  /** How long a host that is down may take to return, unless the step is cancelled. Default: 15 s. */
+  readonly hostLostMs?: number;
   readonly toWorkers?: boolean;
 }
 
@@ -180,7 +182,8 @@ export class HostTasks {
       step.onWait(response ? undefined : msg('operations.waiting-for-host', { host }));
       if (response === undefined) {
         const status = view.host(hostId)?.status;
-        const isLost = clock.monotonicMs() - heardMs >= HOST_LOST_MS && (!task.waitsForHost || signal.aborted);
+        const hostLostMs = signal.aborted ? HOST_LOST_MS : (task.hostLostMs ?? HOST_LOST_MS);
+        const isLost = clock.monotonicMs() - heardMs >= hostLostMs && (!task.waitsForHost || signal.aborted);
         if (status === undefined || (isDown(status) && isLost)) throw hostLostError(host, status);
         await pause(clock, POLL_MS, interrupted);
         continue;

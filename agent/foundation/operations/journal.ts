@@ -12,11 +12,13 @@ import { backoffMs } from '../lib/core/backoff.ts';
 import { pause } from '../lib/pause.ts';
 import { ignore } from '../mesh/byte-streams.ts';
 import { operationWrite } from './core/lifecycle.ts';
-import { fitSteps } from './core/steps.ts';
+import { fitSteps, sizeBytesOf } from './core/steps.ts';
 
 /** How long the end of a step waits for the start of the next one, so that one write stores both. */
 const STATE_DELAY_MS = 20;
 const PROGRESS_DELAY_MS = 1_000;
+/** Every member receives each write, so a large record waits longer. The start of a step never waits. */
+const WRITTEN_BYTES_PER_MS = 100;
 
 /** Errors that say nothing about a request, only about the mesh at this moment. */
 const transientCodes: readonly ErrorCode[] = [
@@ -60,6 +62,7 @@ export class Journal implements Disposable {
   #unsaved: 'progress' | 'state' | undefined;
   #cancelTimer: (() => void) | undefined;
   #saving = Promise.resolve();
+  #sizeBytes = 0;
 
   constructor(deps: JournalDeps, started: Stored<SequentialRecord>, stewardKey: string, mayRun: () => boolean) {
     this.#deps = deps;
@@ -114,7 +117,10 @@ export class Journal implements Disposable {
     if (this.#unsaved === 'state' || this.#unsaved === what) return;
     this.#unsaved = what;
     this.#cancelTimer?.();
-    const delayMs = what === 'state' ? STATE_DELAY_MS : PROGRESS_DELAY_MS;
+    const delayMs = Math.max(
+      what === 'state' ? STATE_DELAY_MS : PROGRESS_DELAY_MS,
+      this.#sizeBytes / WRITTEN_BYTES_PER_MS,
+    );
     // The next step stores the same changes, and gets the error.
     this.#cancelTimer = this.#deps.clock.after(delayMs, () => void this.#enqueue(undefined, 'progress').catch(ignore));
   }
@@ -173,6 +179,7 @@ export class Journal implements Disposable {
     const { record = this.record, writes = [] } = amend?.(this.record) ?? {};
     this.#unsaved = undefined;
     this.#cancelTimer?.();
-    return [operationWrite({ ...record, steps: fitSteps(record.steps) }), ...writes];
+    this.#sizeBytes = sizeBytesOf(record);
+    return [operationWrite({ ...record, steps: fitSteps(record) }), ...writes];
   }
 }

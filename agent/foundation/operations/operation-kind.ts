@@ -29,7 +29,7 @@ export interface OperationKind<R extends OperationRecord = OperationRecord> {
 
 /** How a sequential operation runs. */
 export interface Sequence<Input> {
-  /** Default: `half`. See `mayRun`. Require a majority if two stewards could lose data. */
+  /** Default: `half`. See `mayRun`. Require a majority if two stewards could lose data, and none if they can do no harm. */
   readonly quorum?: Quorum;
   /** Lists the steps that will run if all goes well, so that users see what is left. */
   plan?(record: RecordOf<Input>): readonly StepName[];

@@ -182,6 +182,8 @@ const sequential = {
   kind: Type.Enum(sequentialKinds),
   title: detailOf(512),
   stack: Type.Optional(Name),
+  /** The image namespace that it belongs to, instead of a stack. */
+  namespace: Type.Optional(Type.String({ maxLength: 256 })),
   subject: OperationSubject,
   /** The host that does the work. The members that can reach it go on, even without a majority. */
   hostId: Type.Optional(HostIdSchema),

@@ -4,7 +4,7 @@ import type { SequentialRecord } from '../../../../protocol/schemas/foundation/o
 import { isDown } from '../../hosts/core/placed-container.ts';
 
 /** How many members a steward must reach to run an operation. */
-export type Quorum = 'majority' | 'half';
+export type Quorum = 'majority' | 'half' | 'none';
 
 /** What a member knows about the others. */
 export interface Reach {
@@ -25,6 +25,7 @@ export function mayRun(
   quorum: Quorum,
   { hasMajority, isIsolated, members, isUp }: Reach,
 ): boolean {
+  if (quorum === 'none') return true;
   if (hasMajority || quorum === 'majority') return hasMajority;
   if (hostId !== undefined && isUp(hostId)) return true;
   const dead = members.filter(({ status }) => status === 'dead');

@@ -12,7 +12,7 @@ import { refuseLocked } from './locks.ts';
 export type RecordOf<Input> = Omit<SequentialRecord, 'input'> & { readonly input: Input };
 
 /** What a command states about the operation that it starts. */
-type Start<Input> = Pick<SequentialRecord, 'stack' | 'subject' | 'hostId' | 'locks' | 'isCommitted'> & {
+type Start<Input> = Pick<SequentialRecord, 'stack' | 'namespace' | 'subject' | 'hostId' | 'locks' | 'isCommitted'> & {
   readonly title: Message;
   readonly input: Input;
 };

@@ -18,7 +18,7 @@ export type StepPath = readonly StepName[];
 export type StepChange = { readonly [Field in keyof StepRecord]?: StepRecord[Field] | undefined };
 
 /** A record that is larger than this has the details of its steps shortened. */
-const CROWDED_LENGTH = limits.recordBytes / 2;
+const CROWDED_BYTES = (limits.recordBytes * 3) / 4;
 const CROWDED_DETAIL_MAX = 100;
 
 const isWithin = (step: StepRecord, path: readonly string[]): boolean =>
@@ -63,10 +63,13 @@ export const childrenChange = (ids: readonly OperationId[]): StepChange => ({
   operationIds: [...new Set(ids)].sort().slice(-STEP_CHILDREN_MAX),
 });
 
-/** Shortens the details of steps if there are so many that their record might not be stored. */
-export function fitSteps(steps: StepRecord[]): StepRecord[] {
-  if (JSON.stringify(steps).length <= CROWDED_LENGTH) return steps;
-  return steps.map(({ codedDetail: _coded, detail, ...step }) => ({
+export const sizeBytesOf = (record: SequentialRecord): number =>
+  new TextEncoder().encode(JSON.stringify(record)).length;
+
+/** Returns the steps of a record, with shorter details if it is so large that it might not be stored. */
+export function fitSteps(record: SequentialRecord): StepRecord[] {
+  if (sizeBytesOf(record) <= CROWDED_BYTES) return record.steps;
+  return record.steps.map(({ codedDetail: _coded, detail, ...step }) => ({
     ...step,
     ...(detail && { detail: detail.slice(0, CROWDED_DETAIL_MAX) }),
   }));
