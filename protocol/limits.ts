@@ -186,8 +186,6 @@ export const limits = {
   pieces: 16_384,
   /** Concurrent image operations. */
   imageOperations: 32,
-  /** Image operation tasks in one host's record. A task stays there until the host sees that its operation has ended. */
-  tasksPerHost: 64,
 
   // Logs and shells
   /** One log line. A longer line is truncated and marked. */

@@ -18,8 +18,6 @@ const nameCodes = {
   drain: 'apps.kind-drain',
   rebalance: 'apps.kind-rebalance',
   reboot: 'reboots.operation',
-  verify: 'images.operation-verify',
-  collect: 'images.operation-gc',
   'volume-create': 'volumes.operation-create',
   'volume-move': 'volumes.operation-move',
   'volume-failover': 'standbys.operation-failover',
@@ -52,7 +50,6 @@ export function operationName(record: OperationRecord): Message {
   if (record.kind === 'mesh-upgrade') return verbatim(record.release);
   if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.stack}/${record.volumes[0]}` });
   if ('apps' in record || 'parts' in record) return msg(nameCodes[record.kind], { stack: record.stack });
-  if (record.kind === 'preheat') return msg('images.operation-preheat', { image: record.image?.reference ?? '' });
   const kind = msg(nameCodes[record.kind]);
   const subject = 'app' in record ? `${record.stack}/${record.app}` : isMoveOperation(record) && record.hostName;
   return subject ? msg('apps.operation-of', { kind, subject }) : kind;

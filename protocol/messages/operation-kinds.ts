@@ -1,6 +1,9 @@
 /** The title of each kind of sequential operation. A kind exists once it is listed here. */
 export const operationKinds = {
+  'operation-kinds.collect': 'image garbage collection on {count} {count|host|hosts}',
   'operation-kinds.database-import': 'import into database {database}',
   'operation-kinds.database-upgrade': 'upgrade of database {database} to {image}',
   'operation-kinds.database-remove': 'removal of database {database}',
+  'operation-kinds.preheat': 'preheat of {image} on {count} {count|host|hosts}',
+  'operation-kinds.verify': 'blob verification on {count} {count|host|hosts}',
 } as const;

@@ -21,7 +21,7 @@ export const catalogLimits: Readonly<Record<SharedLimitName, string>> = {
   'floating-addresses': '',
   namespaces: 'namespaces',
   repositories: 'repositories',
-  'image-operations': 'imageOperations tasksPerHost',
+  'image-operations': 'imageOperations',
   users: 'users',
   'personal-tokens': 'accessTokens',
   robots: '',

@@ -12,7 +12,6 @@ import { tokenView } from '../../agent/foundation/hosts/core/tokens.ts';
 import { systemClock } from '../../agent/foundation/lib/system-clock.ts';
 import { showSteps } from '../../agent/foundation/operations/core/steps.ts';
 import { createUsersApi } from '../../agent/foundation/users/api.ts';
-import { composeImageOperation, type ObservedHost } from '../../agent/images/registry/core/image-operation-view.ts';
 import { mergeTraffic } from '../../agent/inspection/metrics/core/traffic-history.ts';
 import type { ShellPlatform } from '../../agent/inspection/terminal/api.ts';
 import { autoscalersOf } from '../../agent/stacks/autoscaling/core/writes.ts';
@@ -44,7 +43,6 @@ import {
   type AppOperationRecord,
   isAppOperation,
   isBackupOperation,
-  isImageOperation,
   isSequential,
   isStackDataOperation,
   isStackOperation,
@@ -510,7 +508,6 @@ export class FakePlatform implements Platform {
     this.#list<OperationRecord>('operations/')
       .filter(({ item }) => app === undefined || ('app' in item && item.app === app))
       .map(({ item }): Operation => {
-        if (isImageOperation(item)) return composeImageOperation(item, (hostId) => this.#seen(hostId));
         if (isAppOperation(item))
           return composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) });
         if (isVolumeOperation(item)) return this.#volumeOperation(item);
@@ -608,12 +605,6 @@ export class FakePlatform implements Platform {
 
   #deploymentOf({ id, stack, app }: AppOperationRecord): Deployment | undefined {
     return this.app(stack, app)?.item.deployments.find(({ operationId }) => operationId === id);
-  }
-
-  /** Returns a host without its record, because the API's `Host` has no image tasks. */
-  #seen(hostId: HostId): ObservedHost | undefined {
-    const host = this.allHosts.find(({ id }) => id === hostId);
-    return host === undefined ? undefined : { name: host.name, status: host.status, record: undefined };
   }
 
   #revisionOf(key: string): string {

@@ -4,10 +4,9 @@ import type { UpstreamRecord } from '../../../protocol/schemas/images/image.ts';
 import { teamRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
-import { operationRecords } from '../../foundation/catalog/records.ts';
 import { BUCKETS_KEY, forgetBuckets, retireBucket, setBucket } from './core/buckets.ts';
 import { repositoryResource, upstreamResource } from './core/image-access.ts';
-import { cancelImageOperation, collect, preheat, verify } from './core/image-operations.ts';
+import { collect, preheat, verify } from './core/image-operations.ts';
 import { setImages } from './core/image-settings.ts';
 import { deleteImage, pushImage } from './core/images.ts';
 import { putNamespace } from './core/quotas.ts';
@@ -36,7 +35,7 @@ const onRepository = {
   references: ({ repository }: OnRepository) => [repositoryRecords.key(repository)],
 };
 
-/** All image operations share one steward, because each host works through them as one queue. */
+/** All image operations share one steward, which limits their number. */
 const onAllImages = { resource: meshResource, stewardKey: () => imageSettingsRecord.key(), references: () => [] };
 
 const onBuckets = { resource: meshResource, stewardKey: () => BUCKETS_KEY, references: () => [] };
@@ -143,16 +142,6 @@ export const imageCommands = [
     action: 'image.gc',
     decide: collect,
     event: ({ hosts }) => ({ kind: 'image.gc', message: msg('images.gc-requested', { count: hosts.length }) }),
-  }),
-  defineCommand('image-operation.cancel', {
-    ...onAllImages,
-    action: 'image-operation.cancel',
-    references: ({ operationId }) => [operationRecords.key(operationId)],
-    decide: cancelImageOperation,
-    event: ({ operationId }) => ({
-      kind: 'operation.cancel',
-      message: msg('images.cancel-requested', { operationId }),
-    }),
   }),
   defineCommand('images.set', {
     ...onAllImages,

@@ -3,7 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { MeshId } from '../../../protocol/ids.ts';
 import { nameInPath, parseResolvedImage, resolvedImage } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { HostBlobs, HostTask, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
+import type { HostBlobs, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandService } from '../../foundation/catalog/command-service.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
@@ -14,6 +14,7 @@ import type { Engine, RegistryLogin } from '../../foundation/docker/engine.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import type { Identity } from '../../foundation/mesh/identity.ts';
@@ -34,7 +35,7 @@ import { EnginePushes } from './engine-pushes.ts';
 import { GarbageCollector } from './garbage-collector.ts';
 import { ImageMetadata } from './image-metadata.ts';
 import { ImageResolver } from './image-resolver.ts';
-import { ImageTasks, type ImageTasksDeps } from './image-tasks.ts';
+import { type ImageTasksDeps, serveImageTasks } from './image-tasks.ts';
 import { ImageViews } from './image-views.ts';
 import { LayerProgress } from './layer-progress.ts';
 import { MeshRegistry } from './mesh-registry.ts';
@@ -53,7 +54,8 @@ export interface ImagesDeps
   extends BlobsServices,
     Pick<RuntimeServices, 'engineCleaner' | 'diskShortage' | 'recordCleanup'>,
     Pick<WorkerPullsDeps, 'versionsOnWorker'>,
-    Pick<ImageTasksDeps, 'controllers' | 'runningOperations'> {
+    Pick<ImageTasksDeps, 'hostTasks'> {
+  readonly controllers: Controllers;
   readonly identity: Identity;
   readonly blobs: Blobs;
   readonly upstream: Upstream;
@@ -79,8 +81,6 @@ export interface ImagesDeps
   readonly isInMajority: () => boolean;
   readonly accounts: RegistryAccounts;
   readonly audit: AuditedGateDeps['audit'];
-  /** Called when the host record must be published again. */
-  readonly changed: () => void;
 }
 
 /** Creates and connects this host's image services: the registry backend, prefetching and garbage collection. */
@@ -97,7 +97,6 @@ export class Images implements HostImages {
   readonly collector: Pick<GarbageCollector, 'garbageBytes'>;
   readonly #deps: ImagesDeps;
   readonly #gate: RegistryGate;
-  readonly #tasks: ImageTasks;
   readonly #progress: LayerProgress;
   readonly #prefetch: Prefetch;
 
@@ -132,7 +131,7 @@ export class Images implements HostImages {
       isOnOwnEngine: (reference, signal) => this.#isOnOwnEngine(reference, signal),
     });
     this.#progress = new LayerProgress(images, meshBlobs.localIndex, meshBlobs.swarm);
-    this.#tasks = new ImageTasks({ ...common, collector, sweeper, pull: (...args) => this.#pull(...args) });
+    serveImageTasks({ ...common, collector, sweeper, pull: (...args) => this.#pull(...args) });
     this.#prefetch = new Prefetch(common);
     const gate = new AuditedGate({ ...common, gate: this.#gate });
     const workerPulls = new WorkerPulls({ ...common, registry: () => this.registry });
@@ -153,7 +152,6 @@ export class Images implements HostImages {
   }
 
   stop(): void {
-    this.#tasks.stop();
     this.#prefetch.stop();
   }
 
@@ -162,11 +160,6 @@ export class Images implements HostImages {
     const { leftBytes } = this.#deps.meshBlobs.replicas;
     const { published } = this.#deps.meshBlobs.usage;
     return published === undefined || leftBytes === undefined ? published : { ...published, leftBytes };
-  }
-
-  /** Implements `HostImages.tasks`. */
-  tasks(): readonly HostTask[] {
-    return this.#tasks.tasks();
   }
 
   /** Implements `HostImages.engineReference`. Docker always pulls from the registry on its own host. */
@@ -207,7 +200,7 @@ export class Images implements HostImages {
     }
   }
 
-  async #pull(...[image, onProgress, signal]: Parameters<ConstructorParameters<typeof ImageTasks>[0]['pull']>) {
+  async #pull(...[image, onProgress, signal]: Parameters<ImageTasksDeps['pull']>) {
     const reference = this.engineReference(resolvedImage(image.repository, image.digest));
     if (reference === undefined) {
       throw new ShoalError('not-ready', msg('images.registry-disabled'));

@@ -1,4 +1,3 @@
-import { isImageOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import type { AuditServices } from '../../foundation/audit/index.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
@@ -7,7 +6,7 @@ import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
-import { operationPresenter } from '../../foundation/operations/extension-points.ts';
+import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { UsersServices } from '../../foundation/users/index.ts';
 import { containerImages } from '../../workloads/runtime/extension-points.ts';
@@ -16,8 +15,7 @@ import { blobBucket, blobOrigin, blobReferences, workerReadRule } from '../blobs
 import type { BlobsServices } from '../blobs/index.ts';
 import type { ImagesApi } from './api.ts';
 import { imageCommands } from './commands.ts';
-import { composeImageOperation } from './core/image-operation-view.ts';
-import { defineImageOperations } from './image-operations.ts';
+import { collectOperation, preheatOperation, verifyOperation } from './image-operations.ts';
 import { Images, type ImagesDeps } from './images.ts';
 import {
   bucketObjectRecords,
@@ -69,7 +67,9 @@ export const registryModule = {
     replicationRoutes,
   ],
   adds: {
-    operationPresenter,
+    preheat: operationKind('preheat'),
+    verify: operationKind('verify'),
+    collect: operationKind('collect'),
     containerImages,
     blobReferences,
     blobBucket,
@@ -113,21 +113,13 @@ export function createRegistryModule(deps: RegistryModuleDeps) {
       isPasswordEnough: (user) => deps.signIn.isPasswordEnough(user),
       acquire: deps.acquireNamespace,
     },
-    changed: deps.hostRecordChanged,
   });
-  defineImageOperations(deps);
   defineTagConflictResolver(deps);
   const api: ImagesApi = { images: images.platform, imageBucket: images.bucketViews, replications: images.replicator };
   const adds: Implementations<typeof registryModule.adds> = {
-    operationPresenter: (record, hasSteps) => {
-      if (!isImageOperation(record)) return undefined;
-      const operation = composeImageOperation(
-        record,
-        (hostId) => view.host(hostId),
-        view.stewardOf(imageSettingsRecord.key()),
-      );
-      return hasSteps ? operation : { ...operation, steps: [] };
-    },
+    preheat: preheatOperation,
+    verify: verifyOperation,
+    collect: collectOperation,
     containerImages: images,
     blobReferences: images.metadata,
     blobBucket: images.bucket,

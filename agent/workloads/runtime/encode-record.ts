@@ -31,8 +31,7 @@ export function encodeRecord(record: HostRecord, teamOf?: (stack: string) => str
   const shortened = canonicalJson({ ...record, containers });
   if (excessOf(shortened) <= 0) return shortened;
   const { inventory: _inventory, proxy: _proxy, alerts: _alerts, ...rest } = record;
-  const tasks = record.tasks?.map(({ codedDetail: _coded, ...task }) => ({ ...task, detail: cut(task.detail) }));
-  return canonicalJson({ ...rest, containers, tasks, images: [], unmanaged: [] });
+  return canonicalJson({ ...rest, containers, images: [], unmanaged: [] });
 }
 
 function shorten({ reason, lastCrash, networks, extras: _extras, ...container }: ContainerState): ContainerState {

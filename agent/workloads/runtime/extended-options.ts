@@ -27,7 +27,6 @@ export function extendedOptions({ extensions }: WithExtensions) {
       progressOf: (resolved) => images().progressOf(resolved),
       needed: () => images().needed(),
       blobs: () => images().blobs(),
-      tasks: () => images().tasks(),
     },
     contentOf: (...args) => files().contentOf(...args),
     copyOf: (...args) => files().copyOf(...args),

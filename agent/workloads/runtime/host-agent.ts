@@ -430,7 +430,6 @@ export class HostAgent implements HostService {
       unmanaged: this.#unmanaged,
       images: this.#images,
       blobs: this.#options.images?.blobs(),
-      tasks: this.#options.images?.tasks() ?? [],
       inventory: this.#inventoryPoller.inventory,
       proxy: this.#options.proxyReport?.(),
       network: this.#options.networkReport?.(),

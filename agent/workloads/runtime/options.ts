@@ -1,7 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { ContainerId, HostId, MeshId } from '../../../protocol/ids.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
-import type { HostBlobs, HostTask, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
+import type { HostBlobs, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
 import type { AlertReport } from '../../../protocol/schemas/health/alert.ts';
 import type { PathReport } from '../../../protocol/schemas/traffic/nat-paths.ts';
 import type { NetworkReport } from '../../../protocol/schemas/traffic/network-health.ts';
@@ -135,8 +135,6 @@ export interface HostImages {
   needed(): ReadonlySet<Digest> | undefined;
   /** Returns the blob store's usage, for the host record. */
   blobs(): HostBlobs | undefined;
-  /** Returns this host's progress in each image operation, for the host record. */
-  tasks(): readonly HostTask[];
 }
 
 /** Returns the host's built-in labels, for cluster selectors and placement constraints. Startup labels override them. */

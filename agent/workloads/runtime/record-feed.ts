@@ -5,7 +5,6 @@ import type {
   ContainerState,
   HostBlobs,
   HostRecord,
-  HostTask,
   UnmanagedContainer,
 } from '../../../protocol/schemas/foundation/host.ts';
 import type { HostInventory } from '../../../protocol/schemas/foundation/host-inventory.ts';
@@ -42,7 +41,6 @@ export interface HostRecordInput {
   readonly unmanaged: readonly UnmanagedContainer[];
   readonly images: readonly string[];
   readonly blobs: HostBlobs | undefined;
-  readonly tasks: readonly HostTask[];
   readonly inventory: HostInventory | undefined;
   readonly proxy?: HostRecord['proxy'];
   readonly network?: HostRecord['network'];
@@ -78,7 +76,6 @@ export function buildRecord(input: HostRecordInput): HostRecord {
       .slice(0, limits.containersPerHost - input.containers.length),
     images: [...input.images].sort().slice(0, IMAGES_MAX),
     ...(input.blobs === undefined ? {} : { blobs: input.blobs }),
-    ...(input.tasks.length === 0 ? {} : { tasks: [...input.tasks] }),
     ...(input.inventory === undefined ? {} : { inventory: input.inventory }),
     ...(input.proxy === undefined ? {} : { proxy: input.proxy }),
     ...(input.isShuttingDown && { isShuttingDown: true }),

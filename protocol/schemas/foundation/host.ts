@@ -184,22 +184,6 @@ export const Capacity = Type.Object({
 });
 export type Capacity = Type.Static<typeof Capacity>;
 
-/** A host's part of an image operation that is running or has just ended. */
-export const HostTask = Type.Object({
-  operationId: OperationIdSchema,
-  state: Type.Union([Type.Literal('running'), Type.Literal('done'), Type.Literal('failed')]),
-  /** The bytes downloaded, verified or freed so far. */
-  bytes: Bytes,
-  /** 0 while unknown. */
-  totalBytes: Bytes,
-  /** The number of hosts that it is downloading from. */
-  peers: Type.Integer({ minimum: 0 }),
-  /** The error or the findings. Empty if there is nothing to report. */
-  detail: Type.String({ maxLength: 1_024 }),
-  codedDetail,
-});
-export type HostTask = Type.Static<typeof HostTask>;
-
 /** The usage of a host's blob store, and the port on which it serves blobs. */
 export const HostBlobs = Type.Object({
   /** The TCP port for piece transfers. */
@@ -243,7 +227,6 @@ export const HostRecord = Type.Object(
     unmanaged: Type.Array(UnmanagedContainer, { maxItems: limits.containersPerHost }),
     /** The references and digests of the newest 200 images in Docker, sorted. */
     images: Type.Array(Type.String({ maxLength: 512 }), { maxItems: 200 }),
-    tasks: Type.Optional(Type.Array(HostTask, { maxItems: limits.tasksPerHost })),
     blobs: Type.Optional(HostBlobs),
     inventory: Type.Optional(HostInventory),
     proxy: Type.Optional(ProxyReport),

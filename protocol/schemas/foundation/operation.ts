@@ -4,7 +4,6 @@ import { BackupSource } from '../data/backup-source.ts';
 import { type BackupOperationKind, backupOperationFields } from '../data/offsite-backup.ts';
 import { rebootOperationFields } from '../fleet/reboot.ts';
 import { ReleaseId, UpgradeStep, unverified } from '../fleet/release.ts';
-import { DigestSchema, RepositoryName } from '../images/image.ts';
 import { DataNotices, RestoreTargets, StackSnapshotRecord, snapshotOptions } from '../stacks/stack-snapshot.ts';
 import { SnapshotTask, StackSnapshotId } from '../storage/snapshot.ts';
 import { AwaitedPorts } from '../traffic/route-health.ts';
@@ -152,7 +151,6 @@ const AppOperationKind = Type.Union([
   Type.Literal('undeploy'),
 ]);
 const MoveOperationKind = Type.Union([Type.Literal('drain'), Type.Literal('rebalance')]);
-const ImageOperationKind = Type.Union([Type.Literal('preheat'), Type.Literal('verify'), Type.Literal('collect')]);
 export const OperationState = Type.Union([
   Type.Literal('running'),
   Type.Literal('succeeded'),
@@ -250,39 +248,6 @@ export const AppOperationRecord = Type.Object({
   ),
 });
 export type AppOperationRecord = Type.Static<typeof AppOperationRecord>;
-
-/** The result of one host's part of an image operation. */
-export const HostResult = Type.Object({
-  hostId: HostIdSchema,
-  ok: Type.Boolean(),
-  /** The error or the findings. Empty if there is nothing to report. */
-  detail: Type.String({ maxLength: 1_024 }),
-  codedDetail,
-  /** The bytes downloaded, verified or freed. */
-  bytes: Bytes,
-});
-export type HostResult = Type.Static<typeof HostResult>;
-
-/**
- * An operation that several hosts perform on their images: pull an image (`preheat`), check stored blobs (`verify`), or
- * garbage-collect (`collect`). It does not include progress, which hosts report themselves.
- */
-export const ImageOperationRecord = Type.Object({
-  ...common,
-  kind: ImageOperationKind,
-  /** `preheat` only: the image reference as given, and the repository and digest that it resolved to. */
-  image: Type.Optional(
-    Type.Object({ reference: Type.String({ maxLength: 512 }), repository: RepositoryName, digest: DigestSchema }),
-  ),
-  /** `collect` only: content younger than this is kept. If absent, the default grace period applies. */
-  graceMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 365 * 86_400_000 })),
-  /** `verify` only: the hosts share the objects of the bucket, instead of reading their own blobs. */
-  isBucket: Type.Optional(Type.Boolean()),
-  hosts: Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members }),
-  /** One result per host. Empty until the operation ends. */
-  results: Type.Array(HostResult, { maxItems: limits.members }),
-});
-export type ImageOperationRecord = Type.Static<typeof ImageOperationRecord>;
 
 /** A container that must move to another host. */
 export const Move = Type.Object(
@@ -498,7 +463,6 @@ export type RebootOperationRecord = Type.Static<typeof RebootOperationRecord>;
 
 export const OperationRecord = Type.Union([
   AppOperationRecord,
-  ImageOperationRecord,
   MoveOperationRecord,
   VolumeOperationRecord,
   StackOperationRecord,
@@ -509,14 +473,6 @@ export const OperationRecord = Type.Union([
   StackDataOperationRecord,
 ]);
 export type OperationRecord = Type.Static<typeof OperationRecord>;
-
-type ImageKind = Type.Static<typeof ImageOperationKind>;
-const imageKinds: ReadonlySet<string> = new Set<ImageKind>(['preheat', 'verify', 'collect']);
-
-/** Checks whether an operation, or its record, is an image operation. */
-export const isImageOperation = <T extends Pick<OperationRecord, 'kind'>>(
-  operation: T,
-): operation is Extract<T, { kind: ImageKind }> => imageKinds.has(operation.kind);
 
 type MoveKind = Type.Static<typeof MoveOperationKind>;
 const moveKinds: ReadonlySet<string> = new Set<MoveKind>(['drain', 'rebalance']);
@@ -567,7 +523,6 @@ export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   T,
   {
     kind:
-      | ImageKind
       | MoveKind
       | VolumeKind
       | StackKind
@@ -580,7 +535,6 @@ export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
 > =>
   operation.kind !== 'mesh-upgrade' &&
   operation.kind !== 'reboot' &&
-  !isImageOperation(operation) &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
   !isSequential(operation) &&
@@ -619,39 +573,6 @@ export const AppOperation = Type.Object(
   { $id: 'AppOperation' },
 );
 export type AppOperation = Type.Static<typeof AppOperation>;
-
-/** The progress of one host in an image operation. */
-export const ImageOperationStep = Type.Object({
-  hostId: HostIdSchema,
-  hostName: Type.String(),
-  /** `waiting` until the host has started, and `lost` while the host is unreachable. */
-  step: Type.Union([
-    Type.Literal('waiting'),
-    Type.Literal('running'),
-    Type.Literal('done'),
-    Type.Literal('failed'),
-    Type.Literal('lost'),
-  ]),
-  /** The bytes downloaded, verified or freed so far. */
-  bytes: Bytes,
-  /** 0 while unknown. */
-  totalBytes: Bytes,
-  /** The number of hosts that it is downloading from. */
-  peers: Type.Integer({ minimum: 0 }),
-  detail: Type.Optional(Type.String()),
-  codedDetail,
-});
-export type ImageOperationStep = Type.Static<typeof ImageOperationStep>;
-
-export const ImageOperation = Type.Object(
-  {
-    ...ImageOperationRecord.properties,
-    ...apiFields,
-    steps: Type.Array(ImageOperationStep, { maxItems: limits.members }),
-  },
-  { $id: 'ImageOperation' },
-);
-export type ImageOperation = Type.Static<typeof ImageOperation>;
 
 export const VolumeOperation = Type.Object(
   {
@@ -717,7 +638,6 @@ export type BackupOperation = Type.Static<typeof BackupOperation>;
 export const Operation = Type.Union(
   [
     AppOperation,
-    ImageOperation,
     MoveOperation,
     VolumeOperation,
     StackOperation,

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, OperationIdSchema } from '../foundation/common.ts';
+import { Bytes, Description, EncryptedSecret, HostIdSchema, Name } from '../foundation/common.ts';
 import { command, force, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 import { VersionSpec } from '../workloads/version.ts';
 import {
@@ -98,6 +98,9 @@ const repository = RepositoryName;
 const hostIds = Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members });
 const { password: _plaintext, ...upstreamChange } = UpstreamChange.properties;
 
+/** The kinds of operation that count towards `limits.imageOperations`. */
+export const imageOperationKinds: readonly unknown[] = ['preheat', 'verify', 'collect'];
+
 export const imagePushFields = { repository, tag: Type.Optional(TagName), manifest: ManifestFacts };
 
 export const imageCommands = [
@@ -112,7 +115,6 @@ export const imageCommands = [
   }),
   command('image.verify', { hosts: hostIds, isBucket }),
   command('image.gc', { graceMs: CollectRequest.properties.graceMs, hosts: hostIds }),
-  command('image-operation.cancel', { operationId: OperationIdSchema }),
   command('repository.put', { repository, ...RepositoryChange.properties }),
   command('repository.delete', { repository, force }),
   command('namespace.put', { namespace: NamespaceName, ...NamespaceChange.properties }),

@@ -94,7 +94,6 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'image.preheat', repository, digest, image: 'team/app:1', hosts: [hostId] },
   { kind: 'image.verify', hosts: [hostId] },
   { kind: 'image.gc', hosts: [hostId] },
-  { kind: 'image-operation.cancel', operationId },
   { kind: 'repository.put', repository },
   { kind: 'repository.delete', repository },
   { kind: 'namespace.put', namespace: 'team', quotaBytes: null },

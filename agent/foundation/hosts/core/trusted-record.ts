@@ -42,7 +42,7 @@ export function falseClaimsIn(record: HostRecord, { name, labels }: WorkerFacts)
 export function trustedRecord(record: HostRecord, { name, labels, assignments, subnet }: WorkerFacts): HostRecord {
   const zone = labels.zone ?? '';
   const detected = Object.entries(record.labels).filter(([label]) => MACHINE_LABELS.includes(label));
-  const { tasks, inventory, isShuttingDown, network, paths, volumePlugins } = record;
+  const { inventory, isShuttingDown, network, paths, volumePlugins } = record;
   return {
     hostId: record.hostId,
     name,
@@ -61,7 +61,6 @@ export function trustedRecord(record: HostRecord, { name, labels, assignments, s
     }),
     unmanaged: record.unmanaged,
     images: record.images,
-    ...(tasks && { tasks }),
     ...(inventory && { inventory }),
     ...(isShuttingDown && { isShuttingDown }),
     ...(network && { network }),

@@ -1,14 +1,13 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import type { HostId } from '../../../../protocol/ids.ts';
 import { upstreamOf } from '../../../../protocol/image-reference.ts';
-import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 import type { BucketObject } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { type Controllers, watch } from '../../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
 import { Limiter } from '../../../foundation/lib/limiter.ts';
 import { createPacer } from '../../../foundation/lib/pacer.ts';
-import { stewardOf } from '../../../foundation/mesh/core/rendezvous.ts';
+import type { TaskContext } from '../../../foundation/operations/host-tasks.ts';
 import { restoreRecord } from '../../../workloads/apps/records.ts';
 import { type BlobPeers, WRITE_COPIES } from '../../blobs/blob-peers.ts';
 import type { Replication } from '../../blobs/replication/replication.ts';
@@ -29,7 +28,6 @@ const AUDITED_MIN = 16;
 const DIGESTS_SHOWN = 8;
 
 interface BucketSweeperDeps extends BucketObjectsDeps {
-  readonly hostId: HostId;
   readonly objects: BucketObjects;
   readonly images: ImageMetadata;
   readonly replication: Pick<Replication, 'locate'>;
@@ -68,23 +66,21 @@ export class BucketSweeper {
     });
   }
 
-  /** Sweeps now at a user's request, on one of the hosts of the operation. */
-  async collect(hosts: readonly HostId[], graceMs: number | undefined, signal: AbortSignal): Promise<void> {
-    const { objects, hostId } = this.#deps;
-    if (objects.buckets().length > 0 && stewardOf(BUCKETS_KEY, hosts) === hostId)
-      await this.#sweeps.run(() => this.#sweep(graceMs ?? GRACE_MS, signal));
+  /** Sweeps now, at a user's request. */
+  async collect(graceMs: number, signal: AbortSignal): Promise<void> {
+    if (this.#deps.objects.buckets().length > 0) await this.#sweeps.run(() => this.#sweep(graceMs, signal));
   }
 
-  /** Reads this host's share of the objects, and returns the findings. @throws ShoalError blob-unknown if one cannot be repaired */
+  /** Reads one of `count` shares of the objects, and returns the findings. @throws ShoalError blob-unknown if one cannot be repaired */
   async verify(
-    hosts: readonly HostId[],
-    onProgress: (bytes: number, totalBytes: number) => void,
-    signal: AbortSignal,
-  ): Promise<Message> {
-    const { objects, replication, hostId } = this.#deps;
+    { index, count }: { readonly index: number; readonly count: number },
+    { signal, progress }: TaskContext,
+  ) {
+    const { objects, replication } = this.#deps;
     if (objects.buckets().length === 0) throw new ShoalError('not-found', msg('storage.no-bucket'));
     const own = (await objects.all()).filter(
-      ({ digest, unneededSince }) => unneededSince === undefined && stewardOf(digest, hosts) === hostId,
+      ({ digest, unneededSince }) =>
+        unneededSince === undefined && Number.parseInt(digest.slice(-8), 16) % count === index,
     );
     const totalBytes = own.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     const damaged: Digest[] = [];
@@ -92,14 +88,15 @@ export class BucketSweeper {
     for (const { digest, sizeBytes } of own) {
       if (((await objects.inspect(digest, 'verify', signal)) ?? 'intact') !== 'intact') damaged.push(digest);
       bytes += sizeBytes;
-      onProgress(bytes, totalBytes);
+      progress({ bytes, totalBytes });
     }
-    if (damaged.length === 0) return msg('storage.objects-intact', { count: own.length });
+    if (damaged.length === 0) return { bytes, findings: msg('storage.objects-intact', { count: own.length }) };
     const located = await replication.locate(damaged);
     const lost = damaged.filter((digest) => !located.has(digest) && this.#deps.images.isPushed(digest));
     const digests = (lost.length > 0 ? lost : damaged).slice(0, DIGESTS_SHOWN).join(' ');
     if (lost.length > 0) throw new ShoalError('blob-unknown', msg('storage.objects-lost', { digests }));
-    return msg('storage.objects-repairable', { count: damaged.length, total: own.length, digests });
+    const findings = msg('storage.objects-repairable', { count: damaged.length, total: own.length, digests });
+    return { bytes, findings, hasDamage: true };
   }
 
   /** A minority, or a catalog that is being restored, may lack references. */

@@ -1,8 +1,15 @@
+import Type from 'typebox';
 import type { HostId } from '../../../../protocol/ids.ts';
+import { namespaceOf } from '../../../../protocol/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
+import type { Message } from '../../../../protocol/messages/message.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { type ImageOperationRecord, isImageOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { HostIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
+import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { OperationSubject } from '../../../../protocol/schemas/foundation/operation-step.ts';
+import { DigestSchema, RepositoryName } from '../../../../protocol/schemas/images/image.ts';
+import { imageOperationKinds } from '../../../../protocol/schemas/images/image-requests.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -11,81 +18,98 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';
+import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
-import { beginOperation, readOperation, requestCancel } from '../../../foundation/operations/core/lifecycle.ts';
+import { runningOperationsOf } from '../../../foundation/operations/core/locks.ts';
+import type { OperationType } from '../../../foundation/operations/core/operation-type.ts';
+import { operationType } from '../../../foundation/operations/core/operation-type.ts';
 import { manifestRecords } from '../records.ts';
+
+/** A host of an operation. Its name identifies its step, and is stored because the host may leave the mesh. */
+const Target = Type.Object({ hostId: HostIdSchema, name: Type.String() });
+export type Target = Type.Static<typeof Target>;
+const hosts = Type.Array(Target);
+
+export const imagePreheat = operationType(
+  'preheat',
+  Type.Object({ hosts, repository: RepositoryName, digest: DigestSchema }),
+);
+export const imageVerification = operationType(
+  'verify',
+  Type.Object({ hosts, isBucket: Type.Optional(Type.Boolean()) }),
+);
+export const imageCollection = operationType('collect', Type.Object({ hosts, graceMs: Type.Optional(Type.Integer()) }));
 
 /** Starts an operation that pulls an image onto the given hosts. */
 export function preheat(command: CommandOf<'image.preheat'>, view: CatalogView, context: DecideContext): Verdict {
-  const { repository, digest, image: reference, hosts } = command;
+  const { repository, digest, image, hosts } = command;
   if (view.get(manifestRecords.key(repository, digest)) === undefined) {
     const fieldErrors = [{ pointer: '/image', detail: msg('images.field-image-not-found') }];
     return refuse('not-found', msg('images.manifest-not-found', { repository, digest }), fieldErrors);
   }
-  return start({ kind: 'preheat', image: { reference, repository, digest }, hosts }, view, context);
+  const request = {
+    title: msg('operation-kinds.preheat', { image, count: new Set(hosts).size }),
+    namespace: namespaceOf(repository),
+    subject: { type: 'image', name: image },
+    inputOf: (hosts: Target[]) => ({ hosts, repository, digest }),
+  } as const;
+  return start(imagePreheat, hosts, request, view, context);
 }
 
-/** Starts an operation in which hosts check their stored blobs against their digests. */
-export const verify = (
+/** Starts an operation in which hosts check their stored blobs, or the objects of the bucket, against their digests. */
+export function verify(
   { hosts, isBucket }: CommandOf<'image.verify'>,
   view: CatalogView,
   context: DecideContext,
-): Verdict => start({ kind: 'verify', hosts, ...(isBucket && { isBucket }) }, view, context);
+): Verdict {
+  const title = msg(isBucket ? 'images.bucket-verification' : 'operation-kinds.verify', { count: new Set(hosts).size });
+  const inputOf = (hosts: Target[]) => ({ hosts, ...(isBucket && { isBucket }) });
+  return start(imageVerification, hosts, { title, inputOf }, view, context);
+}
 
 /** Starts an operation in which hosts garbage-collect unreferenced blobs. */
-export const collect = (
-  { hosts, graceMs }: CommandOf<'image.gc'>,
-  view: CatalogView,
-  context: DecideContext,
-): Verdict => start({ kind: 'collect', hosts, ...(graceMs === undefined ? {} : { graceMs }) }, view, context);
-
-/** Requests cancellation of a running image operation. Repeating the request changes nothing. */
-export function cancelImageOperation(command: CommandOf<'image-operation.cancel'>, view: CatalogView): Verdict {
-  const before = readOperation(view, command.operationId);
-  if (before === undefined || !isImageOperation(before)) {
-    return refuse('not-found', msg('images.operation-not-found', { operationId: command.operationId }));
-  }
-  return requestCancel(before);
+export function collect({ hosts, graceMs }: CommandOf<'image.gc'>, view: CatalogView, context: DecideContext): Verdict {
+  const title = msg('operation-kinds.collect', { count: new Set(hosts).size });
+  const inputOf = (hosts: Target[]) => ({ hosts, ...(graceMs !== undefined && { graceMs }) });
+  return start(imageCollection, hosts, { title, inputOf }, view, context);
 }
 
-type OperationRequest = Pick<ImageOperationRecord, 'kind' | 'image' | 'graceMs' | 'isBucket' | 'hosts'>;
+interface OperationRequest<Input> extends Pick<SequentialRecord, 'namespace'> {
+  readonly title: Message;
+  readonly subject?: OperationSubject;
+  readonly inputOf: (hosts: Target[]) => Input;
+}
 
 /** Creates an operation. If an identical one is already running, returns that one and writes nothing. */
-function start(request: OperationRequest, view: CatalogView, context: DecideContext): Verdict {
-  const hosts = [...new Set(request.hosts)].sort(compareText);
-  for (const hostId of hosts) {
-    const member = activeMember(view, hostId);
-    if (!member.ok)
-      return { ...member, fieldErrors: [{ pointer: '/hosts', detail: msg('images.field-not-a-member', { hostId }) }] };
+function start<Input extends object>(
+  type: OperationType<Input>,
+  hostIds: readonly HostId[],
+  { inputOf, ...fields }: OperationRequest<NoInfer<Input>>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
+  const hostsByName = new Map<string, Target>();
+  for (const hostId of [...new Set(hostIds)].sort(compareText)) {
+    const found = activeMember(view, hostId);
+    if (!found.ok)
+      return { ...found, fieldErrors: [{ pointer: '/hosts', detail: msg('images.field-not-a-member', { hostId }) }] };
+    // Both sides of a partition may have admitted a host with this name.
+    const name = hostsByName.has(found.member.name) ? hostId : found.member.name;
+    hostsByName.set(name, { hostId, name });
   }
-  const requested = { ...request, hosts };
-  const running = runningImageOperations(view);
-  const same = running.find((operation) => isSame(operation, requested));
-  if (same !== undefined) {
-    return { ok: true, writes: [], body: same, primaryKey: operationRecords.key(same.id), operation: same };
-  }
-  if (running.length >= limits.imageOperations) {
+  const hosts = [...hostsByName.values()].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  const input = inputOf(hosts);
+  const running = runningOperationsOf(view).filter(({ kind }) => imageOperationKinds.includes(kind));
+  const same = running.find(
+    (operation) =>
+      type.is(operation) &&
+      !operation.cancelRequested &&
+      operation.problem === undefined &&
+      canonicalJson(operation.input) === canonicalJson(input),
+  );
+  if (same !== undefined)
+    return { ok: true, writes: [], body: {}, primaryKey: operationRecords.key(same.id), operation: same };
+  if (running.length >= limits.imageOperations)
     return refuse('in-progress', msg('images.too-many-operations', { count: running.length }));
-  }
-  const operation: ImageOperationRecord = { ...requested, ...beginOperation(context), results: [] };
-  const key = operationRecords.key(operation.id);
-  return { ok: true, writes: [{ key, value: operation }], body: operation, primaryKey: key, operation };
+  return type.start({ subject: { type: 'mesh' }, ...fields, input }, view, context);
 }
-
-/** Returns the running image operations, oldest first. */
-const runningImageOperations = (view: Pick<CatalogView, 'list'>): readonly ImageOperationRecord[] =>
-  view
-    .list(operationRecords.prefix())
-    .flatMap(({ value }) => (isImageOperation(value) && value.state === 'running' ? [value] : []));
-
-const isSame = (running: ImageOperationRecord, requested: OperationRequest): boolean =>
-  running.cancelRequested !== true &&
-  running.kind === requested.kind &&
-  running.image?.repository === requested.image?.repository &&
-  running.image?.digest === requested.image?.digest &&
-  running.isBucket === requested.isBucket &&
-  running.graceMs === requested.graceMs &&
-  isSameList(running.hosts, requested.hosts);
-
-const isSameList = (a: readonly HostId[], b: readonly HostId[]): boolean =>
-  a.length === b.length && a.every((hostId, index) => hostId === b[index]);

@@ -2,13 +2,13 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import { imagesOf } from '../../../../protocol/extra-containers.ts';
 import { fullName, parseImageReference, parseResolvedImage } from '../../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { isImageOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { ManifestRecord, TagRecord } from '../../../../protocol/schemas/images/image.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { appRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { digestsOf, type ImageUse } from '../../../workloads/runtime/core/image-digests.ts';
+import { imagePreheat } from './image-operations.ts';
 
 /** How long a preheated image stays on hosts without being deployed. */
 const PREHEATED_MS = 24 * 3_600_000;
@@ -29,7 +29,7 @@ export function neededOnHosts(view: Pick<CatalogView, 'list'>, nowMs: number): R
   const preheated = view
     .list(operationRecords.prefix())
     .filter(({ value }) => nowMs - Date.parse(value.createdAt) < PREHEATED_MS)
-    .flatMap(({ value }) => (isImageOperation(value) && value.image !== undefined ? [value.image.digest] : []));
+    .flatMap(({ value }) => (imagePreheat.is(value) ? [value.input.digest] : []));
   return new Set([...digestsOf(versions), ...preheated]);
 }
 

@@ -1,7 +1,10 @@
 import type { operationKinds as english } from '../../../../protocol/messages/operation-kinds.ts';
 
 export const operationKinds: Record<keyof typeof english, string> = {
+  'operation-kinds.collect': '在 {count} 台主机上回收镜像垃圾',
   'operation-kinds.database-import': '导入数据库 {database}',
   'operation-kinds.database-upgrade': '将数据库 {database} 升级到 {image}',
   'operation-kinds.database-remove': '删除数据库 {database}',
+  'operation-kinds.preheat': '在 {count} 台主机上预热 {image}',
+  'operation-kinds.verify': '在 {count} 台主机上校验 blob',
 };

@@ -3,7 +3,7 @@ import { commandTable } from '../../../../agent/daemon/modules.ts';
 import type { HostId, OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { ImageOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { hostA, hostB, hostC, newWorld, validateRecord, type World } from '../../../framework/model-world.ts';
 import { digestOf, factsOf } from './fixtures.ts';
 
@@ -30,9 +30,9 @@ describe('an image operation', () => {
     expect(operation).toMatchObject({
       kind: 'preheat',
       state: 'running',
-      image: { reference: 'team/app:1', repository: 'team/app', digest: digestOf(1) },
-      hosts: [hostA, hostB],
-      results: [],
+      namespace: 'team',
+      subject: { type: 'image', name: 'team/app:1' },
+      input: { repository: 'team/app', digest: digestOf(1), hosts: [{ hostId: hostA }, { hostId: hostB }] },
     });
     for (const { key, value } of writes) expect(validateRecord(key, value)).toBeUndefined();
   });
@@ -50,7 +50,7 @@ describe('an image operation', () => {
     for (const other of others) {
       expect(world.do(other).operation?.id).not.toBe(first?.id);
     }
-    world.change<ImageOperationRecord>(`operations/${first?.id}`, { state: 'failed' });
+    world.change<SequentialRecord>(`operations/${first?.id}`, { state: 'failed' });
     expect(world.do(preheat).operation?.id).not.toBe(first?.id);
   });
 
@@ -73,38 +73,18 @@ describe('an image operation', () => {
     expect(world.ask(verify)).toMatchObject({ ok: false, code: 'in-progress' });
   });
 
-  it('can be cancelled while it is running, and only as an image operation', () => {
+  it('is not reused once it is being cancelled', () => {
     const world = withImage();
     const operationId = world.do(verify).operation?.id as OperationId;
-    const cancel = { kind: 'image-operation.cancel', operationId } as const;
-    expect(
-      world.ask({ kind: 'operation.cancel', stack: 'web', stewardKey: 'apps/web/shop', operationId }),
-    ).toMatchObject({
-      ok: false,
-      code: 'not-found',
-    });
-    expect(world.do(cancel)).toMatchObject({ body: { cancelRequested: true } });
-    expect(world.do(cancel).writes).toEqual([]);
-    world.change<ImageOperationRecord>(`operations/${operationId}`, { state: 'cancelled' });
-    expect(world.ask(cancel)).toMatchObject({ ok: false, code: 'conflict' });
-    const deployed = world.do({
-      kind: 'app.deploy',
-      stack: 'web',
-      app: 'shop',
-      cluster: 'default',
-      replicas: 1,
-      spec: { image: 'x' },
-    });
-    expect(world.ask({ ...cancel, operationId: deployed.operation?.id as OperationId })).toMatchObject({
-      ok: false,
-      code: 'not-found',
-    });
+    const cancel = { kind: 'operation.cancel', stewardKey: 'settings/images', operationId } as const;
+    expect(world.ask({ ...cancel, stack: 'web' })).toMatchObject({ ok: false, code: 'not-found' });
+    world.do(cancel);
+    expect(world.do(verify).operation?.id).not.toBe(operationId);
   });
 });
 
 /** Each repository has its own steward, and all image operations share one. */
 describe('the steward', () => {
-  const operationId = `op_${'0'.repeat(26)}` as OperationId;
   it.each<[Command, string]>([
     [{ kind: 'image.push', repository: 'a/b', manifest: factsOf(1) }, 'repositories/a/b'],
     [{ kind: 'image.untag', repository: 'a/b', tag: 'x' }, 'repositories/a/b'],
@@ -118,8 +98,6 @@ describe('the steward', () => {
     [preheat, 'settings/images'],
     [verify, 'settings/images'],
     [{ kind: 'image.gc', hosts: [hostA] }, 'settings/images'],
-    [{ kind: 'image-operation.cancel', operationId }, 'settings/images'],
-    [{ kind: 'operation.cancel', stack: 'g', stewardKey: 'apps/g/a', operationId }, 'apps/g/a'],
     [{ kind: 'token.create', expiresInMs: 1_000, maxUses: 1 }, 'tokens/new'],
     [{ kind: 'credential.create', credential: 'ci', role: 'guest' }, 'credentials/all'],
     [{ kind: 'credential.revoke', credential: 'ci' }, 'credentials/all'],

@@ -29,8 +29,8 @@ const byStack: Rule = ([stack]) => account('stack', stack);
 const byAdmins: Rule = () => undefined;
 
 const bySubject: Rule = (_, fields) => {
-  const { stack, image, actor } = fields();
-  return account('stack', stack) ?? ofRepository((image as Fields | undefined)?.repository) ?? account('actor', actor);
+  const { stack, namespace, actor } = fields();
+  return account('stack', stack) ?? account('namespace', namespace) ?? account('actor', actor);
 };
 
 /** A stored response belongs to what its command wrote, or else to its sender. */

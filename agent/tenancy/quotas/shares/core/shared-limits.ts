@@ -1,4 +1,5 @@
 import { limits } from '../../../../../protocol/limits.ts';
+import { imageOperationKinds } from '../../../../../protocol/schemas/images/image-requests.ts';
 import type { SharedLimitName } from '../../../../../protocol/schemas/tenancy/shared-limit.ts';
 import { DEFAULT_NETWORK_RANGE, networkLimits } from '../../../../../protocol/schemas/traffic/network.ts';
 import { routeLimits } from '../../../../../protocol/schemas/traffic/route.ts';
@@ -75,7 +76,7 @@ export const limitDefinitions: Readonly<Record<SharedLimitName, LimitDefinition>
   'image-operations': {
     capacity: limits.imageOperations,
     kinds: ['operations'],
-    counts: (fields) => fields().state === 'running' && 'results' in fields(),
+    counts: (fields) => fields().state === 'running' && imageOperationKinds.includes(fields().kind),
   },
   users: { capacity: limits.users, kinds: ['users'] },
   'personal-tokens': {

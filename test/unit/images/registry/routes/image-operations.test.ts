@@ -30,6 +30,8 @@ async function openWithHosts() {
   return { ...api, post };
 }
 
+const onHosts = (...ids: HostId[]) => ({ input: { hosts: ids.map((hostId) => ({ hostId })) } });
+
 describe('image operations', () => {
   it('a preheat resolves the image and starts an operation on the hosts that are up', async () => {
     const { post, ask, platform } = await openWithHosts();
@@ -39,10 +41,10 @@ describe('image operations', () => {
     expect(response.headers.location).toBe(`/v1/operations/${id}`);
     expect(response.json()).toMatchObject({
       kind: 'preheat',
-      image: { reference: 'team/app:v1', repository: 'team/app', digest: digestOf(1) },
-      hosts: [hostA, hostB],
-      steps: [{ hostName: 'h1' }, { hostName: 'h2' }],
+      subject: { type: 'image', name: 'team/app:v1' },
+      input: { repository: 'team/app', digest: digestOf(1) },
     });
+    expect(response.json()).toMatchObject(onHosts(hostA, hostB));
     expect(platform.commands[0]?.command).toMatchObject({ kind: 'image.preheat', hosts: [hostA, hostB] });
     expect((await ask({ url: String(response.headers.location) })).json()).toMatchObject({ id });
   });
@@ -50,16 +52,17 @@ describe('image operations', () => {
   it('hosts can be selected by name, id or cluster, and duplicates are removed', async () => {
     const { post } = await openWithHosts();
     const image = 'team/app:v1';
-    expect((await post('preheat', { image, hosts: ['h2', hostB] })).json()).toMatchObject({ hosts: [hostB] });
-    expect((await post('preheat', { image, cluster: 'zone-a' })).json()).toMatchObject({ hosts: [hostA, hostB] });
-    expect((await post('preheat', { image, cluster: 'default' })).json()).toMatchObject({ hosts: [hostA, hostB] });
+    expect((await post('preheat', { image, hosts: ['h2', hostB] })).json()).toMatchObject(onHosts(hostB));
+    expect((await post('preheat', { image, cluster: 'zone-a' })).json()).toMatchObject(onHosts(hostA, hostB));
+    expect((await post('preheat', { image, cluster: 'default' })).json()).toMatchObject(onHosts(hostA, hostB));
   });
 
   it('verify and collect also start operations', async () => {
     const { post, ask } = await openWithHosts();
-    expect((await post('verify', { hosts: ['h1'] })).json()).toMatchObject({ kind: 'verify', hosts: [hostA] });
+    expect((await post('verify', { hosts: ['h1'] })).json()).toMatchObject({ kind: 'verify', ...onHosts(hostA) });
     const collected = await post('collect', { graceMs: 0 });
-    expect(collected.json()).toMatchObject({ kind: 'collect', graceMs: 0, hosts: [hostA, hostB] });
+    expect(collected.json()).toMatchObject({ kind: 'collect', input: { graceMs: 0 } });
+    expect(collected.json()).toMatchObject(onHosts(hostA, hostB));
     const listed = await ask({ url: '/v1/operations?kind=collect' });
     expect(listed.json().items).toMatchObject([{ id: collected.json().id }]);
     const cancelled = await ask({ method: 'POST', url: `/v1/operations/${collected.json().id}/cancel` });
