@@ -122,6 +122,7 @@ export function assemble(adapters: Adapters): Services {
       // The stack stops every module in reverse order, even if one of them fails.
       await using stopping = new AsyncDisposableStack();
       for (const instance of instances) stopping.defer(() => instance.stop?.());
+      stopping.defer(() => services.hostTasks.stop());
       stopping.defer(() => services.controllers.stop());
     },
   };

@@ -117,7 +117,7 @@ interface Job {
   askedAtMs: number;
 }
 
-type HostTasksDeps = Pick<CatalogServices, 'calls' | 'catalog'> & {
+type HostTasksDeps = Pick<CatalogServices, 'calls' | 'catalog' | 'isReady'> & {
   readonly view: MeshView;
   readonly clock: Clock;
   readonly log: Log;
@@ -139,16 +139,21 @@ export class HostTasks {
     task: HostTask<Input, Result>,
     handle: NoInfer<(input: Input, context: TaskContext) => Promise<Result>>,
   ): void {
-    const { calls, clock } = this.#deps;
+    const { calls, clock, view, isReady } = this.#deps;
     calls.serve(task.call, async (request) => {
-      this.#claim ??= `${clock.nowMs()}-${clock.random()}`;
-      if (task.isOnce && request.claim !== this.#claim) return { state: 'unclaimed' as const, claim: this.#claim };
-      const job = this.#jobs.get(request.key) ?? this.#start(request, (context) => handle(request.input, context));
+      let job = this.#jobs.get(request.key);
+      if (job === undefined) {
+        // A member that was away may not know yet that the operation has ended.
+        if (this.#stopped.signal.aborted || !(isReady() || view.isWorker(calls.hostId))) throw notReady();
+        this.#claim ??= `${clock.nowMs()}-${clock.random()}`;
+        if (task.isOnce && request.claim !== this.#claim) return { state: 'unclaimed' as const, claim: this.#claim };
+        job = this.#start(task, request, (context) => handle(request.input, context));
+      }
       job.askedAtMs = clock.monotonicMs();
       if (request.isCancelled) job.abort.abort(cancelled());
       await pause(clock, POLL_MS, job.ended.signal);
       // The next agent process continues the task, or reports that it was interrupted.
-      if (this.#stopped.signal.aborted) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+      if (this.#stopped.signal.aborted) throw notReady();
       return job.state as TaskState<Result>;
     });
   }
@@ -175,6 +180,7 @@ export class HostTasks {
         ...(claim && { claim }),
         ...(signal.aborted && { isCancelled: true }),
       };
+      const askedMs = clock.monotonicMs();
       const response = await calls
         .call(hostId, task.call, request, { signal: interrupted })
         .catch((error: unknown) => (isTransient(error) ? undefined : Promise.reject(error)));
@@ -191,8 +197,11 @@ export class HostTasks {
       heardMs = clock.monotonicMs();
       if (response.state === 'done') return response.result;
       if (response.state === 'failed') throw errorOf({ code: response.code, ...toDetail(response.reason) });
-      if (response.state === 'running') step.onProgress(response.progress);
-      else if (claim !== undefined)
+      if (response.state === 'running') {
+        step.onProgress(response.progress);
+        // A worker might not hold the request.
+        await pause(clock, askedMs + POLL_MS / 2 - clock.monotonicMs(), interrupted);
+      } else if (claim !== undefined)
         throw new ShoalError('host-unreachable', msg('operations.interrupted', { step: step.title }));
       else {
         claim = response.claim;
@@ -201,11 +210,13 @@ export class HostTasks {
     }
   }
 
+  /** Call it before any module stops, or the tasks that depend on that module would be reported as failed. */
   stop(): void {
     this.#stopped.abort(cancelled());
   }
 
   #start(
+    { isOnce }: TaskOptions,
     { operationId, key, isCancelled }: TaskRequest<unknown>,
     handle: (context: TaskContext) => Promise<unknown>,
   ): Job {
@@ -243,6 +254,8 @@ export class HostTasks {
     const keep = async () => {
       while (isWanted() && (await pause(clock, POLL_MS, this.#stopped.signal)));
       abort.abort(cancelled());
+      // The lease has expired. A steward that returns with its claim must not start the task again.
+      if (isOnce && catalog.get(operationRecords.key(operationId)) === undefined) this.#claim = undefined;
     };
     this.#jobs.set(key, job);
     void Promise.all([run(), keep()]).then(() => this.#jobs.delete(key));
@@ -251,6 +264,7 @@ export class HostTasks {
 }
 
 const cancelled = (): ShoalError => new ShoalError('cancelled', msg('apps.cancelled'));
+const notReady = (): ShoalError => new ShoalError('not-ready', msg('catalog.not-synced'));
 
 /** A longer message would make the whole response invalid. */
 const clipped = (message: Message): Message => fromDetail(toDetail(message, STEP_DETAIL_MAX));

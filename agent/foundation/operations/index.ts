@@ -35,7 +35,6 @@ export function createOperationsModule(
       senderOf: (command: Command) => deps.senders.get(command),
     },
     api: createOperationsApi(deps, extensions),
-    stop: () => services.hostTasks.stop(),
   };
 }
 

@@ -63,6 +63,9 @@ export class Journal implements Disposable {
   #cancelTimer: (() => void) | undefined;
   #saving = Promise.resolve();
   #sizeBytes = 0;
+  /** Counts the changes, and those of them that two members have. */
+  #changes = 0;
+  #savedChanges = 0;
 
   constructor(deps: JournalDeps, started: Stored<SequentialRecord>, stewardKey: string, mayRun: () => boolean) {
     this.#deps = deps;
@@ -114,6 +117,7 @@ export class Journal implements Disposable {
   /** Changes the record, and stores it soon. Progress may be lost with the steward. */
   change(fields: Partial<Progress>, what: 'progress' | 'state'): void {
     this.#progress = { ...this.#progress, ...fields };
+    this.#changes += 1;
     if (this.#unsaved === 'state' || this.#unsaved === what) return;
     this.#unsaved = what;
     this.#cancelTimer?.();
@@ -156,7 +160,10 @@ export class Journal implements Disposable {
   }
 
   #enqueue(amend: Amend | undefined, what: 'progress' | 'state'): Promise<void> {
-    const isDue = () => amend !== undefined || this.#unsaved === 'state' || this.#unsaved === what;
+    // Changes after this call must not cause another write for each step that waits here.
+    const changes = this.#changes;
+    const isDue = () =>
+      amend !== undefined || (this.#savedChanges < changes && (this.#unsaved === 'state' || this.#unsaved === what));
     const saved = this.#saving.then(() => (isDue() ? this.#storeWithRetries(amend) : undefined));
     this.#saving = saved.catch(ignore);
     return saved;
@@ -165,12 +172,16 @@ export class Journal implements Disposable {
   async #storeWithRetries(amend: Amend | undefined): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.#deps.steward.change(this.#stewardKey, () => this.#writes(amend));
+        const changes = this.#changes;
+        await this.#deps.steward.change(this.#stewardKey, () => this.#writes(amend));
+        this.#savedChanges = changes;
+        return;
       } catch (error) {
         this.#unsaved = 'state';
         if (!isTransient(error)) throw error;
       }
       await pause(this.#deps.clock, backoffMs(attempt, 250, 5_000), this.signal);
+      this.signal.throwIfAborted();
     }
   }
 

@@ -4,7 +4,7 @@ import type { SequentialRecord } from '../../../protocol/schemas/foundation/oper
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { Write } from '../catalog/core/verdict.ts';
 import { endOperation, errorOf } from './core/lifecycle.ts';
-import { stepTitle } from './core/steps.ts';
+import { findStep, stepTitle } from './core/steps.ts';
 import type { Journal } from './journal.ts';
 import type { RunContext, StepOptions, Work } from './steps.ts';
 import { failureOf, Steps } from './steps.ts';
@@ -35,7 +35,8 @@ export class Op<Input> extends Steps {
 
   /**
    * Adds a step that runs if the operation fails or is cancelled, before those that were added earlier. Add it before the step that
-   * it undoes, because that one may fail halfway. It may therefore find nothing to do.
+   * it undoes, because that one may fail halfway. It may therefore find nothing to do. If another step with its name has
+   * ended, it counts as that step, and does not run.
    */
   undo(name: StepName, work: Work<unknown>, options: StepOptions = {}): void {
     this.#undos.push([name, work, options]);
@@ -82,6 +83,8 @@ export class Op<Input> extends Steps {
   async #undoAll(): Promise<void> {
     const { journal } = this.context;
     for (const [name, work, options] of this.#undos.toReversed()) {
+      // A cancellation that a new steward finds is meant for a later step.
+      if (findStep(this.record.steps, name)?.state === 'done') continue;
       const place = { path: [], key: this.record.id, signal: stopSignalOf(journal), isUndo: true };
       const failure = await failureOf(new Steps(this.context, place).step(name, work, options));
       if (failure !== undefined)

@@ -1,4 +1,5 @@
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
+import { limits } from '../../../protocol/limits.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
@@ -148,6 +149,8 @@ export class Steps {
         throw new ShoalError('host-unreachable', msg('operations.interrupted', { step: stepTitle(name) }));
       const { value, summary } = await this.untimed(() => this.#attempts(path, work, options, signal));
       const json = JSON.stringify(value) as string | undefined;
+      // A record that cannot be stored could neither end nor be undone.
+      if (json && json.length > limits.recordBytes / 2) throw new Error(`the result of "${name}" is too large`);
       journal.change({ steps: withoutInnerSteps(this.record.steps, path) }, 'state');
       const result = json && options.isSecret ? cipher.encrypt(json, purpose) : json;
       this.setState(path, summary?.isSkipped ? 'skipped' : 'done', {
