@@ -45,7 +45,6 @@ export const idPrefix = {
   snapshot: 'sn_',
   stackSnapshot: 'ss_',
   build: 'bd_',
-  push: 'ps_',
   silence: 'sl_',
 } as const;
 

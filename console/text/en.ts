@@ -735,6 +735,7 @@ export const en = {
   'kind.drain': 'Drain',
   'kind.preheat': 'Pre-pull image',
   'kind.reboot': 'Rolling reboot',
+  'kind.push': 'Deploy commit',
   'kind.rebalance': 'Rebalance',
   'kind.restart': 'Restart',
   'kind.rollback': 'Roll back',

@@ -6,4 +6,5 @@ export const operationKinds = {
   'operation-kinds.database-remove': 'removal of database {database}',
   'operation-kinds.preheat': 'preheat of {image} on {count} {count|host|hosts}',
   'operation-kinds.verify': 'blob verification on {count} {count|host|hosts}',
+  'operation-kinds.push': 'push of commit {commit} to stack {stack}',
 } as const;

@@ -35,12 +35,15 @@ export const pushes = {
   'pushes.image-gone': 'The built image {image} is not in the registry. If it was deleted, deploy the stack again.',
   'pushes.confirm': 'Nothing has changed. Review and confirm the plan with: shoal stack deploy {stack}',
   'pushes.after-operation': 'Waiting for operation {id} to end.',
+  'pushes.building': 'waiting for the builds of {services}',
+  'pushes.builds-kept': 'A later push may take them over.',
+  'pushes.plan-outdated': 'The plan is out of date, so the commit is planned again.',
+  'pushes.disconnected': 'The stack no longer follows the repository.',
+  'pushes.not-latest': 'This is not the latest push. Deploy the latest commit with: shoal stack deploy {stack}',
   'pushes.build-failed': 'Build {id} of {services} failed: {reason}',
   'pushes.local-files':
     'Stack "{stack}" follows a git repository, whose next push would replace these files. Push the change, or first run: shoal stack disconnect {stack}',
-  'pushes.event-deployed': 'Deployed commit {commit} to stack {stack}',
   'pushes.event-not-deployed': 'Commit {commit} is not deployed to stack {stack}: {reason}',
-  'pushes.internal': "An internal error occurred. Search the agent's log on {host} for {id} to see the details.",
   'pushes.operation-gone':
     'The result of operation {id} is unknown. Deploy the commit again with: shoal stack deploy {stack}',
 } as const;

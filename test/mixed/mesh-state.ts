@@ -97,10 +97,11 @@ export class MeshState {
     if (this.#faults === 0 && this.#healthyFromMs === Number.POSITIVE_INFINITY) await this.#awaitRecovery();
     const page = await admin.get('listOperations', { query: { state: 'running' } });
     if (page === undefined) return;
-    this.running = page.items;
+    // A push may wait for a member for any time.
+    this.running = page.items.filter((operation) => operation.kind !== 'push' || operation.paused === undefined);
     await this.#run.operations.follow(admin, page.items);
     if (!this.isHealthySince(startMs) || this.#writes > 0) return;
-    const busy = new Set(page.items.map((operation) => ('stack' in operation ? operation.stack : '*')));
+    const busy = new Set(this.running.map((operation) => ('stack' in operation ? operation.stack : '*')));
     this.building = await this.#listBuilding(admin);
     for (const { stack } of this.building) busy.add(stack);
     if (epoch !== this.epoch) return;

@@ -59,7 +59,7 @@ const PushState = Type.Object({
   /** The last head that became a push. It is not compared with what runs, so a rollback holds until the head moves. */
   head: Type.Optional(GitHead),
   problem: Type.Optional(TriggerProblem),
-  /** Newest first. */
+  /** Newest first. Their states are copies, which may be out of date while their operations exist. Use `pushesOf`. */
   pushes: Type.Array(Push),
   /** The builds of the last push that was planned. */
   work: Type.Optional(Type.Object({ pushId: Type.String(), builds: Type.Array(PushBuild) })),

@@ -722,6 +722,7 @@ export const zh: Messages = {
   'kind.drain': '排空',
   'kind.preheat': '预热镜像',
   'kind.reboot': '滚动重启',
+  'kind.push': '部署提交',
   'kind.rebalance': '再平衡',
   'kind.restart': '重启',
   'kind.rollback': '回滚',

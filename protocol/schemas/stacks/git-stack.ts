@@ -12,7 +12,7 @@ import { deployOptions } from './stack-options.ts';
 const path = Type.String({ pattern: RELATIVE_PATH_PATTERN, maxLength: 512 });
 export const GitHead = Type.Object({ ref: gitRefName('A full name, such as `refs/heads/main`.'), commit: GitCommit });
 export type GitHead = Type.Static<typeof GitHead>;
-export const PushIdSchema = id<string>('^ps_[0-9A-HJKMNP-TV-Z]{26}$', 'Push id.');
+export const PushIdSchema = id<string>('^op_[0-9A-HJKMNP-TV-Z]{26}$', 'Push id, which is also that of its operation.');
 export const PlanDigest = Type.String({ maxLength: 64, description: 'Identifies the plan of a waiting push.' });
 
 /** Which repository a stack follows, and how its images are built. */
@@ -102,6 +102,7 @@ export const Push = Type.Object(
     ),
     planDigest: Type.Optional(PlanDigest),
     confirmedBy: Type.Optional(Type.String({ maxLength: 128 })),
+    /** The stack operation that it has started. */
     operationId: Type.Optional(OperationIdSchema),
     createdAt: Timestamp,
     createdBy: Type.Optional(Type.String({ maxLength: 128, description: 'Absent if no user asked for it.' })),

@@ -173,7 +173,7 @@ it('leaves a push running after Ctrl-C, and does not report a superseded one as 
   expect(first?.state).toBe('building');
   const started = Promise.withResolvers<void>();
   const second = exits(4, 'stack deploy slow --json', {
-    onOutput: (text) => text.includes('"ps_') && started.resolve(),
+    onOutput: (text) => text.includes('"trigger"') && started.resolve(),
   });
   await started.promise;
   await served.announce('slow', repository.commit({ code: '2' }));

@@ -125,8 +125,8 @@ it('links each problem to where it is fixed, and drops failures that are old or 
   const warnings = warningsOf({
     nowMs,
     stacks: [
-      stack('blog', { git: { push: { id: 'ps_1', state: 'waiting', detail: 'It deletes a volume' } } }),
-      stack('shop', { git: { push: { id: 'ps_2', state: 'failed', detail: 'web is unhealthy' } } }),
+      stack('blog', { git: { push: { id: 'op_1', state: 'waiting', detail: 'It deletes a volume' } } }),
+      stack('shop', { git: { push: { id: 'op_2', state: 'failed', detail: 'web is unhealthy' } } }),
     ],
     alerts: [{ id: 'a', kind: 'backup.missed', message: 'No backup' }],
     operations: [
@@ -140,8 +140,8 @@ it('links each problem to where it is fixed, and drops failures that are old or 
   });
   expect(warnings.map(({ href }) => href)).toEqual([
     '#/settings?tab=backups',
-    '#/stacks/shop/pushes/ps_2',
+    '#/stacks/shop/pushes/op_2',
     '#/operations/failed',
-    '#/stacks/blog/pushes/ps_1',
+    '#/stacks/blog/pushes/op_1',
   ]);
 });

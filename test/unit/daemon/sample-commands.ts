@@ -287,7 +287,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   },
   { kind: 'git-stack.delete', stack: 'web' },
   { kind: 'git-stack.push', stack: 'web', trigger: 'manual', ref: 'refs/heads/main', commit: 'a'.repeat(40) },
-  { kind: 'git-stack.confirm', stack: 'web', id: `ps_${'0'.repeat(26)}`, planDigest: '' },
+  { kind: 'git-stack.confirm', stack: 'web', id: `op_${'0'.repeat(26)}`, planDigest: '' },
   { kind: 'git-stack.set-webhook', stack: 'web' },
   { kind: 'git-stack.deliver', stack: 'web', id: '1', refs: [] },
   { kind: 'stack-forge.set', stack: 'web', tokenSecret: 'forge' },

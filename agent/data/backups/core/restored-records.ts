@@ -51,7 +51,9 @@ function restored(record: CatalogRecord, at: string, dropped: readonly AnyRecord
   if (credentialRecords.owns(key) && value.hostId !== undefined) return undefined;
   // The run may have started since, and must not start twice.
   if (runRecords.owns(key) && isActive(value)) return undefined;
-  if (operationRecords.owns(key) && value.state === 'running') return changed({ state: 'cancelled', finishedAt: at });
+  // A push goes on, because it plans again after the restore.
+  if (operationRecords.owns(key) && value.state === 'running' && value.kind !== 'push')
+    return changed({ state: 'cancelled', finishedAt: at });
   if (hostIntentRecords.owns(key)) return changed({ drain: undefined, reboot: undefined });
   // The time to live may have been extended since, and expiry deletes volumes.
   if (stackRecords.owns(key) && value.deploys)

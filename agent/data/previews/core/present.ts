@@ -9,19 +9,13 @@ import {
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { buildRecords } from '../../../stacks/builds/records.ts';
-import { gitStackRecords, readPushState } from '../../../stacks/deploys/git-records.ts';
+import { pushesOf } from '../../../stacks/deploys/core/push-states.ts';
 import { nameOf } from '../../../traffic/ingress/core/route-table.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { pullUrlOf } from './pull-request.ts';
 import { expiryOf, isTrusted } from './pull-requests.ts';
 import { readDomain, readPreviews } from './settings.ts';
-
-/** Returns the pushes of a stack, newest first. */
-export function pushesOf(view: CatalogView, stack: string | undefined): readonly Push[] {
-  const gitStack = stack === undefined ? undefined : view.get(gitStackRecords.key(stack));
-  return gitStack === undefined ? [] : readPushState(view, gitStack).pushes;
-}
 
 /** Returns the shortest URL of a stack that has a name. In a preview, that is its front page. */
 export function urlOf(view: CatalogView, stack: string): string | undefined {

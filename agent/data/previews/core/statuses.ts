@@ -2,8 +2,9 @@ import { formatMessage, fromDetail, type Message, msg } from '../../../../protoc
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { pushesOf } from '../../../stacks/deploys/core/push-states.ts';
 import type { SentStatus } from '../records.ts';
-import { publicReasonOf, pushesOf, stateOf, urlOf } from './present.ts';
+import { publicReasonOf, stateOf, urlOf } from './present.ts';
 import { type CommitStatus, pullRefOf } from './pull-request.ts';
 import { isTrusted } from './pull-requests.ts';
 import { readPreviews } from './settings.ts';

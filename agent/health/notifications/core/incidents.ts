@@ -1,5 +1,6 @@
 import type { Event } from '../../../../protocol/schemas/foundation/event.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { StepRecord } from '../../../../protocol/schemas/foundation/operation-step.ts';
 import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
 
 export interface Incident {
@@ -37,7 +38,6 @@ const kindsByEvent = new Map([
   ['build.failed', 'build.failed'],
   ['build.timed-out', 'build.failed'],
   ['build.deploy-failed', 'deploy.failed'],
-  ['push.failed', 'deploy.failed'],
   ['git-stack.unreadable', 'deploy.failed'],
   ['push.waiting', 'deploy.waiting'],
   ['volume.failed-over', 'volume.failed-over'],
@@ -56,6 +56,10 @@ export function failureOf(event: Event, operation: OperationRecord | undefined):
   return kind === undefined ? undefined : { id: event.id, kind, message: event.message, at: event.at };
 }
 
+/** The builds and the stack operation of a push report their own failures. */
+const isReportedPart = ({ state, path: [name = ''], operationIds }: StepRecord): boolean =>
+  state === 'failed' && (operationIds !== undefined || name.startsWith('build-commit '));
+
 function kindOf(operation: OperationRecord): string | undefined {
   // A run and an app in a stack operation report their own failures.
   if (operation.problem?.code === 'superseded' || 'runId' in operation) return undefined;
@@ -64,6 +68,7 @@ function kindOf(operation: OperationRecord): string | undefined {
     operation.apps.some(({ state, operationId }) => state === 'failed' && operationId !== undefined)
   )
     return undefined;
+  if (operation.kind === 'push') return operation.steps.some(isReportedPart) ? undefined : 'deploy.failed';
   if (operation.kind === 'snapshot-stack' || (operation.kind === 'volume-snapshot' && !operation.parentId))
     return 'snapshot.failed';
   if (

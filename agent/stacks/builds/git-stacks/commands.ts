@@ -1,3 +1,4 @@
+import type { OperationId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
@@ -7,6 +8,7 @@ import {
   refuse,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { secretRecords } from '../../../workloads/secrets/records.ts';
 import { type GitStackRecord, gitStackRecords, pushRecords } from '../../deploys/git-records.ts';
@@ -72,6 +74,7 @@ export const gitStackCommands = [
   defineCommand('git-stack.confirm', {
     ...onStack,
     action: 'git-stack.confirm',
+    references: ({ stack, id }) => [...onStack.references({ stack }), operationRecords.key(id as OperationId)],
     decide: ifConnected(confirmPush),
     event: ({ stack, id }) => ({
       kind: 'push.confirmed',

@@ -6,7 +6,7 @@ import type { GitStackRequest } from '../../../../protocol/schemas/stacks/git-st
 import { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
-import { generatedKeyOf } from '../../deploys/core/push-states.ts';
+import { generatedKeyOf, pushesOf } from '../../deploys/core/push-states.ts';
 import { gitStackRecords, readPushState } from '../../deploys/git-records.ts';
 import { settingsCommand } from '../../deploys/source/load-stack.ts';
 import { currentSource } from '../../deploys/source/stored-source.ts';
@@ -26,7 +26,8 @@ const fieldsOf = <T extends object, P extends object>(request: T, { properties }
 export const createGitStacks = (deps: GitStacksDeps): GitStacksApi['gitStacks'] => ({
   get(stack) {
     const gitStack = connectedStack(deps.records, stack);
-    const { head, problem, pushes } = readPushState(deps.records, gitStack);
+    const { head, problem } = readPushState(deps.records, gitStack);
+    const pushes = pushesOf(deps.records, stack);
     const { settings } = gitStack;
     return { name: stack, settings, pushes, ...(head && { head }), ...(problem && { problem }) };
   },
@@ -93,7 +94,7 @@ async function headOf(
   const head = await findHead(deps, gitStack, signal);
   if (!keepCommit) return head;
   // The new push supersedes one that is under way, whose commit must not get lost.
-  const [latest] = readPushState(deps.records, connectedStack(deps.records, stack)).pushes;
+  const [latest] = pushesOf(deps.records, connectedStack(deps.records, stack).stack);
   const commit = latest && !latest.finishedAt ? latest.commit : currentSource(deps, stack).commit;
   return { ...head, commit: commit ?? head.commit };
 }

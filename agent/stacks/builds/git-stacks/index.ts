@@ -3,14 +3,16 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { commandCheck, commandHandler } from '../../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
+import { operationKind } from '../../../foundation/operations/extension-points.ts';
 import { stackEmptyCheck } from '../../../workloads/apps/extension-points.ts';
 import { gitStackRecords, pushRecords } from '../../deploys/git-records.ts';
 import type { GitStacksApi } from './api.ts';
 import { confirmPush, deleteGitStack, putGitStack } from './command-handlers.ts';
 import { gitStackCommands } from './commands.ts';
-import { deployPushes } from './deploy-pushes.ts';
+import { deployPush } from './deploy-push.ts';
 import type { GitStacksModuleDeps } from './deps.ts';
 import { createGitStacks } from './git-stacks.ts';
+import { recordPushes } from './record-pushes.ts';
 import { gitStackRoutes, stackWebhookRoutes } from './routes.ts';
 import { watchHeads } from './watch-heads.ts';
 import { createStackWebhooks } from './webhooks.ts';
@@ -25,13 +27,14 @@ export const gitStacksModule = {
     confirmPush: commandHandler('git-stack.confirm'),
     secretNotInUse: commandCheck('secret.delete'),
     stackNotConnected: stackEmptyCheck,
+    push: operationKind('push'),
   },
 };
 
 /** Creates the services that deploy each new commit of a repository as one revision of a stack. */
 export function createGitStacksModule(base: GitStacksModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
-  deployPushes(deps);
+  recordPushes(deps);
   watchHeads(deps);
   const api: GitStacksApi = { gitStacks: createGitStacks(deps), stackWebhooks: createStackWebhooks(deps) };
   const stackOf = (stack: string) => deps.records.get(gitStackRecords.key(stack));
@@ -47,6 +50,7 @@ export function createGitStacksModule(base: GitStacksModuleDeps) {
     stackNotConnected: (stack) => {
       if (stackOf(stack)) throw new ShoalError('conflict', msg('pushes.stack-in-use', { stack }));
     },
+    push: deployPush(deps),
   };
   return { api, adds };
 }

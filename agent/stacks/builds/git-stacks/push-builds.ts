@@ -1,7 +1,9 @@
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
-import { type GitStackRecord, type PushBuild, pushRecords } from '../../deploys/git-records.ts';
-import { type ImageChoice, isUnderWay } from './core/images.ts';
+import { type GitStackRecord, pushRecords } from '../../deploys/git-records.ts';
+import { isActive } from '../core/progress.ts';
+import { buildsOf } from '../core/queue.ts';
+import type { ImageChoice } from './core/images.ts';
 import { pushActor } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
 
@@ -23,15 +25,15 @@ export async function startBuilds(
   const common = { stack, source, ...(limits && { limits }), ...(cluster && { cluster }) };
   const trigger = push.trigger === 'variables' ? 'manual' : push.trigger;
   const used = choices.flatMap(({ services, build }) => (build ? { services, build } : []));
-  await cancelBuilds(
-    deps,
-    stack,
-    used.map(({ build }) => build),
-    signal,
-  );
+  const recorded = deps.records.get(pushRecords.key(stack))?.work?.builds ?? [];
+  // An interrupted plan of this push may have started a build without recording it. The same command returns it below.
+  const isUnrecorded = ({ id, source: from }: Build) =>
+    from.type === 'git' && from.commit === commit && recorded.every(({ buildId }) => buildId !== id);
+  const isKept = (build: Build) => isUnrecorded(build) || used.some((each) => each.build.buildId === build.id);
+  await cancelBuilds(deps, stack, signal, isKept);
   const missing = choices.filter(({ images, build }) => images.length === 0 && build === undefined);
   for (const { key, services, recipe, repository, noCache, hashes } of missing.slice(0, BUILDS_AT_ONCE)) {
-    const replaced = deps.records.get(pushRecords.key(stack))?.work?.builds.find((each) => each.key === key)?.buildId;
+    const replaced = recorded.find((each) => each.key === key)?.buildId;
     const { body } = await deps.runner.run(
       { kind: 'build.commit', ...common, trigger, recipe, repository, noCache },
       // A new steward gets the build that the old one has started.
@@ -53,12 +55,15 @@ export async function startBuilds(
 export async function cancelBuilds(
   { records, runner }: GitStacksDeps,
   stack: string,
-  kept: readonly PushBuild[],
   signal: AbortSignal,
+  isKept: (build: Build) => boolean = () => false,
 ): Promise<void> {
-  for (const build of records.get(pushRecords.key(stack))?.work?.builds ?? []) {
-    const { buildId: id } = build;
-    if (isUnderWay(records, stack, build) && kept.every(({ buildId }) => buildId !== id))
-      await runner.run({ kind: 'build.cancel', stack, id }, { actor: pushActor(records, { stack }), signal });
+  const actor = pushActor(records, { stack });
+  const recorded = records.get(pushRecords.key(stack))?.work?.builds ?? [];
+  for (const build of buildsOf(records, { stack })) {
+    // A push may be superseded before it has recorded its builds.
+    const isOfPush = build.createdBy === actor.id || recorded.some(({ buildId }) => buildId === build.id);
+    if (isOfPush && isActive(build) && !isKept(build))
+      await runner.run({ kind: 'build.cancel', stack, id: build.id }, { actor, signal });
   }
 }

@@ -1,14 +1,25 @@
 import { STACK_POLL_MS } from '../../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import type { GitHead } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
+import { localContext } from '../../../workloads/apps/local-decisions.ts';
 import { restoreRecord } from '../../../workloads/apps/records.ts';
-import { type GitStackRecord, gitStackRecords, pushRecords, readPushState } from '../../deploys/git-records.ts';
+import {
+  type GitStackRecord,
+  gitStackRecords,
+  type PushState,
+  pushRecords,
+  pushStateWrite,
+  readPushState,
+} from '../../deploys/git-records.ts';
 import { hasHalf } from '../../deploys/stack-controllers.ts';
 import { isPending } from '../triggers/core/deliveries.ts';
 import { withHead, withProblem } from './core/heads.ts';
+import { pushActor } from './core/push-rights.ts';
+import { addPush } from './core/pushes.ts';
 import type { GitStacksDeps } from './deps.ts';
 import { findHead } from './repository.ts';
 import { changePushes, onStackSteward, RETRY, stackIn } from './steward.ts';
@@ -58,7 +69,7 @@ export function watchHeads(deps: GitStacksDeps): void {
  */
 function pauseOf({ records }: GitStacksDeps, stack: GitStackRecord, { failures }: Schedule): number | undefined {
   const { deliveries, pushes, problem, head } = readPushState(records, stack);
-  if (stack.pin && pushes.length > 0) return undefined;
+  if (stack.pin && pushes.length > 0 && pushes[0]?.state !== 'superseded') return undefined;
   if (deliveries.some(isPending) || (failures > 0 && problem === undefined))
     return failures === 0 ? 0 : backoffMs(failures, RETRY.firstMs, RETRY.maxMs);
   if (!stack.isStarted && pushes.length === 0) return undefined;
@@ -74,13 +85,10 @@ async function checkHead(deps: GitStacksDeps, gitStack: GitStackRecord, schedule
     error instanceof ShoalError && !signal.aborted ? error : Promise.reject(error),
   );
   schedule.checkedMs = clock.monotonicMs();
-  if (!(head instanceof ShoalError)) {
-    schedule.failures = 0;
-    const context = { nowMs: clock.nowMs(), rng: () => clock.random() };
-    await changePushes(deps, gitStack, (state) => withHead(state, before, head, context));
-  } else if (++schedule.failures >= FAILURES_BEFORE_PROBLEM) {
-    const reason = head.codedMessage;
-    const isChanged = await changePushes(deps, gitStack, (state) => withProblem(state, reason));
+  const reason = head instanceof ShoalError ? head.codedMessage : await saveHead(deps, gitStack, before, head);
+  if (reason === undefined) schedule.failures = 0;
+  else if (++schedule.failures >= FAILURES_BEFORE_PROBLEM) {
+    const isChanged = await changePushes(deps, gitStack, (state) => [pushStateWrite(withProblem(state, reason))]);
     if (isChanged && before.problem === undefined)
       events.record({
         kind: 'git-stack.unreadable',
@@ -88,4 +96,22 @@ async function checkHead(deps: GitStacksDeps, gitStack: GitStackRecord, schedule
         stack,
       });
   }
+}
+
+/** Starts a push if the head has moved. Returns why that is refused: its operation uses the team's share, as that of a command does. */
+async function saveHead(deps: GitStacksDeps, gitStack: GitStackRecord, before: PushState, head: GitHead) {
+  const { records, steward } = deps;
+  let refusal: Message | undefined;
+  await changePushes(deps, gitStack, (current) => {
+    const { state, trigger } = withHead(current, before, head);
+    if (trigger === undefined) return [pushStateWrite(state)];
+    const actor = pushActor(records, gitStack);
+    const command = { kind: 'git-stack.push', stack: gitStack.stack, trigger, ...head } as const;
+    const added = addPush(state, head, { trigger }, records, localContext(deps, actor));
+    const verdict = (added.ok && steward.refusalOf(added.writes, records, { command, actor })) || added;
+    if (verdict.ok) return verdict.writes;
+    refusal = verdict.codedDetail;
+    return [];
+  });
+  return refusal;
 }

@@ -106,7 +106,8 @@ function operationWarnings({ operations = [], nowMs = Date.now() }: MeshState, d
   return [...bySubject].flatMap(([key, [latest]]): Warning[] => {
     if (latest?.state !== 'failed' || nowMs - Date.parse(latest.createdAt) > FAILURE_MS) return [];
     const [, name] = key.split(' ');
-    if (isStepOfStack(latest, operations)) return [];
+    // The stack itself shows the failure of its latest push.
+    if (latest.kind === 'push' || isStepOfStack(latest, operations)) return [];
     const isDeploy = ['deploy', 'upgrade', 'stack-deploy'].includes(latest.kind);
     return [
       {

@@ -7,4 +7,5 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.database-remove': '删除数据库 {database}',
   'operation-kinds.preheat': '在 {count} 台主机上预热 {image}',
   'operation-kinds.verify': '在 {count} 台主机上校验 blob',
+  'operation-kinds.push': '将提交 {commit} 推送到堆栈 {stack}',
 };

@@ -27,11 +27,14 @@ export const pushes = {
   'pushes.image-gone': '镜像仓库中没有已构建的镜像 {image}。如果它已被删除，请重新部署堆栈。',
   'pushes.confirm': '尚未做任何更改。查看并确认计划：shoal stack deploy {stack}',
   'pushes.after-operation': '正在等待操作 {id} 结束。',
+  'pushes.building': '正在等待 {services} 的构建',
+  'pushes.builds-kept': '之后的推送可以接管这些构建。',
+  'pushes.plan-outdated': '计划已过时，将重新为该提交生成计划。',
+  'pushes.disconnected': '该堆栈不再跟随此仓库。',
+  'pushes.not-latest': '这不是最新的推送。部署最新提交：shoal stack deploy {stack}',
   'pushes.build-failed': '{services} 的构建 {id} 失败：{reason}',
   'pushes.local-files':
     '堆栈“{stack}”关联了 git 仓库，下一次推送会替换这些文件。请推送此更改，或先运行：shoal stack disconnect {stack}',
-  'pushes.event-deployed': '已将提交 {commit} 部署到堆栈 {stack}',
   'pushes.event-not-deployed': '提交 {commit} 未部署到堆栈 {stack}：{reason}',
-  'pushes.internal': '发生内部错误。请在 {host} 的 agent 日志中搜索 {id} 查看详情。',
   'pushes.operation-gone': '操作 {id} 的结果未知。重新部署该提交：shoal stack deploy {stack}',
 };

@@ -1,16 +1,22 @@
 import type { steps as english } from '../../../../protocol/messages/steps.ts';
 
 export const steps: Record<keyof typeof english, string> = {
+  'steps.build-commit': '构建提交 {name} 的镜像',
+  'steps.cancel-builds': '取消构建',
   'steps.check': '检查 {name}',
   'steps.collect-garbage': '在 {name} 上回收垃圾',
+  'steps.confirm-commit': '等待确认提交 {name}',
   'steps.copy-data': '将数据复制到卷 {name}',
   'steps.copy-settings': '将计划和备用副本设置复制到卷 {name}',
   'steps.create-volume': '创建卷 {name}',
   'steps.delete-app': '删除应用 {name}',
   'steps.delete-temporary': '删除临时应用 {name}',
   'steps.delete-volume': '删除卷 {name}',
+  'steps.deploy-commit': '部署提交 {name}',
   'steps.load-dump': '加载上传的转储',
   'steps.pull-image': '在 {name} 上拉取镜像',
+  'steps.plan-commit': '获取提交 {name} 并生成计划',
+  'steps.queue-commit': '将提交 {name} 排队',
   'steps.retire-volume': '关闭卷 {name} 的计划和备用副本',
   'steps.run-on-hosts': '在第 {name} 台主机上运行',
   'steps.start': '启动 {name}',

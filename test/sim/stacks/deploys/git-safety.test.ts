@@ -1,6 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
+import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { eventRecords } from '../../../../agent/foundation/events/records.ts';
 import { failureOf } from '../../../../agent/health/notifications/core/incidents.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import type { OperationId } from '../../../../protocol/ids.ts';
+import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { asAdmin, push as pushImage, testImage } from '../../images/registry/image-scenario.ts';
 import { composeWith, type Files, onShop, url } from './git-scenario.ts';
@@ -13,7 +17,11 @@ const eventsOf = (mesh: MemoryMesh) =>
     .host(1)
     .services.catalog.list(eventRecords.prefix())
     .map(({ value }) => value);
-const alertsOf = (mesh: MemoryMesh) => eventsOf(mesh).flatMap((event) => failureOf(event, undefined)?.kind ?? []);
+const alertsOf = (mesh: MemoryMesh) =>
+  eventsOf(mesh).flatMap((event) => {
+    const operation = mesh.host(1).services.catalog.get(operationRecords.key(event.operation as OperationId));
+    return failureOf(event, operation?.value)?.kind ?? [];
+  });
 
 async function giveTo(mesh: MemoryMesh, team: string, name = 'shop', from: string | null = null): Promise<void> {
   await mesh.run(1, { kind: 'team.put', team });
@@ -62,8 +70,18 @@ it("refuses a bad commit with a developer's rights, before it builds or changes 
     expect([shop.containers(), shop.commits(), shop.builds().length]).toEqual([before, [shop.first], 2]);
     expect(shop.stack()?.status).toBe('degraded');
     await mesh.until('an alert', () => alertsOf(mesh).includes('deploy.failed'));
-    expect(JSON.stringify([shop.git(), eventsOf(mesh)])).not.toMatch(/hunter|root:x/i);
+    expect(JSON.stringify([shop.git(), eventsOf(mesh), shop.platform.operations()])).not.toMatch(/hunter|root:x/i);
   }));
+
+it('raises one alert for a build or a deploy that fails its push', () =>
+  onShop(async ({ mesh, ...shop }) => {
+    await shop.connect();
+    await shop.push(api({ command: 'false' }));
+    mesh.buildSteps = () => Promise.reject(new ShoalError('conflict', verbatim('exit code 2')));
+    await shop.push({ 'api/code': 'broken' });
+    await mesh.advance(5_000);
+    expect(alertsOf(mesh).sort()).toEqual(['build.failed', 'deploy.failed']);
+  }, 1));
 
 it("reads a new stack's repository as the team that will own it", () =>
   onShop(async ({ mesh, platform, via, ...shop }) => {

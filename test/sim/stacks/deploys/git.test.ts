@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { pushRecords } from '../../../../agent/stacks/deploys/git-records.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import type { OperationId } from '../../../../protocol/ids.ts';
 import { msg, verbatim } from '../../../../protocol/messages/message.ts';
 import { asAdmin } from '../../images/registry/image-scenario.ts';
 import { composeWith, Dockerfile, onShop, url } from './git-scenario.ts';
@@ -246,22 +248,44 @@ describe('a push', () => {
       expect(shop.git().pushes[0]?.id).toBe(push.id);
     }));
 
-  it.each(['queued', 'building', 'deploying'] as const)(
-    'makes one revision if the steward dies while it is %s',
-    (state) =>
-      onShop(async ({ mesh, ...shop }) => {
-        await shop.connect();
-        const { readCommit } = mesh.git;
-        if (state === 'queued') mesh.git.readCommit = () => new Promise(() => {});
-        const release = state === 'building' ? shop.holdBuilds() : undefined;
-        const { commit } = await shop.push({ 'api/code': '2' }, [state]);
-        mesh.kill(shop.steward);
-        mesh.git.readCommit = readCommit;
-        release?.();
-        expect(await shop.reached()).toMatchObject(succeeded);
-        expect([shop.commits(), shop.builds().length]).toEqual([[shop.first, commit], 3]);
-      }, 3),
-  );
+  it('is cancelled with its builds or its deploy, and is kept after its operation has expired', () =>
+    onShop(async ({ mesh, via, ...shop }) => {
+      await shop.connect();
+      const release = shop.holdBuilds();
+      const building = await shop.push({ 'api/code': '2' }, ['building']);
+      await mesh.cancel(via, building.id);
+      expect(await shop.reached()).toMatchObject({ state: 'failed', detail: 'Cancelled on request.' });
+      expect(shop.builds().at(-1)?.state).toBe('cancelled');
+      release();
+      const { id, operationId = '' } = await shop.push({ 'api/code': '3' }, ['deploying']);
+      await mesh.cancel(via, id);
+      const states = [(await mesh.finished(via, id)).state, shop.platform.operation(operationId)?.state];
+      expect([states, shop.commits()]).toEqual([['cancelled', 'cancelled'], [shop.first]]);
+
+      await mesh.advance(1_000);
+      const { pushes } = shop.git();
+      const expired = pushes.map((push) => ({ key: operationRecords.key(push.id as OperationId), value: undefined }));
+      const { catalog } = mesh.host(via).services;
+      await mesh.settle(catalog.commit(catalog.draft(expired)));
+      await mesh.advance(1_000);
+      expect(shop.git().pushes).toEqual(pushes);
+    }, 1));
+
+  it('stays ended if the history of the other side of a partition wins, and the head is deployed anyway', () =>
+    onShop(async ({ mesh, via, ...shop }) => {
+      await shop.connect({ url, pollIntervalMs: 0 });
+      const release = shop.holdBuilds();
+      const { id, commit } = await shop.push({ 'api/code': '2' }, ['building']);
+      const { catalog } = mesh.host(via).services;
+      const key = pushRecords.key('shop');
+      const stale = { key, value: catalog.get(key)?.value };
+      await shop.save({});
+      await mesh.advance(1_000);
+      await mesh.settle(catalog.commit(catalog.draft([stale])));
+      release();
+      await mesh.until('the deploy', () => shop.commits()?.at(-1) === commit, 120_000);
+      expect(shop.git().pushes.find((push) => push.id === id)?.state).toBe('superseded');
+    }));
 });
 
 describe('the end of a connection', () => {

@@ -2,11 +2,10 @@ import { expect, it } from 'vitest';
 import { mergeSettings } from '../../../../agent/stacks/builds/git-stacks/core/connections.ts';
 import { withHead } from '../../../../agent/stacks/builds/git-stacks/core/heads.ts';
 import { maskValues } from '../../../../agent/stacks/builds/git-stacks/core/mask-values.ts';
-import { addPush } from '../../../../agent/stacks/builds/git-stacks/core/pushes.ts';
 import type { PushState } from '../../../../agent/stacks/deploys/git-records.ts';
 import { formatMessage, msg, verbatim } from '../../../../protocol/messages/message.ts';
+import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 
-const context = { nowMs: 0, rng: () => 0 };
 const empty: PushState = { stack: 'shop', uid: '1', pushes: [], deliveries: [] };
 const head = (digit: string) => ({ ref: 'refs/heads/main', commit: digit.repeat(40) });
 
@@ -20,10 +19,19 @@ it.each([
 });
 
 it('applies the answer of a repository to no push or delivery that has arrived since the question', () => {
-  const pushed = addPush(empty, head('2'), { trigger: 'manual' }, context);
-  expect(withHead(pushed, empty, head('1'), context)).toBe(pushed);
+  const push: Push = {
+    id: 'op_1',
+    ...head('2'),
+    trigger: 'manual',
+    state: 'queued',
+    notices: [],
+    builds: [],
+    createdAt: '',
+  };
+  const pushed = { ...empty, pushes: [push] };
+  expect(withHead(pushed, empty, head('1'))).toEqual({ state: pushed });
   const deliveries: PushState['deliveries'] = [{ id: 'a', refs: [head('1').ref], receivedAt: '', state: 'pending' }];
-  expect(withHead({ ...empty, deliveries }, empty, head('1'), context).deliveries).toEqual(deliveries);
+  expect(withHead({ ...empty, deliveries }, empty, head('1')).state.deliveries).toEqual(deliveries);
 });
 
 it.each(['Correct-Horse', 'correct-horse', 'Correct-Ho…'])('masks a variable that an error quotes as %s', (quoted) => {

@@ -14,13 +14,7 @@ import {
 } from '../../../../foundation/catalog/core/verdict.ts';
 import { noSuchStack, readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { runningOperationOf } from '../../../deploys/core/stacks.ts';
-import {
-  type GitStackRecord,
-  gitStackRecords,
-  pushRecords,
-  pushStateWrite,
-  readPushState,
-} from '../../../deploys/git-records.ts';
+import { type GitStackRecord, gitStackRecords, pushRecords, readPushState } from '../../../deploys/git-records.ts';
 import { parseGitUrl } from '../../core/git-url.ts';
 import { ownedNow, refuseSecrets } from '../../core/rights.ts';
 import { decideDelivery } from '../../triggers/core/deliveries.ts';
@@ -74,10 +68,11 @@ export function connect(
   const origin = head
     ? ({ trigger: 'manual', options, createdBy: context.actor.id } as const)
     : ({ trigger: 'webhook' } as const);
-  return accept({}, { key, value }, pushStateWrite(addPush(state, pushed, origin, context)));
+  const queued = addPush(state, pushed, origin, view, context);
+  return queued.ok ? { ...queued, ...accept({}, { key, value }, ...queued.writes) } : queued;
 }
 
-/** The controller then cancels the stack's builds and deletes its pushes. */
+/** The controller then cancels the stack's open push and its builds, and deletes its history. */
 export const disconnect = ({ stack }: GitStackRecord): Verdict =>
   accept({}, { key: gitStackRecords.key(stack), value: undefined });
 

@@ -1,17 +1,20 @@
 import { type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
-import type { GitHead } from '../../../../../protocol/schemas/stacks/git-stack.ts';
-import type { Context } from '../../../../foundation/lib/core/context.ts';
+import type { GitHead, Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import type { PushState } from '../../../deploys/git-records.ts';
 import { isPending, REASON_LENGTH, settled } from '../../triggers/core/deliveries.ts';
-import { addPush, isSameHead } from './pushes.ts';
+import { isSameHead } from './pushes.ts';
 
 /**
- * Queues a push if the head has moved, in whatever direction.
+ * Applies the answer of the repository. Also returns the trigger of a push if the head has moved, in whatever direction.
  *
  * @param before the state when the repository was asked. The answer may be too old for what has arrived since.
  */
-export function withHead(current: PushState, before: PushState, head: GitHead, context: Context): PushState {
-  if (current.pushes[0]?.id !== before.pushes[0]?.id) return current;
+export function withHead(
+  current: PushState,
+  before: PushState,
+  head: GitHead,
+): { state: PushState; trigger?: Push['trigger'] } {
+  if (current.pushes[0]?.id !== before.pushes[0]?.id) return { state: current };
   const answered = new Set(before.deliveries.filter(isPending).map(({ id }) => id));
   const isNew = !isSameHead(current.head, head);
   const deliveries = current.deliveries.map((each) => {
@@ -20,7 +23,7 @@ export function withHead(current: PushState, before: PushState, head: GitHead, c
     return isNew ? settled(each, 'built') : settled(each, 'ignored', msg('triggers.already-built'));
   });
   const { problem: _solved, ...state } = { ...current, deliveries };
-  return isNew ? addPush(state, head, { trigger: answered.size > 0 ? 'webhook' : 'poll' }, context) : state;
+  return isNew ? { state, trigger: answered.size > 0 ? 'webhook' : 'poll' } : { state };
 }
 
 /** Records why the head is unknown. A reason that differs only in its details is not written again. */

@@ -1,6 +1,9 @@
 import type { Digest } from '../../../../../protocol/digest.ts';
+import { fromDetail, msg } from '../../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../../protocol/messages/template.ts';
 import type { Build } from '../../../../../protocol/schemas/stacks/build.ts';
 import type { BuildRecipe } from '../../../../../protocol/schemas/stacks/build-definition.ts';
+import type { Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import type { BuiltImage } from '../../../../../protocol/schemas/stacks/stack-source.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { manifestRecords } from '../../../../images/registry/records.ts';
@@ -40,12 +43,23 @@ interface Known {
   readonly isSamePush: boolean;
 }
 
-const readBuild = (view: CatalogView, stack: string, { buildId: id }: PushBuild): Build | undefined =>
+const readBuild = (view: CatalogView, stack: string, { buildId: id }: Pick<PushBuild, 'buildId'>): Build | undefined =>
   view.get(buildRecords.key({ stack, id }));
 
-export function isUnderWay(view: CatalogView, stack: string, started: PushBuild): boolean {
+export function isUnderWay(view: CatalogView, stack: string, started: Pick<PushBuild, 'buildId'>): boolean {
   const build = readBuild(view, stack, started);
   return build !== undefined && isActive(build);
+}
+
+/** Returns why a push fails because of one of its builds, if it does. */
+export function buildFailureOf(view: CatalogView, stack: string, { builds, commit }: Push): Message | undefined {
+  for (const { services, buildId: id } of builds) {
+    const { state, source, detail = '', codedDetail } = readBuild(view, stack, { buildId: id }) ?? {};
+    // A build that was taken over from an earlier push is repeated, because a force push may have removed its commit.
+    if (state === 'cancelled' || (state === 'failed' && source?.type === 'git' && source.commit === commit))
+      return msg('pushes.build-failed', { services, id, reason: fromDetail({ detail, codedDetail }) });
+  }
+  return undefined;
 }
 
 function imageOf(build: Build | undefined): Image | undefined {

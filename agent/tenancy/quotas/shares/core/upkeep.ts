@@ -8,7 +8,8 @@ import { capacityOf, isSizeLimit } from './shared-limits.ts';
 import { type Demand, excessOf, type ShareState } from './standing.ts';
 
 /** The commands that operate an app or a stack, and those that the rollback of a stack sends. */
-const UPKEEP_COMMANDS = /^(app\.(deploy|scale|restart|rollback|rollout|traffic)|stack\.deploy|secret\.set|route\.put)$/;
+const UPKEEP_COMMANDS =
+  /^(app\.(deploy|scale|restart|rollback|rollout|traffic)|stack\.deploy|git-stack\.push|secret\.set|route\.put)$/;
 /** The kinds of records that they add for an app, stack or secret that already exists. */
 const UPKEEP_KINDS = new Set(['operations', 'idempotency', 'runs', 'stackchunks', 'secretversions']);
 /** A share is half of what is available, so this still leaves a quarter to the others. */
