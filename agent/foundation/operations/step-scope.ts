@@ -113,8 +113,12 @@ export class StepScope extends Steps implements Disposable {
 
   /** Waits while the operation is paused. With a reason, it pauses the operation first. A command of its kind resumes it. */
   async pause(reason?: Message): Promise<void> {
-    if (reason !== undefined)
-      await this.context.journal.save((record) => ({ record: { ...record, paused: toDetail(reason, 2_048) } }));
+    // The wait is stored with the pause, so that a new steward does not pause again what a user has just resumed.
+    if (reason !== undefined && this.#stored.state !== 'waiting')
+      await this.context.journal.save(() => {
+        this.#showWait(reason);
+        return { record: { ...this.record, paused: toDetail(reason, 2_048) } };
+      });
     const what = () => this.record.paused && fromDetail(this.record.paused);
     await this.wait(what, () => what() === undefined, { timeoutMs: Number.POSITIVE_INFINITY });
   }
