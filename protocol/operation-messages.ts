@@ -1,4 +1,7 @@
-import { fromDetail, type Message, msg, verbatim } from './messages/message.ts';
+import { fromDetail } from './messages/message.ts';
+import type { Message } from './messages/message.ts';
+import { msg } from './messages/message.ts';
+import { verbatim } from './messages/message.ts';
 import {
   type AppOperationRecord,
   type BackupOperationRecord,
@@ -17,7 +20,6 @@ const nameCodes = {
   'delete-app': 'apps.kind-delete-app',
   drain: 'apps.kind-drain',
   rebalance: 'apps.kind-rebalance',
-  reboot: 'reboots.operation',
   'volume-create': 'volumes.operation-create',
   'volume-move': 'volumes.operation-move',
   'volume-failover': 'standbys.operation-failover',
@@ -47,7 +49,6 @@ export const operationKindName = (kind: (AppOperationRecord | BackupOperationRec
 /** Names an operation, for example "upgrade of team/web". */
 export function operationName(record: OperationRecord): Message {
   if (isSequential(record)) return fromDetail(record.title);
-  if (record.kind === 'mesh-upgrade') return verbatim(record.release);
   if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.stack}/${record.volumes[0]}` });
   if ('apps' in record || 'parts' in record) return msg(nameCodes[record.kind], { stack: record.stack });
   const kind = msg(nameCodes[record.kind]);
@@ -55,9 +56,9 @@ export function operationName(record: OperationRecord): Message {
   return subject ? msg('apps.operation-of', { kind, subject }) : kind;
 }
 
-/** Returns the event for the end of an operation. An upgrade of the mesh has events of its own. */
+/** Returns the event for the end of an operation. */
 export function endEvent(record: OperationRecord) {
-  if (record.state === 'running' || record.kind === 'mesh-upgrade') return undefined;
+  if (record.state === 'running') return undefined;
   const move = isMoveOperation(record) ? record : undefined;
   const label = msg(stateCodes[record.state], { operation: operationName(record) });
   const text = record.problem

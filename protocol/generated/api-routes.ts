@@ -1680,8 +1680,8 @@ export interface RouteTypes {
     response: Schemas['Operation'];
   };
   rotateMeshKey: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['MeshKeyStatus'];
+    request: { params?: never; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
   };
   rotateSshHostKey: {
     request: { params?: never; query?: never; body?: Schemas['NoRequest'] };
@@ -2279,7 +2279,7 @@ export const routes = {
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
   rollBack: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
   rollbackStack: { method: 'POST', path: '/v1/stacks/{stack}/rollback', hasBody: true, hasIdempotencyKey: true },
-  rotateMeshKey: { method: 'POST', path: '/v1/key/rotations' },
+  rotateMeshKey: { method: 'POST', path: '/v1/key/rotations', hasBody: true, hasIdempotencyKey: true },
   rotateSshHostKey: { method: 'POST', path: '/v1/ssh-host-key/rotations', hasBody: true, hasIdempotencyKey: true },
   saveStackSettings: { method: 'PUT', path: '/v1/stacks/{stack}/settings', hasBody: true },
   scale: { method: 'PATCH', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}', hasBody: true },

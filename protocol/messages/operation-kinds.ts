@@ -7,4 +7,7 @@ export const operationKinds = {
   'operation-kinds.preheat': 'preheat of {image} on {count} {count|host|hosts}',
   'operation-kinds.verify': 'blob verification on {count} {count|host|hosts}',
   'operation-kinds.push': 'push of commit {commit} to stack {stack}',
+  'operation-kinds.key-rotation': 'rotation of the mesh key',
+  'operation-kinds.mesh-upgrade': 'upgrade of the mesh to {release}',
+  'operation-kinds.reboot': 'rolling reboot',
 } as const;

@@ -1,7 +1,5 @@
 /** Messages of rolling reboots. */
 export const reboots = {
-  'reboots.operation': 'rolling reboot',
-  'reboots.in-progress': 'A rolling reboot is already running. Follow it with: shoal op watch {id}',
   'reboots.offline': 'These members do not respond: {hosts}. Start them, or use shoal host reboot --skip-offline',
   'reboots.no-host':
     'Shoal cannot reboot {hosts}. A host must be online, and install.sh must have set it up under systemd.',
@@ -9,8 +7,7 @@ export const reboots = {
   'reboots.no-window': 'There is no reboot window.',
   'reboots.stopped':
     'Stopped at {host}: {reason}. Shoal restores its cordon state as soon as it is healthy. Later hosts were not touched.',
-  'reboots.cancelled': 'Cancelled. Shoal restores the cordon state of the current host as soon as it is healthy.',
-  'reboots.timed-out': 'gave up after {time} of waiting for {what}',
+  'reboots.cancelled': 'Shoal restores the cordon state of the current host as soon as it is healthy.',
   'reboots.upgrade-failed': 'the package upgrade failed ({failure}). See journalctl -u shoal-reboot on the host',
   'reboots.reboot-failed': 'the reboot did not start ({failure})',
   'reboots.drain-undone': 'its drain was cancelled, or it was uncordoned',
@@ -29,9 +26,19 @@ export const reboots = {
   'reboots.event-started': 'Started a rolling reboot of {count} {count|host|hosts}',
   'reboots.event-started-outages':
     'Started a rolling reboot of {count} {count|host|hosts}. These apps will be down for a while: {apps}',
-  'reboots.event-cancel': 'Asked to cancel the rolling reboot',
   'reboots.event-window-set': 'Set the weekly reboot window to {day} {time} ({timeZone})',
   'reboots.event-window-deleted': 'Removed the weekly reboot window',
   'reboots.event-window-blocked':
     'The reboot window is open, but no run could start. Shoal tries again until it closes. {reason}',
+  'reboots.of-host': 'reboot of {host}',
+  'reboots.waiting': 'waiting for {what}',
+  'reboots.outages': 'down meanwhile: {apps}',
+  'reboots.nothing-left': 'No host of this run still needs a reboot.',
+  'reboots.skip-offline': 'it is offline',
+  'reboots.skip-unsupported': 'install.sh has not set it up under systemd',
+  'reboots.skip-not-needed': 'it needs no reboot',
+  'reboots.skip-window-closed': 'the window has closed',
+  'reboots.skip-removed': 'it was removed',
+  'reboots.new-outages':
+    'These apps would now be down too: {apps}. Review and confirm the plan with shoal host reboot.',
 } as const;

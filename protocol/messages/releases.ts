@@ -43,5 +43,8 @@ export const releases = {
   'releases.event-started': 'Mesh upgrade to {release} started',
   'releases.event-pause': 'Mesh upgrade paused',
   'releases.event-resume': 'Mesh upgrade resumed',
-  'releases.event-cancel': 'Mesh upgrade cancelled',
+  'releases.skip-offline': 'it is offline',
+  'releases.skip-current': 'it already has the release',
+  'releases.skip-removed': 'it was removed',
+  'releases.skip-behind': 'not upgraded; see shoal event ls',
 } as const;

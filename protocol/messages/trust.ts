@@ -13,6 +13,12 @@ export const trust = {
   'trust.key-not-shared': 'No other member could store the new mesh key. Check "shoal host ls", then try again.',
   'trust.key-rotated': 'The mesh key was rotated',
   'trust.key-rotated-again':
-    'The mesh key was rotated again, because an evicted host may have received it during a partition',
+    'The mesh key is being rotated again, because an evicted host may have received it during a partition',
   'trust.too-many-keys': 'The mesh key cannot be rotated more than {max} times.',
+  'trust.key-rotation-started': 'A rotation of the mesh key was started',
+  'trust.waiting-for-key': 'waiting for a member that has the new key',
+  'trust.records-left': '{count} {count|record|records} left',
+  'trust.records-pending':
+    'Records that still use an older key: {count}. Shoal re-encrypts them once two members have the key, and their operations have ended.',
+  'trust.hosts-pending': 'These members receive the key when they return: {hosts}',
 } as const;

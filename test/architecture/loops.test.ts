@@ -15,6 +15,7 @@ const allowed = {
     data/backups/stacks/read-stack data/backups/stacks/restore-image
     data/backups/offsite-restore/restore-task storage/volumes/local-point-in-time storage/volumes/rsync/local-clones storage/volumes/rsync/transfer-server
     storage/volumes/workers/step-client`,
+  'a host task that waits for a service outside the agent': 'fleet/releases/host-upgrader',
   'housekeeping in the image thread': 'images/blobs/blob-store/last-use-times images/blobs/blob-store/uploads',
   'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/registry/thread/start-image-thread',
 };

@@ -255,14 +255,15 @@ export class FakePlatform implements Platform {
     add: () => Promise.reject(new ShoalError('invalid-request', msg('releases.invalid-archive'))),
   };
   planReboot: Platform['planReboot'] = async () => ({
-    steps: this.hosts().map(({ id: hostId, name: hostName }) => ({ hostId, hostName, step: 'waiting' })),
+    hosts: this.hosts().map(({ id: hostId, name: hostName }) => ({ hostId, hostName })),
     outages: [],
   });
   rebootWindow: Platform['rebootWindow'] = (window) => ({ ...(window && { window }), isOpen: false });
   planMeshUpgrade: Platform['planMeshUpgrade'] = async ({ release }) => ({
     kind: 'mesh-upgrade.start',
     release,
-    steps: [],
+    members: [],
+    workers: [],
   });
   snapshots: Platform['snapshots'] = {
     list: (stack, volume) =>
@@ -524,8 +525,6 @@ export class FakePlatform implements Platform {
             ...(item.notes && { warnings: item.notes }),
             total: 1,
           };
-        if (item.kind === 'mesh-upgrade' || item.kind === 'reboot')
-          return { ...item, done: 0, total: item.steps.length };
         if (isStackOperation(item)) {
           const done = item.apps.filter(({ state }) => state === 'done').length;
           return { ...item, done, total: item.apps.length };

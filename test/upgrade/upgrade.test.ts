@@ -2,7 +2,7 @@ import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { Host } from '../../protocol/schemas/foundation/host.ts';
-import type { MeshUpgradeRecord } from '../../protocol/schemas/foundation/operation.ts';
+import type { SequentialOperation } from '../../protocol/schemas/foundation/operation.ts';
 import type { Route } from '../../protocol/schemas/traffic/route.ts';
 import type { Run } from '../../protocol/schemas/workloads/run.ts';
 import { Forge } from '../framework/forge.ts';
@@ -101,10 +101,17 @@ async function expectNoDisruption(phase: string): Promise<void> {
 
 /** Pauses the running upgrade during the turn of the given host in its order, and waits until that host is upgraded. */
 async function pauseAfter(count: number): Promise<void> {
-  const stepOf = async () => (await json<MeshUpgradeRecord>('shoal mesh status')).steps[count - 1]?.step;
-  await waitFor('the turn of the next host', async () => /restarting|done/.test((await stepOf()) ?? ''), WAIT_MS);
+  const steps = async () => (await json<SequentialOperation>('shoal mesh status')).steps;
+  const doneCount = async () => (await steps()).filter(({ depth, state }) => depth === 0 && state === 'done').length;
+  const isRestarting = async () =>
+    (await doneCount()) === count - 1 && (await steps()).some(({ name }) => name.startsWith('restart-agent'));
+  await waitFor(
+    'the turn of the next host',
+    async () => (await isRestarting()) || (await doneCount()) === count,
+    WAIT_MS,
+  );
   await on('h1', 'shoal mesh pause');
-  await waitFor('its upgrade', async () => (await stepOf()) === 'done', WAIT_MS);
+  await waitFor('its upgrade', async () => (await doneCount()) === count, WAIT_MS);
   const expected = HOSTS.map((_, index) => (index < count ? NEWER_VERSION : OLDER_VERSION));
   await expect.poll(async () => (await versions()).sort()).toEqual(expected.sort());
 }

@@ -1,19 +1,18 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
-import { operationRecords } from '../../foundation/catalog/records.ts';
-import { cancelReboot, deleteWindow, setWindow, startReboot } from './core/decisions.ts';
-import { latestRebootRecord } from './records.ts';
+import { deleteWindow, setWindow, startReboot } from './core/decisions.ts';
+import { STEWARD_KEY } from './core/reboot-run.ts';
 
-const common = { resource: meshResource, stewardKey: () => latestRebootRecord.key(), references: () => [] };
+const common = { resource: meshResource, stewardKey: () => STEWARD_KEY, references: () => [] };
 
 export const rebootCommands = [
   defineCommand('reboot.start', {
     ...common,
     action: 'reboot.start',
     decide: startReboot,
-    event: ({ steps, outages }) => {
-      const count = steps.filter(({ step }) => step === 'waiting').length;
+    event: ({ hosts, outages }) => {
+      const count = hosts.filter(({ notRebooted }) => !notRebooted).length;
       const apps = outages.slice(0, 20).map(({ app }) => app);
       const message =
         apps.length === 0
@@ -21,13 +20,6 @@ export const rebootCommands = [
           : msg('reboots.event-started-outages', { count, apps });
       return { kind: 'reboot.started', message };
     },
-  }),
-  defineCommand('reboot.cancel', {
-    ...common,
-    action: 'reboot.cancel',
-    references: ({ operationId }) => [operationRecords.key(operationId)],
-    decide: cancelReboot,
-    event: () => ({ kind: 'reboot.cancel-requested', message: msg('reboots.event-cancel') }),
   }),
   defineCommand('reboot-window.set', {
     ...common,

@@ -1,5 +1,4 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import type { OperationRecord, RebootOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
@@ -21,5 +20,3 @@ export type RebootsModuleDeps = RebootsAdapters &
   WhatIfServices & { readonly hostId: HostId; readonly clock: Clock };
 
 export type RebootsDeps = RebootsModuleDeps & { readonly records: CatalogView };
-
-export const isReboot = (operation: OperationRecord): operation is RebootOperationRecord => operation.kind === 'reboot';

@@ -1,15 +1,14 @@
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
-import { operationPresenter } from '../../foundation/operations/extension-points.ts';
-import { stewardField } from '../../foundation/operations/steward-field.ts';
+import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { RebootsApi } from './api.ts';
 import { rebootCommands } from './commands.ts';
-import { isFinished } from './core/advance-reboot.ts';
 import { comingWindow } from './core/decisions.ts';
-import { isReboot, type RebootsModuleDeps } from './deps.ts';
-import { driveReboots, holdHosts } from './drive-reboot.ts';
+import type { RebootsModuleDeps } from './deps.ts';
+import { holdHosts } from './hold-hosts.ts';
 import { planReboot } from './plan-reboot.ts';
-import { latestRebootRecord, rebootWindowRecord } from './records.ts';
+import { rebootHosts } from './reboot-hosts.ts';
+import { lastWindowRecord, rebootWindowRecord } from './records.ts';
 import { rebootRoutes } from './routes.ts';
 import { serveMachine } from './serve-machine.ts';
 import { watchWindow } from './watch-window.ts';
@@ -17,17 +16,16 @@ import { watchWindow } from './watch-window.ts';
 export type { RebootsAdapters } from './serve-machine.ts';
 
 export const rebootsModule = {
-  records: [latestRebootRecord, rebootWindowRecord],
+  records: [lastWindowRecord, rebootWindowRecord],
   commands: rebootCommands,
   routes: [rebootRoutes],
-  adds: { operationPresenter },
+  adds: { reboot: operationKind('reboot') },
 };
 
 /** Creates the services that upgrade and reboot hosts one at a time. */
 export function createRebootsModule(base: RebootsModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   serveMachine(deps);
-  driveReboots(deps);
   holdHosts(deps);
   watchWindow(deps);
   const api: RebootsApi = {
@@ -42,15 +40,7 @@ export function createRebootsModule(base: RebootsModuleDeps) {
     },
   };
   const adds: Implementations<typeof rebootsModule.adds> = {
-    operationPresenter: (record) =>
-      isReboot(record)
-        ? {
-            ...record,
-            ...stewardField(deps.view, latestRebootRecord.key()),
-            done: record.steps.filter(isFinished).length,
-            total: record.steps.length,
-          }
-        : undefined,
+    reboot: rebootHosts(deps),
   };
   return { api, adds };
 }

@@ -44,7 +44,7 @@ export const rebootRoutes: Routes<RebootsApi & OperationsPlatform> = (app, { pla
     async (request, reply) => {
       const { host: _host, skipOffline: _skipOffline, ...options } = request.body;
       const plan = await platform.planReboot(request.body);
-      if (plan.steps.every(({ step }) => step === 'skipped')) return reply.send(plan);
+      if (plan.hosts.every(({ notRebooted }) => notRebooted)) return reply.send(plan);
       return runOperation(platform, request, reply, { kind: 'reboot.start', ...options, ...plan });
     },
   );

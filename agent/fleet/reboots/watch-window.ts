@@ -2,9 +2,10 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { comingWindow } from './core/decisions.ts';
+import { STEWARD_KEY } from './core/reboot-run.ts';
 import type { RebootsDeps } from './deps.ts';
 import { planReboot } from './plan-reboot.ts';
-import { latestRebootRecord, rebootWindowRecord } from './records.ts';
+import { lastWindowRecord, rebootWindowRecord } from './records.ts';
 
 const RECHECK_MS = 10 * 60_000;
 
@@ -15,7 +16,7 @@ export function watchWindow(deps: RebootsDeps): void {
   controllers.define({
     name: 'reboot-window',
     watches: [watchRecords(catalog, [rebootWindowRecord])],
-    stewardKey: () => latestRebootRecord.key(),
+    stewardKey: () => STEWARD_KEY,
     requires: ['synced', 'host-records', 'majority', 'resumed'],
     async reconcile(_key, signal) {
       const settings = records.get(rebootWindowRecord.key());
@@ -23,12 +24,12 @@ export function watchWindow(deps: RebootsDeps): void {
       if (settings === undefined || coming === undefined) return;
       const { isOpen, ...window } = coming;
       if (!isOpen) return { requeueAfterMs: Math.min(RECHECK_MS, Date.parse(window.opensAt) - clock.nowMs()) };
-      if (records.get(latestRebootRecord.key())?.windowAt === window.opensAt) return { requeueAfterMs: RECHECK_MS };
+      if (records.get(lastWindowRecord.key())?.opensAt === window.opensAt) return { requeueAfterMs: RECHECK_MS };
       const { day: _day, time: _time, timeZone: _timeZone, durationMs: _durationMs, ...options } = settings;
       try {
         const plan = await planReboot(deps, { ...options, onlyIfNeeded: true });
         const command = { kind: 'reboot.start', ...options, ...plan, onlyIfNeeded: true, window } as const;
-        if (plan.steps.some(({ step }) => step === 'waiting'))
+        if (plan.hosts.some(({ notRebooted }) => !notRebooted))
           await runner.run(command, { actor: { id: 'reboot-window', role: 'admin' }, signal });
       } catch (error) {
         if (!(error instanceof ShoalError) || error.code === 'host-unreachable') throw error;

@@ -2,16 +2,15 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
-import { addArchive, controlUpgrade, startUpgrade } from './core/decisions.ts';
+import { addArchive, controlUpgrade, STEWARD_KEY, startUpgrade } from './core/decisions.ts';
 import { recordSigner, setReleaseKey } from './core/trust.ts';
-import { archiveRecords, latestUpgradeRecord } from './records.ts';
+import { archiveRecords } from './records.ts';
 
 const controlEvents = {
   pause: 'releases.event-pause',
   resume: 'releases.event-resume',
-  cancel: 'releases.event-cancel',
 } as const;
-const common = { resource: meshResource, stewardKey: () => latestUpgradeRecord.key(), references: () => [] };
+const common = { resource: meshResource, stewardKey: () => STEWARD_KEY, references: () => [] };
 
 export const releaseCommands = [
   defineCommand('release.add', {
@@ -51,10 +50,9 @@ export const releaseCommands = [
     }),
   }),
   defineCommand('mesh-upgrade.control', {
+    ...common,
     action: 'mesh-upgrade.control',
-    resource: meshResource,
-    stewardKey: ({ operationId }) => operationRecords.key(operationId),
-    references: ({ operationId }) => [operationRecords.key(operationId), latestUpgradeRecord.key()],
+    references: ({ operationId }) => [operationRecords.key(operationId)],
     decide: controlUpgrade,
     event: ({ action }) => ({ kind: `mesh-upgrade.${action}`, message: msg(controlEvents[action]) }),
   }),

@@ -2,35 +2,42 @@ import Type from 'typebox';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
-import { ReleaseArchive, ReleaseId, ReleaseManifest } from '../../../protocol/schemas/fleet/release.ts';
+import {
+  ReleaseArchive,
+  ReleaseId,
+  ReleaseManifest,
+  type UpgradePlan,
+} from '../../../protocol/schemas/fleet/release.ts';
 import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { CodedMessage } from '../../../protocol/schemas/foundation/message.ts';
-import type { MeshUpgradeRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { queryAllHosts } from '../../foundation/hosts/query-all-hosts.ts';
 import { Readiness, type ReadinessDeps } from '../../foundation/hosts/readiness.ts';
+import { restartRecords } from '../../foundation/hosts/records.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
 import { KeyedQueue } from '../../foundation/lib/keyed-queue.ts';
+import { pause } from '../../foundation/lib/pause.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineCall, NoFields, type RequestOf } from '../../foundation/mesh/define-call.ts';
-import { currentHost } from './core/advance-upgrade.ts';
-import { runningUpgrade } from './core/decisions.ts';
+import type { TaskContext } from '../../foundation/operations/host-tasks.ts';
+import { defineHostTask, type HostTasks } from '../../foundation/operations/host-tasks.ts';
+import { currentTurn, runningUpgrade } from './core/decisions.ts';
 import { isTrusted } from './core/trust.ts';
 import type { Installation } from './installation.ts';
 import type { ReleaseStore } from './release-store.ts';
 
 const WAITING_MAX = 8;
 const REASON_MAX = 500;
+const POLL_MS = 500;
 
 const Status = Type.Object({ installed: Type.Optional(ReleaseManifest) });
-const Step = Type.Object({ id: OperationIdSchema, attempt: Type.Integer() });
 const Progress = Type.Union([
   Type.Object({ state: Type.Enum(['busy', 'staged', 'done']) }),
   Type.Object({ state: Type.Literal('failed'), reason: CodedMessage }),
 ]);
-type Progress = Type.Static<typeof Progress>;
+export type WorkerProgress = Type.Static<typeof Progress>;
 const statusCall = defineCall('releases.status', { request: NoFields, response: Status, timeoutMs: 5_000 });
-const stepCall = defineCall('releases.step', { request: Step, response: Progress, timeoutMs: 5_000 });
-/** A worker has no record of the upgrade, so the call says what to install. */
+/** A worker has no record of the upgrade, and may follow it days later, so the call says what to install. */
 const workerStepCall = defineCall('releases.worker-step', {
   request: Type.Object({
     operationId: OperationIdSchema,
@@ -44,14 +51,13 @@ const workerStepCall = defineCall('releases.worker-step', {
 });
 type WorkerStep = RequestOf<typeof workerStepCall>;
 
-/** The release that this host should switch to. */
-interface Wanted {
-  readonly release: string;
-  readonly maySwitch: boolean;
-  readonly archive: () => Pick<ReleaseArchive, 'sha256' | 'sizeBytes'>;
-}
+const Turn = Type.Object({ attempt: Type.Integer() });
+/** Stages the archive on a member. The result is false if that already runs the release. */
+export const downloadTask = defineHostTask('releases.download', { input: Turn, result: Type.Boolean() });
+/** Has the upgrade service switch a member. The agent that it starts, new or old, reports the outcome. */
+export const switchTask = defineHostTask('releases.switch', { input: Turn, result: Type.Null(), waitsForHost: true });
 
-const failed = (error: unknown): Progress => ({
+const failed = (error: unknown): WorkerProgress => ({
   state: 'failed',
   reason: messageOfError(error),
 });
@@ -60,6 +66,8 @@ export interface HostUpgraderDeps extends ReadinessDeps {
   readonly installation: Installation;
   readonly calls: Calls;
   readonly catalog: Catalog;
+  readonly hostTasks: HostTasks;
+  readonly clock: Clock;
 }
 
 /** Performs this host's part of an upgrade, and calls the same service on other hosts. */
@@ -68,17 +76,19 @@ export class HostUpgrader {
   readonly #store: ReleaseStore;
   readonly #signal: AbortSignal;
   readonly #queue = new KeyedQueue(WAITING_MAX);
-  #download: { readonly attempt: string; readonly sha256: string; progress: Progress } | undefined;
+  /** On a worker, its latest download. */
+  #download: { readonly attempt: string; readonly sha256: string; progress: WorkerProgress } | undefined;
 
   constructor(deps: HostUpgraderDeps, store: ReleaseStore, signal: AbortSignal) {
     this.#deps = deps;
     this.#store = store;
     this.#signal = signal;
-    const { calls, installation } = deps;
+    const { calls, installation, hostTasks } = deps;
     calls.serve(statusCall, () => (installation.release ? { installed: installation.release } : {}), {
       allowWorker: () => true,
     });
-    calls.serve(stepCall, ({ id, attempt }) => this.#queue.run('step', () => this.#step(id, attempt).catch(failed)));
+    hostTasks.serve(downloadTask, ({ attempt }, context) => this.#stage(attempt, context));
+    hostTasks.serve(switchTask, ({ attempt }, context) => this.#switch(attempt, context));
     calls.serve(workerStepCall, (step) => this.#queue.run('step', () => this.#workerStep(step).catch(failed)));
   }
 
@@ -92,13 +102,8 @@ export class HostUpgrader {
     return new Map(responses.map(({ hostId, response }) => [hostId, response.installed]));
   }
 
-  /** Makes a host continue its part, and returns its progress. It is safe to repeat. */
-  async step(hostId: HostId, { id, attempt }: Type.Static<typeof Step>): Promise<Progress> {
-    return this.#deps.calls.call(hostId, stepCall, { id, attempt });
-  }
-
-  /** Does the same for a worker. */
-  async stepWorker(hostId: HostId, step: WorkerStep): Promise<Progress> {
+  /** Makes a worker continue its part, and returns its progress. It is safe to repeat. */
+  async stepWorker(hostId: HostId, step: WorkerStep): Promise<WorkerProgress> {
     const progress = await this.#deps.calls.call(hostId, workerStepCall, step);
     if (progress.state !== 'failed') return progress;
     return { state: 'failed', reason: fromDetail(toDetail(progress.reason, REASON_MAX)) };
@@ -115,58 +120,71 @@ export class HostUpgrader {
     return true;
   }
 
-  /** Acts only on this host's own copy of the operation, so a steward with an outdated copy starts nothing. */
-  #step(id: OperationId, number: number): Promise<Progress> {
-    return this.#advance(`${id}.${number}`, () => {
-      const upgrade = runningUpgrade(catalogViewOf(this.#deps.catalog), id);
-      const current = upgrade && currentHost(upgrade);
-      if (upgrade?.attempt !== number || current?.hostId !== this.#deps.hostId) return undefined;
-      return {
-        release: upgrade.release,
-        maySwitch: current.step === 'restarting',
-        archive: () => this.#archiveFor(upgrade),
-      };
-    });
+  async #stage(attempt: number, { operationId, signal }: TaskContext): Promise<boolean> {
+    const { installation, clock } = this.#deps;
+    do {
+      const turn = (await installation.pending()) === undefined ? this.#ownTurn(operationId, attempt) : undefined;
+      if (turn === undefined) continue;
+      if (installation.release?.id === turn.release) return false;
+      const { sha256, sizeBytes } = this.#archiveFor(turn);
+      await installation.stage(await this.#store.open(sha256, signal, sizeBytes));
+      return true;
+    } while (await pause(clock, POLL_MS, signal));
+    throw signal.reason;
   }
 
-  async #workerStep({ operationId, release, archives, maySwitch }: WorkerStep): Promise<Progress> {
-    const { installation, view, hostId } = this.#deps;
-    const [host, platform] = [view.nameOf(hostId), installation.release?.platform];
-    const archive = () => {
-      if (platform === undefined) throw new ShoalError('conflict', msg('releases.not-installed', { hosts: host }));
-      const found = archives.find((each) => each.platform === platform);
-      if (found === undefined) throw new ShoalError('conflict', msg('releases.no-platform', { platform, host }));
-      return found;
-    };
-    const wanted = view.isWorker(hostId) ? { release, maySwitch, archive } : undefined;
-    const progress = await this.#advance(`${operationId}.0`, () => wanted);
-    // No user resumes a worker's upgrade, so the next call tries the download again.
-    if (this.#download?.progress === progress && progress.state === 'failed') this.#download = undefined;
-    return progress;
+  async #switch(number: number, { operationId, signal }: TaskContext): Promise<null> {
+    const { installation, clock, catalog, view, hostId } = this.#deps;
+    const attempt = `${operationId}.${number}`;
+    do {
+      if (await this.#isSwitching(attempt)) continue;
+      const turn = this.#ownTurn(operationId, number);
+      if (turn === undefined) continue;
+      const { release, isRestarting } = turn;
+      if (installation.release?.id === release) return null;
+      if (!isRestarting || catalog.get(restartRecords.key(hostId)) === undefined) continue;
+      const { sha256 } = this.#archiveFor(turn);
+      await installation.requestSwitch({ attempt, release, sha256, hasPeers: view.aliveIds().length > 1 });
+    } while (await pause(clock, POLL_MS, signal));
+    throw signal.reason;
   }
 
-  async #advance(attempt: string, findWanted: () => Wanted | undefined): Promise<Progress> {
-    const { installation, hostId, view } = this.#deps;
-    if ((await installation.pending()) !== undefined) return { state: 'busy' };
+  /** Reads only this host's own copy of the operation, so a steward with an outdated copy starts nothing. */
+  #ownTurn(id: OperationId, attempt: number) {
+    const upgrade = runningUpgrade(catalogViewOf(this.#deps.catalog));
+    const turn = upgrade?.id === id ? currentTurn(upgrade) : undefined;
+    const isOwn = turn?.hostId === this.#deps.hostId && turn.attempt === attempt;
+    return upgrade && isOwn ? { ...upgrade.input, isRestarting: turn.isRestarting } : undefined;
+  }
+
+  /** Checks whether the upgrade service is at work. @throws ShoalError if it has rolled this attempt back */
+  async #isSwitching(attempt: string): Promise<boolean> {
+    const { installation } = this.#deps;
+    if ((await installation.pending()) !== undefined) return true;
     const detail = (await installation.failureOf(attempt))?.slice(0, REASON_MAX);
-    if (detail !== undefined) return { state: 'failed', reason: msg('releases.rolled-back', { detail }) };
-    const wanted = findWanted();
-    if (wanted === undefined) return { state: 'busy' };
-    const { release } = wanted;
+    if (detail !== undefined) throw new ShoalError('conflict', msg('releases.rolled-back', { detail }));
+    return false;
+  }
+
+  async #workerStep({ operationId, release, archives, maySwitch }: WorkerStep): Promise<WorkerProgress> {
+    const { installation, view, hostId } = this.#deps;
+    const attempt = `${operationId}.0`;
+    if (!view.isWorker(hostId) || (await this.#isSwitching(attempt))) return { state: 'busy' };
     if (installation.release?.id === release) return { state: 'done' };
     if (this.#download?.attempt !== attempt) {
-      if (this.#download?.progress.state !== 'busy') this.#startDownload(attempt, wanted.archive());
+      if (this.#download?.progress.state !== 'busy') this.#startDownload(attempt, archives);
       return { state: 'busy' };
     }
     const { progress, sha256 } = this.#download;
-    if (progress.state !== 'staged' || !wanted.maySwitch) return progress;
-    const hasPeers = view.isWorker(hostId) || view.aliveIds().length > 1;
-    await installation.requestSwitch({ attempt, release, sha256, hasPeers });
+    // No user resumes a worker's upgrade, so the next call tries the download again.
+    if (progress.state === 'failed') this.#download = undefined;
+    if (progress.state !== 'staged' || !maySwitch) return progress;
+    await installation.requestSwitch({ attempt, release, sha256, hasPeers: true });
     return { state: 'busy' };
   }
 
   /** Chooses this host's archive. The key may have changed since the plan, or another archive may name the same release. */
-  #archiveFor({ release, unverified = [] }: MeshUpgradeRecord): ReleaseArchive {
+  #archiveFor({ release, unverified = [] }: UpgradePlan): ReleaseArchive {
     const platform = this.#deps.installation.release?.platform ?? '';
     const archives = this.#store.uploaded().filter((each) => each.id === release && each.platform === platform);
     if (archives.length === 0) throw new ShoalError('not-found', msg('releases.not-found', { release }));
@@ -177,9 +195,14 @@ export class HostUpgrader {
     return archive;
   }
 
-  #startDownload(attempt: string, { sha256, sizeBytes }: ReturnType<Wanted['archive']>): void {
-    const { installation } = this.#deps;
-    const report = (progress: Progress): void => {
+  #startDownload(attempt: string, archives: WorkerStep['archives']): void {
+    const { installation, view, hostId } = this.#deps;
+    const [host, platform] = [view.nameOf(hostId), installation.release?.platform];
+    if (platform === undefined) throw new ShoalError('conflict', msg('releases.not-installed', { hosts: host }));
+    const archive = archives.find((each) => each.platform === platform);
+    if (archive === undefined) throw new ShoalError('conflict', msg('releases.no-platform', { platform, host }));
+    const { sha256, sizeBytes } = archive;
+    const report = (progress: WorkerProgress): void => {
       this.#download = { attempt, sha256, progress };
     };
     report({ state: 'busy' });

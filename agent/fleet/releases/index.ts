@@ -1,39 +1,34 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import type { OperationId } from '../../../protocol/ids.ts';
-import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
-import { operationRecords } from '../../foundation/catalog/records.ts';
-import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { UpgradedHost } from '../../../protocol/schemas/fleet/release.ts';
 import { activeFeatureRecords } from '../../foundation/hosts/records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
-import { operationPresenter } from '../../foundation/operations/extension-points.ts';
+import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import { keptBlobs, workerReadRule } from '../../images/blobs/extension-points.ts';
 import type { ReleasesApi } from './api.ts';
 import { releaseCommands } from './commands.ts';
-import { currentHost, isFinished } from './core/advance-upgrade.ts';
-import { runningUpgrade } from './core/decisions.ts';
 import { planUpgrade } from './core/plan-upgrade.ts';
-import { type DriveDeps, driveUpgrade } from './drive-upgrade.ts';
 import { HostUpgrader, type HostUpgraderDeps } from './host-upgrader.ts';
-import { archiveRecords, latestUpgradeRecord, releaseKeyRecord, workerReleaseRecord } from './records.ts';
+import { archiveRecords, releaseKeyRecord, workerReleaseRecord } from './records.ts';
 import { ReleaseStore, type ReleaseStoreDeps } from './release-store.ts';
 import { releaseRoutes } from './routes.ts';
+import type { UpgradeMeshDeps } from './upgrade-mesh.ts';
+import { upgradeMesh } from './upgrade-mesh.ts';
 import { WorkerUpgrades, type WorkerUpgradesDeps } from './worker-upgrades.ts';
 
 export const releasesModule = {
-  records: [archiveRecords, latestUpgradeRecord, releaseKeyRecord, workerReleaseRecord],
+  records: [archiveRecords, releaseKeyRecord, workerReleaseRecord],
   commands: releaseCommands,
   routes: [releaseRoutes],
   adds: {
-    operationPresenter,
+    upgrade: operationKind('mesh-upgrade'),
     keptArchives: keptBlobs,
     archiveReads: workerReadRule,
   },
 };
 
 export type ReleasesAdapters = Pick<ReleaseStoreDeps, 'installation'>;
-type Deps = ReleaseStoreDeps & HostUpgraderDeps & DriveDeps & OperationsServices & WorkerUpgradesDeps;
+type Deps = ReleaseStoreDeps & HostUpgraderDeps & UpgradeMeshDeps & OperationsServices & WorkerUpgradesDeps;
 
 /** Creates the services that store releases of Shoal and upgrade the mesh. */
 export function createReleasesModule(deps: Deps) {
@@ -64,21 +59,17 @@ export function createReleasesModule(deps: Deps) {
       const workers = view
         .hosts()
         .filter(({ worker }) => worker !== undefined)
-        .map(({ hostId, name }) => ({
-          hostId,
-          hostName: name,
-          step: view.liveHostIds().includes(hostId) ? ('waiting' as const) : ('skipped' as const),
-        }));
-      return { ...plan, steps: [...plan.steps, ...workers] };
+        .map(
+          ({ hostId: id, name }): UpgradedHost =>
+            view.liveHostIds().includes(id) ? { id, name } : { id, name, skip: 'offline' },
+        );
+      return { kind: 'mesh-upgrade.start', ...plan, workers };
     },
   };
   const workers = new WorkerUpgrades(deps, releases, upgrader);
-  defineControllers(deps, upgrader, workers);
+  confirmHealth(deps, upgrader);
   const adds: Implementations<typeof releasesModule.adds> = {
-    operationPresenter: (record) =>
-      record.kind === 'mesh-upgrade'
-        ? { ...record, done: record.steps.filter(isFinished).length, total: record.steps.length }
-        : undefined,
+    upgrade: upgradeMesh(deps, workers, api.planMeshUpgrade),
     keptArchives: () => releases.keptBlobs(),
     archiveReads: workers.readRule,
   };
@@ -86,10 +77,8 @@ export function createReleasesModule(deps: Deps) {
 }
 
 const POLL_MS = 500;
-const isUpgrade = (operation: OperationRecord) => operation.kind === 'mesh-upgrade';
 
-function defineControllers(deps: Deps, upgrader: HostUpgrader, workers: WorkerUpgrades): void {
-  const { controllers, runningOperations, catalog } = deps;
+function confirmHealth({ controllers }: Deps, upgrader: HostUpgrader): void {
   let isConfirmed = false;
   controllers.define({
     name: 'upgrade-health',
@@ -99,19 +88,6 @@ function defineControllers(deps: Deps, upgrader: HostUpgrader, workers: WorkerUp
     async reconcile() {
       isConfirmed ||= await upgrader.confirmHealth();
       return isConfirmed ? {} : { requeueAfterMs: POLL_MS };
-    },
-  });
-  controllers.define({
-    name: 'mesh-upgrades',
-    watches: [runningOperations.watch(isUpgrade), watchRecords(catalog, [latestUpgradeRecord])],
-    keys: () => runningOperations.list(isUpgrade).map(({ id }) => id),
-    stewardKey: (id) => operationRecords.key(id as OperationId),
-    requires: ['synced'],
-    debounceMs: POLL_MS,
-    async reconcile(id, signal) {
-      const upgrade = runningUpgrade(catalogViewOf(catalog), id as OperationId);
-      if (upgrade !== undefined) await driveUpgrade(deps, upgrader, workers, upgrade, signal);
-      return upgrade && currentHost(upgrade) && { requeueAfterMs: POLL_MS };
     },
   });
 }

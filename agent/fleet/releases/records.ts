@@ -13,13 +13,6 @@ export const archiveRecords = defineRecordKind({
   isDroppedByRestore: true,
 });
 
-/** Names the latest upgrade. If both sides of a partition start one, only this one continues. */
-export const latestUpgradeRecord = defineRecordKind({
-  name: 'upgrades/latest',
-  schema: Type.Object({ operationId: OperationIdSchema }),
-  isDroppedByRestore: true,
-});
-
 /** The pinned key. Without this record, any release is accepted. */
 export const releaseKeyRecord = defineRecordKind({
   name: 'settings/release-key',

@@ -1,24 +1,20 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { releaseLimits, type UpgradeStep } from '../../../protocol/schemas/fleet/release.ts';
-import type { MeshUpgradeRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import { releaseLimits } from '../../../protocol/schemas/fleet/release.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
-import { operationRecords } from '../../foundation/catalog/records.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { memberRecords, restartRecords } from '../../foundation/hosts/records.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
-import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import type { ReadRule } from '../../images/blobs/worker-reads.ts';
-import { advanceWorkers, type HostProgress, isFinished } from './core/advance-upgrade.ts';
 import { runningUpgrade } from './core/decisions.ts';
 import { isTrusted } from './core/trust.ts';
-import type { HostUpgrader } from './host-upgrader.ts';
+import type { HostUpgrader, WorkerProgress } from './host-upgrader.ts';
 import type { Installation } from './installation.ts';
 import { archiveRecords, workerReleaseRecord } from './records.ts';
 import { digestOf, type ReleaseStore } from './release-store.ts';
@@ -75,26 +71,11 @@ export class WorkerUpgrades {
     return archive && { digest, sizeBytes: archive.sizeBytes };
   };
 
-  /** On the steward of an upgrade whose members are finished, releases it to the workers and records their progress. */
-  async watch(upgrade: MeshUpgradeRecord, signal: AbortSignal): Promise<void> {
-    const { catalog, steward, clock, events, view } = this.#deps;
-    const key = operationRecords.key(upgrade.id);
-    const revision = catalog.get(key)?.revision;
-    const progress = new Map<HostId, HostProgress>();
-    await Promise.all(
-      upgrade.steps
-        .filter((each) => !isFinished(each))
-        .map(async ({ hostId }) =>
-          progress.set(hostId, view.isHost(hostId) ? await this.#step(hostId, false) : { state: 'removed' }),
-        ),
-    );
-    const { next, skipped } = advanceWorkers(upgrade, progress, elapsedMs(clock, upgrade.stepStartedAt));
-    if (next === upgrade || signal.aborted) return;
-    await steward.change(key, () => {
-      if (catalog.get(key)?.revision !== revision) return [];
-      for (const { host, reason } of skipped) events.record({ ...behind(host, reason), operation: upgrade.id });
-      return [{ key, value: next }];
-    });
+  /** Asks a worker whether it runs the release, without letting it switch. @throws ShoalError why it has failed */
+  async isUpgraded(hostId: HostId): Promise<boolean> {
+    const progress = await this.#step(hostId, false);
+    if (progress.state === 'failed') throw new ShoalError('conflict', progress.reason);
+    return progress.state === 'done';
   }
 
   /** There is none if this member runs another release, because a further upgrade has begun or it was installed by hand. */
@@ -109,13 +90,13 @@ export class WorkerUpgrades {
     return { ...target, archives };
   }
 
-  async #step(hostId: HostId, maySwitch: boolean): Promise<HostProgress> {
+  async #step(hostId: HostId, maySwitch: boolean): Promise<WorkerProgress> {
     const target = this.#target();
     if (target === undefined) return { state: 'busy' };
     try {
       return await this.#upgrader.stepWorker(hostId, { ...target, maySwitch });
     } catch (error) {
-      if (error instanceof ShoalError) return { state: 'unreachable' };
+      if (error instanceof ShoalError) return { state: 'busy' };
       throw error;
     }
   }
@@ -143,7 +124,7 @@ export class WorkerUpgrades {
     if (catalog.get(restartRecords.key(hostId)) !== undefined) await this.#announceRestart(hostId, false);
     if (progress.state !== 'failed' || followed.hasReportedFailure) return;
     followed.hasReportedFailure = true;
-    if (running === undefined) events.record(behind({ hostId, hostName: view.nameOf(hostId) }, progress.reason));
+    if (running === undefined) events.record(behindEvent(hostId, view.nameOf(hostId), progress.reason));
   }
 
   #announceRestart(hostId: HostId, isRestarting: boolean): Promise<void> {
@@ -154,7 +135,8 @@ export class WorkerUpgrades {
   }
 }
 
-const behind = ({ hostId, hostName }: Omit<UpgradeStep, 'step'>, reason: Message) => ({
+/** Returns the event for a worker that still runs its old release. */
+export const behindEvent = (hostId: HostId, hostName: string, reason: Message) => ({
   kind: 'mesh-upgrade.worker-behind',
   host: hostId,
   message: msg('releases.worker-behind', { host: hostName, reason }),

@@ -1,32 +1,40 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { defineDirectCommand } from '../catalog/core/command.ts';
+import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
 import { commandHandler } from '../catalog/extension-points.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import { watch } from '../lib/controllers/controller.ts';
 import type { Implementations } from '../lib/extensions.ts';
+import { operationKind } from '../operations/extension-points.ts';
+import type { OperationsServices } from '../operations/index.ts';
 import type { KeysApi } from './api.ts';
+import { keyRotation } from './core/rotation.ts';
 import { KeyRing } from './key-ring.ts';
 import { KeyRotation, type KeyRotationDeps, STEWARD_KEY } from './key-rotation.ts';
 import { meshKeyRecords } from './records.ts';
+import { rotateAfterPartitions, rotateKey } from './rotate-key.ts';
 import { keyRoutes } from './routes.ts';
 
-const rotateCommand = defineDirectCommand('key.rotate', {
+const rotateCommand = defineCommand('key.rotate', {
   action: 'key.rotate',
   resource: meshResource,
-  event: () => ({ kind: 'key.rotated', message: msg('trust.key-rotated') }),
+  stewardKey: () => STEWARD_KEY,
+  references: () => [],
+  decide: ({ kind: _kind, ...input }, view, context) =>
+    keyRotation.start({ title: msg('operation-kinds.key-rotation'), subject: { type: 'mesh' }, input }, view, context),
+  event: () => ({ kind: 'key.rotation-started', message: msg('trust.key-rotation-started') }),
 });
 
 export const keysModule = {
   records: [meshKeyRecords],
   commands: [rotateCommand],
   routes: [keyRoutes],
-  adds: { rotateKey: commandHandler('key.rotate') },
+  adds: { addEvictions: commandHandler('key.rotate'), rotation: operationKind('key-rotation') },
 };
 
 /** Creates the services that rotate the mesh key. They are idle until the first rotation. */
-export function createKeysModule(deps: KeyRotationDeps & HostsServices) {
+export function createKeysModule(deps: KeyRotationDeps & HostsServices & OperationsServices) {
   const { catalog, cipher, hostChanges, watchers, controllers } = deps;
   const ring = new KeyRing(deps);
   const rotation = new KeyRotation(deps, ring);
@@ -46,21 +54,19 @@ export function createKeysModule(deps: KeyRotationDeps & HostsServices) {
       watch(hostChanges.members),
       (onChange) => catalog.onChange((keys) => onChange(() => keys.filter((key) => rotation.isStale(key)))),
     ],
-    // The first key is no record. It runs even if none is stale, because another rotation may be needed.
-    keys: () => (rotation.hasRotated ? [STEWARD_KEY, ...rotation.staleRecords()] : []),
+    keys: () => (rotation.hasRotated ? rotation.staleRecords() : []),
     stewardKey: () => STEWARD_KEY,
     requires: ['synced'],
     debounceMs: 1_000,
     concurrency: 1,
     reconcile: (key) => rotation.reencrypt(key),
   });
+  rotateAfterPartitions(deps, rotation);
 
   const api: KeysApi = { meshKeyStatus: () => rotation.status() };
   const adds: Implementations<typeof keysModule.adds> = {
-    rotateKey: async () => {
-      await rotation.rotate();
-      return { body: {}, isNew: true, replayed: false };
-    },
+    addEvictions: (command, context) => deps.runner.submit({ ...command, excluded: rotation.newlyExcluded() }, context),
+    rotation: rotateKey(deps, ring, rotation),
   };
 
   return {

@@ -1,10 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
 import type { MeshKeyRecord, MeshKeyStatus } from '../../../protocol/schemas/foundation/mesh-key.ts';
 import type { AnyRecordKind, KeyPrefix, RecordKey } from '../catalog/core/record-kind.ts';
 import type { Write } from '../catalog/core/verdict.ts';
 import type { CatalogServices } from '../catalog/index.ts';
+import { operationRecords } from '../catalog/records.ts';
 import { keyIdOf, MESH_KEY_BYTES } from '../catalog/secret-cipher.ts';
 import type { EventsServices } from '../events/index.ts';
 import { evictionRecords } from '../hosts/records.ts';
@@ -12,7 +11,7 @@ import { currentKey, isExcluded, needsAnotherRotation, successorOf } from './cor
 import type { KeyRing, KeyRingDeps } from './key-ring.ts';
 import { meshKeyRecords } from './records.ts';
 
-/** The steward of this key moves records to the current mesh key. */
+/** The steward of this key runs rotations, and moves records to the current mesh key. */
 export const STEWARD_KEY = 'meshkeys';
 
 export type KeyRotationDeps = KeyRingDeps &
@@ -38,6 +37,10 @@ export class KeyRotation {
     return this.#keys.length > 0;
   }
 
+  get needsAnotherRotation(): boolean {
+    return needsAnotherRotation(this.#keys);
+  }
+
   /** Reads the announced keys, and makes the cipher use the current one. */
   selectKey(): void {
     const { catalog, cipher } = this.#deps;
@@ -45,16 +48,28 @@ export class KeyRotation {
     cipher.currentId = currentKey(this.#keys)?.id ?? cipher.currentId;
   }
 
-  /** Creates a key. Reachable members receive it before it is announced, so they can always decrypt what they read. */
-  async rotate(): Promise<void> {
-    const { steward, view, clock, isReady } = this.#deps;
-    if (!isReady()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+  /** Creates a key, and returns its id. Reachable members receive it before it is announced, so they can always decrypt what they read. */
+  async createKey(excluded: readonly string[]): Promise<string> {
+    const { view, clock } = this.#deps;
     const key = randomBytes(MESH_KEY_BYTES);
     const createdAt = new Date(clock.nowMs()).toISOString();
-    const record: MeshKeyRecord = { id: keyIdOf(key), createdAt, ...successorOf(this.#keys, this.#evicted()) };
+    const record: MeshKeyRecord = {
+      id: keyIdOf(key),
+      createdAt,
+      ...successorOf(this.#keys, [...this.#evicted(), ...excluded]),
+    };
     await this.#ring.store({ record, hex: key.toString('hex') });
     if (view.aliveIds().length > 1) await this.#ring.share(record.id);
-    await steward.change(STEWARD_KEY, () => [{ key: meshKeyRecords.key(record.id), value: record }]);
+    return record.id;
+  }
+
+  /** Returns the evicted hosts that the current key does not exclude, as a key's record lists them. */
+  newlyExcluded(): string[] {
+    const key = currentKey(this.#keys);
+    return successorOf(
+      [],
+      this.#evicted().filter((hostId) => !isExcluded(key, hostId)),
+    ).excluded;
   }
 
   async status(): Promise<MeshKeyStatus> {
@@ -62,25 +77,28 @@ export class KeyRotation {
     return {
       id: this.#deps.cipher.currentId,
       ...(key === undefined ? {} : { rotatedAt: key.createdAt }),
-      isRotationSuggested: this.#evicted().some((hostId) => !isExcluded(key, hostId)),
+      isRotationSuggested: this.newlyExcluded().length > 0,
       pendingHosts: key === undefined ? [] : await this.#ring.hostsWithout(key.id),
       pendingRecords: key === undefined ? 0 : this.staleRecords().length,
     };
   }
 
+  /** Checks whether a stale record can be rewritten now. */
+  canRewrite(key: string): boolean {
+    const { view, catalog } = this.#deps;
+    // If only this host had the key, losing it would make every rewritten record unreadable.
+    if (view.memberIds().length > 1 && view.aliveIds().length === 1) return false;
+    // Only its steward may write to a running operation. Any other write interrupts it.
+    return !this.needsAnotherRotation && !(operationRecords.owns(key) && catalog.get(key)?.value.state === 'running');
+  }
+
   /** Rewrites a record if it uses an older key. */
   async reencrypt(key: string): Promise<void> {
-    const { steward, view, cipher, events, watchers } = this.#deps;
-    if (needsAnotherRotation(this.#keys)) {
-      await this.rotate();
-      events.record({ kind: 'key.rotated', message: msg('trust.key-rotated-again') });
-    }
-    if (!this.isStale(key)) return;
+    const { steward, view, cipher, watchers } = this.#deps;
+    if (!this.isStale(key) || !this.canRewrite(key)) return;
     const { currentId } = cipher;
     const shared = [currentId, ...view.aliveIds()].join();
-    // If only this host had the key, losing it would make every rewritten record unreadable.
     if (view.memberIds().length > 1 && this.#shared !== shared) {
-      if (view.aliveIds().length === 1) return;
       await this.#ring.share(currentId);
       this.#shared = shared;
     }

@@ -1,14 +1,16 @@
 import { MeshKeyStatus } from '../../../protocol/schemas/foundation/mesh-key.ts';
-import type { CatalogApi } from '../catalog/api.ts';
-import { run } from '../http/command.ts';
+import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { requires } from '../http/permission.ts';
 import type { Routes } from '../http/route-context.ts';
 import { ref, responses } from '../http/schemas.ts';
+import type { OperationsPlatform } from '../operations/api.ts';
+import { runOperation } from '../operations/run-operation.ts';
 import type { KeysApi } from './api.ts';
 
 /** Registers the routes for the mesh key. No response contains a key. */
-export const keyRoutes: Routes<KeysApi & Pick<CatalogApi, 'run'>> = (app, { platform }) => {
-  const common = { tags: ['members'], response: responses({ 200: ref(MeshKeyStatus) }) };
+export const keyRoutes: Routes<KeysApi & OperationsPlatform> = (app, { platform }) => {
+  const tags = ['members'];
   app.get(
     '/v1/key',
     {
@@ -16,7 +18,8 @@ export const keyRoutes: Routes<KeysApi & Pick<CatalogApi, 'run'>> = (app, { plat
       schema: {
         operationId: 'getMeshKey',
         description: 'Reports whether the mesh key should be rotated, and the progress of the last rotation.',
-        ...common,
+        tags,
+        response: responses({ 200: ref(MeshKeyStatus) }),
       },
     },
     () => platform.meshKeyStatus(),
@@ -25,17 +28,16 @@ export const keyRoutes: Routes<KeysApi & Pick<CatalogApi, 'run'>> = (app, { plat
   app.post(
     '/v1/key/rotations',
     {
-      config: { ...requires('key.rotate', 'mesh'), isNoCommand: true },
+      config: requires('key.rotate', 'mesh'),
       schema: {
         operationId: 'rotateMeshKey',
         description:
-          'Replaces the mesh key with one that evicted hosts never receive. Records are re-encrypted in the background, and no container restarts.',
-        ...common,
+          'Replaces the mesh key with one that evicted hosts never receive, and re-encrypts the records. No container restarts.',
+        tags,
+        body: ref(NoRequest),
+        response: responses({ 202: ref(Operation) }),
       },
     },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'key.rotate' });
-      return platform.meshKeyStatus();
-    },
+    (request, reply) => runOperation(platform, request, reply, { kind: 'key.rotate' }),
   );
 };

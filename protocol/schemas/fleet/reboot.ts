@@ -1,7 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { HostIdSchema, OperationIdSchema, Timestamp } from '../foundation/common.ts';
-import { detailOf } from '../foundation/message.ts';
 import { requestBody } from '../foundation/request.ts';
 import { TimeZone } from '../workloads/schedule.ts';
 
@@ -38,28 +37,29 @@ export const RebootRequest = requestBody('RebootRequest', {
 });
 export type RebootRequest = Type.Static<typeof RebootRequest>;
 
-export const RebootStep = Type.Object({
+const NotRebooted = Type.Enum(['offline', 'unsupported', 'not-needed'], {
+  description: 'Why a host is left out.',
+});
+export type NotRebooted = Type.Static<typeof NotRebooted>;
+
+/** The messages that say why a host is left out, before a run or during it. */
+export const rebootSkipCodes = {
+  offline: 'reboots.skip-offline',
+  unsupported: 'reboots.skip-unsupported',
+  'not-needed': 'reboots.skip-not-needed',
+  'window-closed': 'reboots.skip-window-closed',
+  removed: 'reboots.skip-removed',
+} as const;
+
+const PlannedHost = Type.Object({
   hostId: HostIdSchema,
   hostName: HostName,
-  step: Type.Enum([
-    'waiting',
-    'draining',
-    'upgrading',
-    'rebooting',
-    'recovering',
-    'uncordoning',
-    'done',
-    'skipped',
-    'failed',
-  ]),
-  notRebooted: Type.Optional(
-    Type.Enum(['offline', 'unsupported', 'not-needed', 'window-closed', 'removed', 'stopped']),
-  ),
+  notRebooted: Type.Optional(NotRebooted),
 });
-export type RebootStep = Type.Static<typeof RebootStep>;
+export type PlannedHost = Type.Static<typeof PlannedHost>;
 
 const plan = {
-  steps: Type.Array(RebootStep, { maxItems: limits.members }),
+  hosts: Type.Array(PlannedHost, { maxItems: limits.members, description: 'In the order of their turns.' }),
   outages: Type.Array(
     Type.Object({
       app: Type.String({ maxLength: 256, description: 'STACK/APP' }),
@@ -76,8 +76,9 @@ const plan = {
 export const RebootPlan = Type.Object(plan, { $id: 'RebootPlan' });
 export type RebootPlan = Type.Static<typeof RebootPlan>;
 
-const run = {
-  ...plan,
+/** What a run needs besides its hosts. */
+const rebootSettings = {
+  outages: plan.outages,
   ...options,
   onlyIfNeeded,
   window: Type.Optional(
@@ -85,16 +86,12 @@ const run = {
   ),
 };
 
-export const rebootOperationFields = {
-  kind: Type.Literal('reboot'),
-  ...run,
-  stepStartedAt: Timestamp,
-  waitingFor: Type.Optional(detailOf(1_024)),
-  /** The current host's boot ID before its reboot. */
-  bootId: Type.Optional(Type.String({ maxLength: 64 })),
-  /** The current host's containers that were ready after the drain, and must be ready again. */
-  awaited: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: limits.containersPerHost })),
-};
+const RebootTurn = Type.Object({ id: HostIdSchema, name: HostName, skip: Type.Optional(NotRebooted) });
+export type RebootTurn = Type.Static<typeof RebootTurn>;
+
+/** The input of a rolling reboot. The fields of a host are short, because its record also has a step for each one. */
+export const RebootInput = Type.Object({ hosts: Type.Array(RebootTurn), ...rebootSettings });
+export type RebootInput = Type.Static<typeof RebootInput>;
 
 /** Marks a host as taken out of service by a rolling reboot, until it is healthy again. */
 export const RebootHold = Type.Object({
@@ -132,8 +129,7 @@ const command = <K extends string, P extends Type.TProperties>(kind: K, properti
   Type.Object({ kind: Type.Literal(kind), ...properties }, { additionalProperties: false });
 
 export const rebootCommands = [
-  command('reboot.start', run),
-  command('reboot.cancel', { operationId: OperationIdSchema }),
+  command('reboot.start', { ...plan, ...rebootSettings }),
   command('reboot-window.set', RebootWindow.properties),
   command('reboot-window.delete', {}),
 ] as const;

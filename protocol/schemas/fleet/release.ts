@@ -52,19 +52,22 @@ export const ReleaseArchive = Type.Object(
 );
 export type ReleaseArchive = Type.Static<typeof ReleaseArchive>;
 
-export const UpgradeStep = Type.Object({
-  hostId: HostIdSchema,
-  hostName: Type.String({ maxLength: 63 }),
-  step: Type.Union([
-    Type.Literal('waiting'),
-    Type.Literal('downloading'),
-    Type.Literal('restarting'),
-    Type.Literal('done'),
-    Type.Literal('failed'),
-    Type.Literal('skipped'),
-  ]),
+const UpgradedHost = Type.Object({
+  id: HostIdSchema,
+  name: Type.String({ maxLength: 63 }),
+  /** Why the host is left alone, if it is. A `current` one already runs the release. */
+  skip: Type.Optional(Type.Enum(['offline', 'current'])),
 });
-export type UpgradeStep = Type.Static<typeof UpgradeStep>;
+export type UpgradedHost = Type.Static<typeof UpgradedHost>;
+
+/** The input of a mesh upgrade. Members take their turns in this order. */
+export const UpgradePlan = Type.Object({
+  release: ReleaseId,
+  members: Type.Array(UpgradedHost, { maxItems: limits.members }),
+  workers: Type.Array(UpgradedHost, { maxItems: limits.members }),
+  unverified,
+});
+export type UpgradePlan = Type.Static<typeof UpgradePlan>;
 
 export const UpgradeRequest = Type.Object(
   {
@@ -84,11 +87,7 @@ export type UpgradeRequest = Type.Static<typeof UpgradeRequest>;
 
 export const meshReleaseCommands = [
   command('release.add', { archive: ReleaseArchive }),
-  command('mesh-upgrade.start', {
-    release: ReleaseId,
-    steps: Type.Array(UpgradeStep, { maxItems: limits.members }),
-    unverified,
-  }),
+  command('mesh-upgrade.start', UpgradePlan.properties),
   Type.Object(
     { kind: Type.Literal('release.verify'), archives: Archives, signedBy: PublicKey },
     { additionalProperties: false },
@@ -96,6 +95,6 @@ export const meshReleaseCommands = [
   Type.Object({ kind: Type.Literal('release-key.set'), ...ReleaseKey.properties }, { additionalProperties: false }),
   command('mesh-upgrade.control', {
     operationId: OperationIdSchema,
-    action: Type.Union([Type.Literal('pause'), Type.Literal('resume'), Type.Literal('cancel')]),
+    action: Type.Enum(['pause', 'resume']),
   }),
 ] as const;

@@ -28,4 +28,7 @@ export const MeshKeyStatus = Type.Object(
 );
 export type MeshKeyStatus = Type.Static<typeof MeshKeyStatus>;
 
-export const meshKeyCommands = [command('key.rotate', {})] as const;
+/** `excluded` has the evictions that the member which took the request knows, because its steward may not know them yet. */
+export const KeyRotationInput = Type.Object({ excluded: Type.Optional(MeshKeyRecord.properties.excluded) });
+
+export const meshKeyCommands = [command('key.rotate', KeyRotationInput.properties)] as const;

@@ -2,8 +2,6 @@ import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { BackupSource } from '../data/backup-source.ts';
 import { type BackupOperationKind, backupOperationFields } from '../data/offsite-backup.ts';
-import { rebootOperationFields } from '../fleet/reboot.ts';
-import { ReleaseId, UpgradeStep, unverified } from '../fleet/release.ts';
 import { DataNotices, RestoreTargets, StackSnapshotRecord, snapshotOptions } from '../stacks/stack-snapshot.ts';
 import { SnapshotTask, StackSnapshotId } from '../storage/snapshot.ts';
 import { AwaitedPorts } from '../traffic/route-health.ts';
@@ -438,36 +436,15 @@ export const StackDataOperationRecord = Type.Object({
 });
 export type StackDataOperationRecord = Type.Static<typeof StackDataOperationRecord>;
 
-/** An operation that upgrades Shoal itself, one host at a time and in the order of `steps`. */
-export const MeshUpgradeRecord = Type.Object({
-  ...common,
-  kind: Type.Literal('mesh-upgrade'),
-  release: ReleaseId,
-  steps: Type.Array(UpgradeStep, { maxItems: limits.members }),
-  unverified,
-  stepStartedAt: Timestamp,
-  /** Increases when the upgrade is resumed, so that a failed host tries again. */
-  attempt: Type.Integer({ minimum: 1 }),
-  /** Why the upgrade is paused. Its state is still `running`. */
-  paused: Type.Optional(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail })),
-});
-export type MeshUpgradeRecord = Type.Static<typeof MeshUpgradeRecord>;
-
 /** A backup to an off-site target, or a prune or check of that target. */
 export const BackupOperationRecord = Type.Object({ ...common, ...backupOperationFields });
 export type BackupOperationRecord = Type.Static<typeof BackupOperationRecord>;
-
-/** Reboots hosts one at a time, in the order of `steps`. */
-export const RebootOperationRecord = Type.Object({ ...common, ...rebootOperationFields });
-export type RebootOperationRecord = Type.Static<typeof RebootOperationRecord>;
 
 export const OperationRecord = Type.Union([
   AppOperationRecord,
   MoveOperationRecord,
   VolumeOperationRecord,
   StackOperationRecord,
-  MeshUpgradeRecord,
-  RebootOperationRecord,
   SequentialRecord,
   BackupOperationRecord,
   StackDataOperationRecord,
@@ -522,19 +499,9 @@ export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
 ): operation is Exclude<
   T,
   {
-    kind:
-      | MoveKind
-      | VolumeKind
-      | StackKind
-      | StackDataKind
-      | SequentialKind
-      | BackupOperationKind
-      | 'reboot'
-      | 'mesh-upgrade';
+    kind: MoveKind | VolumeKind | StackKind | StackDataKind | SequentialKind | BackupOperationKind;
   }
 > =>
-  operation.kind !== 'mesh-upgrade' &&
-  operation.kind !== 'reboot' &&
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
   !isSequential(operation) &&
@@ -608,15 +575,6 @@ export const StackOperation = Type.Object(
 );
 export type StackOperation = Type.Static<typeof StackOperation>;
 
-export const MeshUpgrade = Type.Object({ ...MeshUpgradeRecord.properties, ...apiFields }, { $id: 'MeshUpgrade' });
-export type MeshUpgrade = Type.Static<typeof MeshUpgrade>;
-
-export const RebootOperation = Type.Object(
-  { ...RebootOperationRecord.properties, ...apiFields },
-  { $id: 'RebootOperation' },
-);
-export type RebootOperation = Type.Static<typeof RebootOperation>;
-
 export const SequentialOperation = Type.Object(
   { ...sequential, ...apiFields, ...progressFields },
   { $id: 'SequentialOperation' },
@@ -641,8 +599,6 @@ export const Operation = Type.Union(
     MoveOperation,
     VolumeOperation,
     StackOperation,
-    MeshUpgrade,
-    RebootOperation,
     SequentialOperation,
     BackupOperation,
     StackDataOperation,

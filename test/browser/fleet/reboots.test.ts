@@ -27,6 +27,6 @@ it('sets the weekly window, and starts a rolling reboot after it has shown the o
   await dialog.getByRole('button', { name: 'Review the plan' }).click();
   await dialog.getByText('team/db: Down until the host is back').waitFor();
   await dialog.getByRole('button', { name: 'Reboot hosts' }).click();
-  await page.getByText('Waiting for the host to return with a new boot ID').waitFor();
+  await page.getByText('waiting for the host to return with a new boot ID').first().waitFor();
   expect(errors).toEqual([]);
 });

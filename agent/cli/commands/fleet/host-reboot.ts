@@ -1,8 +1,10 @@
 import { type Command, Option } from 'commander';
+import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import {
   type RebootPlan,
   type RebootWindow,
   type RebootWindowStatus,
+  rebootSkipCodes,
   weekdays,
 } from '../../../../protocol/schemas/fleet/reboot.ts';
 import { usageError } from '../../cli-error.ts';
@@ -13,7 +15,6 @@ import { option } from '../../flags/option.ts';
 import { parseDuration } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { count, formatDuration, printableLine } from '../../view/format.ts';
-import { rebootStepText } from '../../view/reboots.ts';
 import { fieldLines } from '../../view/table.ts';
 
 interface RunFlags {
@@ -101,6 +102,11 @@ function parseTime(text: string): string {
   return text.padStart(5, '0');
 }
 
+const skippedLines = ({ hosts }: RebootPlan): string[] =>
+  hosts.flatMap(({ hostName, notRebooted }) =>
+    notRebooted ? printableLine(`${hostName} skipped: ${formatMessage(msg(rebootSkipCodes[notRebooted]))}`) : [],
+  );
+
 const outageLines = ({ outages }: RebootPlan): string[] =>
   outages.length === 0
     ? ['no app is expected to be down']
@@ -111,10 +117,10 @@ async function rebootHosts(session: Session, flags: RebootFlags, [host]: readonl
   const api = await session.api();
   const body = { host, ...optionsOf(flags), onlyIfNeeded: flags.ifNeeded, skipOffline: flags.skipOffline };
   const plan = await api.call('planReboot', { body });
-  const { waiting = [], skipped = [] } = Object.groupBy(plan.steps, ({ step }) => step);
+  const waiting = plan.hosts.filter(({ notRebooted }) => !notRebooted);
   if (waiting.length === 0) return session.done('no host needs a reboot', plan);
   const order = printableLine(`order: ${waiting.map(({ hostName }) => hostName).join(', ')}`);
-  const lines = [order, ...skipped.map((step) => rebootStepText(step)), ...outageLines(plan)];
+  const lines = [order, ...skippedLines(plan), ...outageLines(plan)];
   if (flags.dryRun === true) return session.options.json === true ? session.json(plan) : session.lines(lines);
   for (const line of lines) session.info(line);
   await confirm(

@@ -3,6 +3,7 @@ import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confir
 import type { Session } from '../../session.ts';
 import { printable } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
+import { watchOperation } from '../../watch.ts';
 
 export const keyCommands: CommandModule = {
   parent: 'mesh',
@@ -39,13 +40,12 @@ async function rotateKey(session: Session, flags: ConfirmFlags & { readonly ca?:
       "Clients that trust the mesh's CA cannot connect until they trust the new one.",
     );
   const api = await session.api();
-  const status = await api.call('rotateMeshKey');
+  await watchOperation(session, (await api.call('rotateMeshKey')).id, { isSilent: session.options.json });
+  const status = await api.call('getMeshKey');
   // The new CA's key must be encrypted with the new mesh key, so it comes second.
   const ca = flags.ca === true ? await api.call('replaceCa') : undefined;
-  session.done('mesh key rotated; records are re-encrypted in the background', { ...status, ca });
-  if (status.pendingHosts.length > 0)
-    session.info(printable(`these hosts receive the key when they return: ${status.pendingHosts.join(', ')}`));
+  if (session.options.json === true) session.json({ ...status, ca });
   if (ca !== undefined)
     session.info(printable(`CA replaced; on each client, run: shoal login URL --ca-fingerprint ${ca.fingerprint}`));
-  session.suggest('shoal mesh key status');
+  if (status.pendingHosts.length + status.pendingRecords > 0) session.suggest('shoal mesh key status');
 }

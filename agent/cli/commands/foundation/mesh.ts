@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import type { ReleaseArchive } from '../../../../protocol/schemas/fleet/release.ts';
-import type { MeshUpgrade } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { SequentialOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import { type CommandModule, positionals } from '../../command-module.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
@@ -110,7 +110,7 @@ async function upgradeMesh(session: Session, flags: UpgradeFlags, args: readonly
   await followOperation(session, flags, await (await session.api()).send('upgradeMesh', { body }), 'mesh upgraded');
 }
 
-async function latestUpgrade(session: Session): Promise<MeshUpgrade> {
+async function latestUpgrade(session: Session): Promise<SequentialOperation> {
   const [latest] = await (await session.api()).list('listOperations', { query: { kind: 'mesh-upgrade' } });
   if (latest?.kind === 'mesh-upgrade') return latest;
   throw new CliError(exitCodes.notFound, 'there is no recent upgrade', { next: 'shoal mesh upgrade RELEASE' });

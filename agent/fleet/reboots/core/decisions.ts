@@ -2,7 +2,6 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { checkSchedule, nextTick } from '../../../../protocol/schedule.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { type RebootWindow, weekdays } from '../../../../protocol/schemas/fleet/reboot.ts';
-import type { RebootOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import {
   accept,
   type CatalogView,
@@ -12,41 +11,34 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import {
-  beginOperation,
-  operationWrite,
-  readOperation,
-  requestCancel,
-} from '../../../foundation/operations/core/lifecycle.ts';
-import { latestRebootRecord, rebootWindowRecord } from '../records.ts';
-
-/** Reads a rolling reboot. By default, it is the latest one. */
-export function readReboot(
-  view: CatalogView,
-  id = view.get(latestRebootRecord.key())?.operationId,
-): RebootOperationRecord | undefined {
-  const operation = id && readOperation(view, id);
-  return operation && operation.kind === 'reboot' ? operation : undefined;
-}
+import { stepNamer } from '../../releases/core/step-names.ts';
+import { lastWindowRecord, rebootWindowRecord } from '../records.ts';
+import { LOCK, reboot } from './reboot-run.ts';
 
 export function startReboot(
-  { kind: _kind, ...run }: CommandOf<'reboot.start'>,
+  { kind: _kind, hosts, ...settings }: CommandOf<'reboot.start'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const last = readReboot(view);
-  if (last?.state === 'running') return refuse('in-progress', msg('reboots.in-progress', { id: last.id }));
-  const begun = beginOperation(context);
-  const operation: RebootOperationRecord = { ...begun, kind: 'reboot', ...run, stepStartedAt: begun.createdAt };
-  const key = latestRebootRecord.key();
-  const windowAt = run.window?.opensAt ?? view.get(key)?.windowAt;
-  const latest = { key, value: { operationId: begun.id, ...(windowAt && { windowAt }) } };
-  return { ...accept({}, operationWrite(operation), latest), operation };
-}
-
-export function cancelReboot({ operationId: id }: CommandOf<'reboot.cancel'>, view: CatalogView): Verdict {
-  const operation = readReboot(view, id);
-  return operation ? requestCancel(operation) : refuse('not-found', msg('operations.not-found', { id }));
+  const nameOf = stepNamer(hosts.map(({ hostName }) => hostName));
+  const turns = hosts.map(({ hostId: id, hostName, notRebooted: skip }) => ({
+    id,
+    name: nameOf(id, hostName),
+    ...(skip && { skip }),
+  }));
+  const only = hosts.length === 1 ? hosts[0]?.hostName : undefined;
+  const { opensAt } = settings.window ?? {};
+  return reboot.start(
+    {
+      title: only ? msg('reboots.of-host', { host: only }) : msg('operation-kinds.reboot'),
+      subject: only ? { type: 'host', name: only } : { type: 'mesh' },
+      locks: [LOCK],
+      input: { ...settings, hosts: turns },
+    },
+    view,
+    context,
+    ...(opensAt ? [{ key: lastWindowRecord.key(), value: { opensAt } }] : []),
+  );
 }
 
 function scheduleOf({ day, time, timeZone = 'UTC' }: RebootWindow) {

@@ -1,9 +1,10 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../protocol/messages/template.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import { LISTED_OUTAGES } from '../../../../protocol/schemas/fleet/reboot.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
-import type { MoveOperationRecord, RebootOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
@@ -12,10 +13,12 @@ import type { DrainVolumes } from '../../../workloads/apps/core/deploy/version-v
 import { readMoveOperation } from '../../../workloads/apps/core/drains.ts';
 import { awaitsCopies } from '../../../workloads/apps/core/file-copies.ts';
 import { stuckRecords } from '../../../workloads/apps/records.ts';
-import type { DrainProgress } from './advance-reboot.ts';
+import type { RebootRun } from './reboot-run.ts';
 
 /** An empty volume gets its data when its app stops, unless that app stays. */
 const SETTLING_MS = 120_000;
+
+type DrainProgress = { readonly state: 'done' } | { readonly state: 'waiting' | 'failed'; readonly reason: Message };
 
 interface Drained {
   readonly hostId: HostId;
@@ -31,9 +34,10 @@ interface Drained {
  */
 export function drainProgress(
   view: CatalogView,
-  run: RebootOperationRecord,
+  run: Pick<RebootRun, 'id' | 'input'>,
   { hostId, containers, volumesOf, stepMs }: Drained,
 ): DrainProgress {
+  const { outages, moveVolumes } = run.input;
   const intent = intentOf(view, hostId);
   const moving: DrainProgress = { state: 'waiting', reason: msg('reboots.wait-drain') };
   if (intent.reboot?.operationId !== run.id) return moving;
@@ -55,8 +59,8 @@ export function drainProgress(
     if (isJob(app)) return { state: 'waiting', reason: msg('reboots.wait-job', { app: name }) };
     // Replicas move in batches, so only the first ones are reported as stuck.
     const [stuck] = own.flatMap((container) => stuckOf(container) ?? []);
-    if (!isAlone && (stuck === undefined || (stuck.rule === 'volume' && run.moveVolumes))) return moving;
-    const isAnnounced = run.outages.length >= LISTED_OUTAGES || run.outages.some((outage) => outage.app === name);
+    if (!isAlone && (stuck === undefined || (stuck.rule === 'volume' && moveVolumes))) return moving;
+    const isAnnounced = outages.length >= LISTED_OUTAGES || outages.some((outage) => outage.app === name);
     const servesElsewhere = containers.some(
       (c) => c.appUid === app.uid && c.hostId !== hostId && c.ready && isReachable(c),
     );

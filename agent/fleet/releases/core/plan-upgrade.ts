@@ -1,16 +1,19 @@
+import type { HostId } from '../../../../protocol/ids.ts';
 import { isOlderVersion } from '../../../../protocol/is-older-version.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type {
   ReleaseArchive,
   ReleaseManifest,
+  UpgradedHost,
+  UpgradePlan,
   UpgradeRequest,
-  UpgradeStep,
 } from '../../../../protocol/schemas/fleet/release.ts';
 import { type Refused, refuse } from '../../../foundation/catalog/core/verdict.ts';
 import { isTrusted } from './trust.ts';
 
-interface Candidate extends Omit<UpgradeStep, 'step'> {
+interface Candidate {
+  readonly hostId: HostId;
+  readonly hostName: string;
   readonly isOnline: boolean;
   /** Undefined if the host is offline or was not set up by the installer. */
   readonly installed: ReleaseManifest | undefined;
@@ -31,13 +34,13 @@ const namesOf = (hosts: readonly Candidate[]) => ({
       .join(', ') + (hosts.length > NAMES_MAX ? ', ...' : ''),
 });
 
-/** Returns the command that starts an upgrade, or the reason why it cannot succeed on every host. */
+/** Returns the members' part of an upgrade, or the reason why it cannot succeed on every host. */
 export function planUpgrade(
   { release, force, skipOffline, allowDowngrade, allowUnverified }: UpgradeRequest,
   uploaded: readonly ReleaseArchive[],
   hosts: readonly Candidate[],
   { pinnedKey, activeFeatures }: MeshState,
-): CommandOf<'mesh-upgrade.start'> | Refused {
+): Omit<UpgradePlan, 'workers'> | Refused {
   const archives = uploaded.filter(({ id }) => id === release);
   if (archives.length === 0) return refuse('not-found', msg('releases.not-found', { release }));
   const offline = hosts.filter(({ isOnline }) => !isOnline);
@@ -62,12 +65,9 @@ export function planUpgrade(
     if (features !== '' && force !== true)
       return refuse('conflict', msg('releases.lacks-features', { features, host }));
   }
-  const steps = hosts.map(
-    ({ hostId, hostName, installed }): UpgradeStep => ({
-      hostId,
-      hostName,
-      step: installed === undefined ? 'skipped' : installed.id === release ? 'done' : 'waiting',
-    }),
-  );
-  return { kind: 'mesh-upgrade.start', release, steps, ...(unverified.size > 0 && { unverified: [...unverified] }) };
+  const members = hosts.map(({ hostId: id, hostName: name, installed }): UpgradedHost => {
+    if (installed === undefined) return { id, name, skip: 'offline' };
+    return installed.id === release ? { id, name, skip: 'current' } : { id, name };
+  });
+  return { release, members, ...(unverified.size > 0 && { unverified: [...unverified] }) };
 }

@@ -4,7 +4,7 @@
 const setOf = (...lists: string[]): ReadonlySet<string> => new Set(lists.join(' ').match(/\S+/g));
 
 const states = `accessLog actorRole alertKind breaker by cause change code crashes down endpointMode engine errorPercent event health
-  holds hostEngine hostStatus kind lastBefore level limits memoryPercent metric mode networkMode notRebooted onFailure op origin outcome
+  holds hostEngine hostStatus kind lastBefore level limits memoryPercent metric mode networkMode onFailure op origin outcome
   overlap phase priority protocol reason replace restart result rule runState severity sharing sleep state status step strategy trigger
   type until wanted`;
 

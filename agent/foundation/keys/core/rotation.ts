@@ -1,7 +1,11 @@
 import type { MeshKeyRecord } from '../../../../protocol/schemas/foundation/mesh-key.ts';
+import { KeyRotationInput } from '../../../../protocol/schemas/foundation/mesh-key.ts';
 import { compareText } from '../../lib/core/order.ts';
+import { operationType } from '../../operations/core/operation-type.ts';
 
 const shortIdOf = (hostId: string): string => hostId.slice(-16);
+
+export const keyRotation = operationType('key-rotation', KeyRotationInput);
 
 /** Returns the key for new values: the latest of those that the most evicted hosts lack. */
 export const currentKey = (keys: readonly MeshKeyRecord[]): MeshKeyRecord | undefined =>

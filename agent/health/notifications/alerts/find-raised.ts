@@ -2,6 +2,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { formatMessage, fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import { operationName } from '../../../../protocol/operation-messages.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { HostAlert } from '../../../../protocol/schemas/health/alert.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
@@ -72,9 +73,9 @@ export function findStuckMaintenance(sources: Sources): CodedIncident[] {
   return runningMaintenance(sources).flatMap((operation): CodedIncident | [] => {
     const { id } = operation;
     const incident = { id: `stuck/${id}`, kind: 'maintenance.stuck' };
-    if (operation.kind === 'mesh-upgrade') {
+    if (isSequential(operation) && operation.kind === 'mesh-upgrade') {
       // A user can pause an upgrade too.
-      if (operation.paused === undefined || !operation.steps.some(({ step }) => step === 'failed')) return [];
+      if (operation.paused === undefined || !operation.steps.some(({ state }) => state === 'failed')) return [];
       const reason = fromDetail(operation.paused);
       return { ...incident, ...textOf(msg('alerts.upgrade-paused', { reason, operation: id })) };
     }

@@ -1,7 +1,9 @@
 import { useState } from 'preact/hooks';
 import { call } from '../../../api/client.ts';
 import { formatDateTime } from '../../../format/time.ts';
+import { linkTo } from '../../../store/link.ts';
 import { refresh, useItem } from '../../../store/resource.ts';
+import { goTo } from '../../../store/router.ts';
 import { language, t } from '../../../text/text.ts';
 import { trustText as text } from '../../../text/trust-text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
@@ -27,7 +29,7 @@ const RotateDialog = () => (
     title={text('rotate')}
     action={text('rotate')}
     description={text('rotateDescription')}
-    onSubmit={() => call('rotateMeshKey').then(() => refresh('getMeshKey'))}
+    onSubmit={async () => goTo(linkTo(['operations', (await call('rotateMeshKey')).id]))}
   />
 );
 

@@ -1,5 +1,10 @@
 import { useState } from 'preact/hooks';
-import type { RebootRequest, RebootWindow } from '../../../../protocol/schemas/fleet/reboot.ts';
+import type {
+  PlannedHost,
+  RebootPlan,
+  RebootRequest,
+  RebootWindow,
+} from '../../../../protocol/schemas/fleet/reboot.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useHosts } from '../../../store/lists.ts';
@@ -12,8 +17,9 @@ import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
+import type { Column } from '../../../ui/table.tsx';
+import { Table } from '../../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
-import { RebootSteps } from '../operations/reboot-steps.tsx';
 
 const HOUR_MS = 3_600_000;
 const days = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
@@ -93,11 +99,11 @@ function RebootDialog() {
         title={text('reboot')}
         action={text('reboot')}
         isDanger
-        canSubmit={plan.steps.some(({ step }) => step === 'waiting')}
+        canSubmit={plan.hosts.some(({ notRebooted }) => !notRebooted)}
         onSubmit={start}
       >
         {plan.outages.length === 0 && <p>{text('noOutages')}</p>}
-        <RebootSteps operation={plan} />
+        <PlanTable plan={plan} />
       </ActionDialog>
     ));
   };
@@ -114,6 +120,27 @@ function RebootDialog() {
       ))}
     </ActionDialog>
   );
+}
+
+/** Shows the hosts of a plan, and the apps that are down during each one's turn. */
+function PlanTable({ plan: { hosts, outages } }: { readonly plan: RebootPlan }) {
+  const columns: readonly Column<PlannedHost>[] = [
+    { label: t('host.one'), cell: ({ hostName }) => hostName },
+    {
+      label: text('details'),
+      cell: ({ hostName, notRebooted }) => (
+        <div class="wrap">
+          {notRebooted && `${text('skipped')}: ${text(notRebooted)}`}
+          {outages
+            .filter((outage) => outage.hostName === hostName)
+            .map(({ app, cause }) => (
+              <div key={app}>{`${app}: ${text(cause)}`}</div>
+            ))}
+        </div>
+      ),
+    },
+  ];
+  return <Table caption={t('operation.steps')} columns={columns} items={hosts} keyOf={({ hostId }) => hostId} />;
 }
 
 function WindowDialog({ before }: { readonly before: RebootWindow | undefined }) {

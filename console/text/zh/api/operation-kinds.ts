@@ -8,4 +8,7 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.preheat': '在 {count} 台主机上预热 {image}',
   'operation-kinds.verify': '在 {count} 台主机上校验 blob',
   'operation-kinds.push': '将提交 {commit} 推送到堆栈 {stack}',
+  'operation-kinds.key-rotation': '轮换网格密钥',
+  'operation-kinds.mesh-upgrade': '将网格升级到 {release}',
+  'operation-kinds.reboot': '滚动重启',
 };

@@ -38,5 +38,8 @@ export const releases: Record<keyof typeof english, string> = {
   'releases.event-started': '已开始将网格升级到 {release}',
   'releases.event-pause': '网格升级已暂停',
   'releases.event-resume': '网格升级已继续',
-  'releases.event-cancel': '网格升级已取消',
+  'releases.skip-offline': '已离线',
+  'releases.skip-current': '已在运行该发行版',
+  'releases.skip-removed': '已被移除',
+  'releases.skip-behind': '未升级，请查看 shoal event ls',
 };

@@ -11,6 +11,12 @@ export const trust: Record<keyof typeof english, string> = {
   'trust.key-missing': '此主机尚未收到新的网格密钥。请重试，或查看 "shoal mesh key status"。',
   'trust.key-not-shared': '没有其他成员能够保存新的网格密钥。请查看 "shoal host ls" 后重试。',
   'trust.key-rotated': '网格密钥已轮换',
-  'trust.key-rotated-again': '网格密钥已再次轮换，因为被驱逐的主机可能在网络分区期间收到了该密钥',
+  'trust.key-rotated-again': '正在再次轮换网格密钥，因为被驱逐的主机可能在网络分区期间收到了该密钥',
   'trust.too-many-keys': '网格密钥最多只能轮换 {max} 次。',
+  'trust.key-rotation-started': '已开始轮换网格密钥',
+  'trust.waiting-for-key': '正在等待持有新密钥的成员',
+  'trust.records-left': '剩余 {count} 条记录',
+  'trust.records-pending':
+    '仍在使用旧密钥的记录：{count} 条。待两个成员持有该密钥且相关操作结束后，Shoal 会重新加密它们。',
+  'trust.hosts-pending': '以下成员将在恢复后收到密钥：{hosts}',
 };

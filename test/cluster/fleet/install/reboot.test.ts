@@ -70,7 +70,7 @@ it('upgrades and reboots all hosts, including the one that started the run', { t
     .not.toBe(before[1]);
   await eventually('h2', 'shoal host ls').toContain('h1');
   const out = await on('h2', `shoal op watch ${id}`);
-  expect(out).toContain('h1 done');
+  expect(out).toContain('Reboot h1: done');
   expect(await on('h1', BOOT_ID)).not.toBe(before[0]);
   for (const state of await onAll('dpkg-query -W demo; cat /etc/demo')) expect(state).toBe('demo\t2\nedited');
   expect(await on('h1', 'shoal host ls')).not.toMatch(/cordoned|drain/);
@@ -89,7 +89,7 @@ it('follows the run through the only member that the CLI knows, while it reboots
 echo ${token} | shoal login ${cluster.host(1).ip} --context h1 --ca-fingerprint ${fingerprint} --token-stdin
 shoal --context h1 host reboot h1 --yes 2>&1`,
   );
-  expect(out).toContain('h1 done');
+  expect(out).toContain('Reboot h1: done');
   expect(await on('h1', BOOT_ID)).not.toBe(before);
 });
 

@@ -71,7 +71,8 @@ it('builds with a secret, and runs the image on both hosts', async () => {
 it('upgrades the worker without restarting a container', async () => {
   const before = await on('h2', STARTS);
   await on('h1', `shoal mesh upgrade /mnt/${NEW}`);
-  expect(await on('h1', 'shoal mesh status')).toMatch(/edge +done/);
+  const { steps } = JSON.parse(await on('h1', 'shoal mesh status --json'));
+  expect(steps.at(-1)).toMatchObject({ name: 'upgrade-host edge', state: 'done' });
   expect(await on('h2', 'shoal --version')).toContain(NEW);
   expect(await on('h2', STARTS)).toBe(before);
 });

@@ -110,7 +110,7 @@ it('keeps newer data, and never starts from the stale copy of a volume that has 
     const restore = await backUp(mesh);
     await deployed(mesh, 1, { kind: 'volume.move', ...onData, toHostId: target.id });
     onlyReplica(mesh).files.set('row', 'new');
-    await mesh.run(1, { kind: 'key.rotate' });
+    await deployed(mesh, 1, { kind: 'key.rotate' });
     await deployed(mesh, 1, { kind: 'snapshot.create', ...onData });
     await push(mesh, 1, testImage('newer', 1_000), 'team/newer', '1');
     const [before, volumes] = [containers(mesh), dockerVolumes(mesh)];
@@ -135,7 +135,7 @@ async function restoreSnapshot(mesh: MemoryMesh, row: string): Promise<void> {
 
 it('recovers from the file alone, and keeps the duplicates of a host that returns late', () =>
   scenario(async (mesh) => {
-    await mesh.run(1, { kind: 'key.rotate' });
+    await deployed(mesh, 1, { kind: 'key.rotate' });
     await deployed(mesh, 1, deployOf('web', 2));
     await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
     const { host, files } = onlyReplica(mesh);
@@ -160,7 +160,7 @@ it('keeps second factors and the uses of their recovery codes', () =>
   scenario(async (mesh) => {
     const { code, recoveryCodes } = await enrol(mesh, await addAnn(mesh));
     await tryCode(mesh, [2], recoveryCodes[0]);
-    await mesh.run(1, { kind: 'key.rotate' });
+    await deployed(mesh, 1, { kind: 'key.rotate' });
     await (await backUp(mesh))();
     expect(await tryCode(mesh, [FRESH], code())).toEqual(['ok']);
     expect(await tryCode(mesh, [FRESH], recoveryCodes[0])).toEqual(['users.code-used']);

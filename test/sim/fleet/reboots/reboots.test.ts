@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { OperationId } from '../../../../protocol/ids.ts';
 import type { RebootRequest } from '../../../../protocol/schemas/fleet/reboot.ts';
-import type { RebootOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { SequentialOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onEngines, onMesh, seeds, settledAt } from '../../framework/agent-scenario.ts';
+import { atEveryStep } from '../../framework/every-step.ts';
 import { onHost, reached, runOf } from '../../inspection/jobs/job-scenario.ts';
 import { boot, cutPower, eventsOn, volumeOn, withStandby } from '../../storage/standbys/scenario.ts';
 import { data, onlyReplica } from '../../storage/volumes/scenario.ts';
@@ -20,7 +20,7 @@ async function start(mesh: MemoryMesh, { host, skipOffline, ...options }: Reboot
 }
 
 const latest = (mesh: MemoryMesh) =>
-  mesh.running[0]?.platform.operations().findLast((each): each is RebootOperation => each.kind === 'reboot');
+  mesh.running[0]?.platform.operations().findLast((each): each is SequentialOperation => each.kind === 'reboot');
 const cordoned = (mesh: MemoryMesh) =>
   mesh.running[0]?.platform.hosts().flatMap((host) => (host.cordoned ? host.name : []));
 const restored = (mesh: MemoryMesh) => mesh.until('no cordon', () => cordoned(mesh)?.length === 0);
@@ -46,7 +46,7 @@ async function reboot(mesh: MemoryMesh, host: MemoryHost): Promise<void> {
 }
 
 /** Acts as bin/shoal-reboot on every host until the run ends. Returns it. */
-async function play(mesh: MemoryMesh, onReboot = reboot, upgradeFailure?: string): Promise<RebootOperation> {
+async function play(mesh: MemoryMesh, onReboot = reboot, upgradeFailure?: string): Promise<SequentialOperation> {
   for (;;) {
     const ordered = () => mesh.hosts.find(({ maintainer }) => maintainer.pending !== undefined);
     await mesh
@@ -80,7 +80,7 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
         for (const app of ['web', 'db', 'pinned', 'agent']) if (onEngines(mesh, app).length === 0) down.add(app);
       });
       const { plan } = await start(mesh, { upgradePackages: true });
-      expect(plan.steps.map(({ hostName }) => hostName)).toEqual(['h2', 'h3', 'h1']);
+      expect(plan.hosts.map(({ hostName }) => hostName)).toEqual(['h2', 'h3', 'h1']);
       expect(plan.outages).toEqual([
         { app: 'team/db', hostName: name, cause: 'volume' },
         { app: 'team/pinned', hostName: 'h2', cause: 'no-host' },
@@ -98,7 +98,9 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
       await start(mesh, { host: source.name, bootTimeoutMs: MINUTE_MS });
       // The agent cannot announce the shutdown.
       const run = await play(mesh, async () => cutPower(mesh, source));
-      expect(run.problem?.detail).toContain(`Stopped at ${source.name}: gave up after 1m`);
+      expect(run.problem?.detail).toContain(
+        `Stopped at ${source.name}: Timed out after 1m0s: waiting for the host to return`,
+      );
       await mesh.advance(15_000);
       expect([eventsOn(third, 'volume.failed-over'), volumeOn(third).hostName]).toEqual([[], source.name]);
       await comeBack(mesh, source);
@@ -113,7 +115,11 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
         await mesh.stopAgent(number);
         await mesh.restart(number);
       });
-      expect(run.steps.map(({ step }) => step)).toEqual(['failed', 'skipped', 'skipped']);
+      expect(run.steps.flatMap(({ depth, state }) => (depth === 0 ? state : []))).toEqual([
+        'failed',
+        'skipped',
+        'skipped',
+      ]);
       await restored(mesh);
     }),
   );
@@ -166,8 +172,8 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
       await begin(mesh, 1, runOf('sleep 9999', onHost(2)));
       await reached(mesh, 1, 'running');
       const { id } = await start(mesh);
-      await mesh.until('the wait', () => /the job team.* to end/.test(latest(mesh)?.waitingFor?.detail ?? ''));
-      await mesh.run(1, { kind: 'reboot.cancel', operationId: id as OperationId });
+      await mesh.until('the wait', () => /the job team.* to end/.test(latest(mesh)?.waiting?.detail ?? ''));
+      await mesh.cancel(1, id);
       expect((await play(mesh)).state).toBe('cancelled');
       await restored(mesh);
       await reached(mesh, 1, 'running');
@@ -204,12 +210,12 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
       expect(plan.outages).toMatchObject([{ app: 'team/edge', cause: 'no-host' }]);
       mesh.kill(3);
       const { state, steps } = await play(mesh);
-      expect([state, ...steps.map(({ hostName, step, notRebooted = step }) => `${hostName} ${notRebooted}`)]).toEqual([
+      expect([state, ...steps.map(({ name, state, detail = state }) => `${name}: ${detail}`)]).toEqual([
         'succeeded',
-        'h1 done',
-        'h2 done',
-        'h3 offline',
-        'h4 offline',
+        'reboot h1: done',
+        'reboot h2: done',
+        'reboot h3: it is offline',
+        'reboot h4: it is offline',
       ]);
       expect([boots(mesh), onEngines(mesh, 'edge')]).toEqual([[1, 1, 0, 0], ['0@h2 v1']]);
     }),
@@ -234,4 +240,28 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
       expect(latest(mesh)?.id).toBe(run.id);
     }),
   );
+});
+
+atEveryStep('reboot', {
+  run: (play) =>
+    onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
+      const { maintainer } = mesh.host(2);
+      // The machine gets its new boot ID at once, because the faults of this test stop agents already.
+      mesh.clock.every(500, () => {
+        if (maintainer.pending === undefined) return;
+        if (maintainer.pending.action === 'reboot') maintainer.boots += 1;
+        maintainer.finish();
+      });
+      await play(mesh, async () => {
+        const before = maintainer.boots;
+        return {
+          start: async () => (await start(mesh, { host: 'h2', upgradePackages: true })).id,
+          async check({ state }) {
+            expect(maintainer.boots - before).toBeOneOf(state === 'succeeded' ? [1] : [0, 1]);
+            expect(state).not.toBe('failed');
+            await restored(mesh);
+          },
+        };
+      });
+    }),
 });

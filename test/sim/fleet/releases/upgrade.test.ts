@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { activeFeatureRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { activeFeatureRecords, restartRecords } from '../../../../agent/foundation/hosts/records.ts';
 import {
   type ReleaseManifest,
   releaseLimits,
@@ -9,6 +9,7 @@ import {
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { releaseSigner } from '../../../framework/release-signer.ts';
 import { begin, deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
+import { atEveryStep } from '../../framework/every-step.ts';
 import { kindsOn, notifiedKinds } from '../../health/notifications/alert-scenario.ts';
 
 const OLD: ReleaseManifest = { id: '1-a', version: '1', platform: 'linux-x64', features: ['one'] };
@@ -37,19 +38,20 @@ const start = async (mesh: MemoryMesh, request: Partial<UpgradeRequest> = {}) =>
   begin(mesh, 1, await mesh.settle(mesh.host(1).platform.planMeshUpgrade({ release: NEW.id, ...request })));
 
 function latest(mesh: MemoryMesh) {
-  const upgrade = mesh
+  const listed = mesh
     .host(1)
     .platform.operations()
     .findLast((operation) => operation.kind === 'mesh-upgrade');
-  if (upgrade === undefined) throw new Error('there is no upgrade');
+  const upgrade = listed && mesh.host(1).platform.operation(listed.id);
+  if (upgrade?.kind !== 'mesh-upgrade') throw new Error('there is no upgrade');
   return upgrade;
 }
 
 const steps = (mesh: MemoryMesh) =>
   latest(mesh)
-    .steps.map(({ hostName, step }) => `${hostName} ${step}`)
+    .steps.flatMap(({ depth, name, state }) => (depth === 0 ? `${name.split(' ')[1]} ${state}` : []))
     .join(', ');
-const control = (mesh: MemoryMesh, action: 'pause' | 'resume' | 'cancel') =>
+const control = (mesh: MemoryMesh, action: 'pause' | 'resume') =>
   mesh.run(1, { kind: 'mesh-upgrade.control', operationId: latest(mesh).id, action });
 const containers = (mesh: MemoryMesh) => structuredClone(mesh.hosts.flatMap(({ engine }) => engine.containers));
 const switching = (mesh: MemoryMesh) =>
@@ -88,7 +90,7 @@ it('pauses after a rollback, and lets a restart finish before a pause or a cance
   onInstalledMesh(3, async (mesh) => {
     await start(mesh);
     await switchHost(mesh, 2, 'It crashed');
-    expect(steps(mesh)).toBe('h2 failed, h3 waiting, h1 waiting');
+    expect(steps(mesh)).toBe('h2 waiting, h3 pending, h1 pending');
     expect(latest(mesh).paused?.detail).toContain('h2 failed: It crashed');
     expect(kindsOn(mesh)).toEqual(['maintenance.stuck']);
     await expect(start(mesh)).rejects.toMatchObject({ code: 'in-progress' });
@@ -97,12 +99,12 @@ it('pauses after a rollback, and lets a restart finish before a pause or a cance
     await requested(mesh);
     await control(mesh, 'pause');
     await switchHost(mesh, 2);
-    expect(steps(mesh)).toBe('h2 done, h3 waiting, h1 waiting');
+    expect(steps(mesh)).toBe('h2 done, h3 running, h1 pending');
     expect(kindsOn(mesh)).toEqual([]);
 
     await control(mesh, 'resume');
     await requested(mesh);
-    await control(mesh, 'cancel');
+    await mesh.cancel(1, latest(mesh).id);
     await switchHost(mesh, 3);
     expect([latest(mesh).state, steps(mesh)]).toEqual(['cancelled', 'h2 done, h3 done, h1 skipped']);
   }));
@@ -112,15 +114,65 @@ it('replaces the containers of a host that never returns, and continues once it 
     await start(mesh);
     await requested(mesh);
     mesh.kill(2);
-    await mesh.until('the pause', () => latest(mesh).paused !== undefined, releaseLimits.restartMs + 5_000);
+    await mesh.until('the pause', () => latest(mesh).paused !== undefined, releaseLimits.restartMs + 30_000);
     await settledAt(mesh, 'web', 3, mesh.running);
     await control(mesh, 'resume');
     await mesh.advance(65_000);
     expect(latest(mesh).paused?.detail).toContain('does not respond');
     await mesh.run(1, { kind: 'member.evict', hostId: mesh.host(2).id, reason: 'test' });
     await control(mesh, 'resume');
-    await mesh.until('the next host', () => steps(mesh) === 'h2 skipped, h3 restarting, h1 waiting');
+    await mesh.until('the next host', () => steps(mesh) === 'h2 skipped, h3 running, h1 pending');
   }));
+
+it('upgrades the only member that is left', () =>
+  onInstalledMesh(3, async (mesh) => {
+    for (const number of [2, 3]) mesh.kill(number);
+    await mesh.advance(30_000);
+    const id = await start(mesh, { skipOffline: true });
+    await switchHost(mesh, 1);
+    expect((await mesh.finished(1, id)).state).toBe('succeeded');
+  }));
+
+it.each([1, 2, 3])('stays paused, and needs one resume, if h%i restarts during the pause', (number) =>
+  onInstalledMesh(3, async (mesh) => {
+    await start(mesh);
+    await switchHost(mesh, 2, 'It crashed');
+    await mesh.stopAgent(number);
+    await mesh.restart(number);
+    await mesh.advance(15_000);
+    expect(switching(mesh)).toEqual([]);
+    await control(mesh, 'resume');
+    await requested(mesh);
+  }),
+);
+
+atEveryStep('mesh-upgrade', {
+  run: (play) =>
+    onInstalledMesh(2, async (mesh) => {
+      let switchCount = 0;
+      // The switch takes no time, because the faults of this test restart agents already.
+      mesh.clock.every(500, () => {
+        expect(switching(mesh).length).toBeLessThan(2);
+        for (const { installation } of mesh.hosts.filter((host) => host.installation.request)) {
+          Object.assign(installation, { release: installation.staged, request: undefined });
+          switchCount += 1;
+        }
+      });
+      await play(mesh, async () => {
+        switchCount = 0;
+        for (const { installation } of mesh.hosts) installation.release = OLD;
+        return {
+          start: () => start(mesh),
+          check({ state }) {
+            const upgraded = mesh.hosts.filter(({ installation }) => installation.release?.id === NEW.id);
+            expect(state).toBe(upgraded.length === 2 ? 'succeeded' : 'cancelled');
+            expect(switchCount).toBe(upgraded.length);
+            expect(mesh.host(1).services.catalog.list(restartRecords.prefix())).toEqual([]);
+          },
+        };
+      });
+    }),
+});
 
 it('refuses an upgrade that cannot succeed on every host', () =>
   onInstalledMesh(3, async (mesh) => {
@@ -138,7 +190,8 @@ it('refuses an upgrade that cannot succeed on every host', () =>
     await expect(start(mesh, { force: true })).rejects.toThrow('do not respond: h3');
     await start(mesh, { force: true, skipOffline: true });
     await requested(mesh);
-    expect(steps(mesh)).toBe('h2 restarting, h3 skipped, h1 waiting');
+    expect(steps(mesh)).toBe('h2 running, h3 pending, h1 pending');
+    expect(latest(mesh).input).toMatchObject({ members: [{}, { name: 'h3', skip: 'offline' }, {}] });
     expect(installation.staged?.platform).toBe('linux-arm64');
   }));
 

@@ -51,14 +51,16 @@ it(
       await switchHost(mesh, 1);
       await switchHost(mesh, 3, { failure: 'It crashed' });
       await switchHost(mesh, 2, { downMs: 60_000 });
-      const steps = ['done', 'done', 'skipped', 'skipped', 'skipped'].map((step) => ({ step }));
+      const steps = ['done', 'done', 'done', 'skipped', 'skipped', 'skipped'].map((state) => ({ state }));
       expect(await mesh.finished(1, id, 300_000)).toMatchObject({ state: 'succeeded', steps });
       expect(onEngines(mesh, 'web')).toEqual(replicas);
-      const events = mesh.host(1).platform.events({ kind: 'mesh-upgrade.worker-behind' });
-      expect(events.map(({ message }) => message).sort()).toEqual([
-        expect.stringMatching(/h3 .*It crashed/),
-        expect.stringMatching(/h4 .*did not finish/),
-      ]);
+      const events = () => mesh.host(1).platform.events({ kind: 'mesh-upgrade.worker-behind' });
+      await mesh.until('both events', () => events().length >= 2, 5_000);
+      expect(
+        events()
+          .map(({ message }) => message)
+          .sort(),
+      ).toEqual([expect.stringMatching(/h3 .*It crashed/), expect.stringMatching(/h4 .*did not finish/)]);
 
       await mesh.restart(5);
       await switchHost(mesh, 5);

@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
+import { atEveryStep } from '../../framework/every-step.ts';
 
 const never = new AbortController().signal;
-const rotate = (mesh: MemoryMesh, via: number) => mesh.run(via, { kind: 'key.rotate' });
+const rotate = (mesh: MemoryMesh, via: number) => deployed(mesh, via, { kind: 'key.rotate' });
 const statusOn = (mesh: MemoryMesh, via: number) => mesh.settle(mesh.host(via).platform.meshKeyStatus());
 const evict = (mesh: MemoryMesh, via: number, host: number) =>
   mesh.run(via, { kind: 'member.evict', hostId: mesh.host(host).id, reason: 'test' });
@@ -40,10 +41,12 @@ it('a new key reaches a host that was offline, never an evicted one, and restart
     await mesh.advance(30_000);
     expect(await statusOn(mesh, 1)).toMatchObject({ isRotationSuggested: true });
 
-    await rotate(mesh, 1);
+    const id = await begin(mesh, 1, { kind: 'key.rotate' });
+    await mesh.advance(300);
     // The secret, the CA and the route's certificate.
     expect(await statusOn(mesh, 1)).toMatchObject({ pendingRecords: 3, pendingHosts: ['h3'] });
-    await mesh.advance(5_000);
+    const warnings = [{ detail: 'These members receive the key when they return: h3' }];
+    expect(await mesh.finished(1, id)).toMatchObject({ state: 'succeeded', warnings });
     await mesh.restart(3);
     await mesh.advance(15_000);
     expect(await statusOn(mesh, 3)).toMatchObject(finished);
@@ -96,3 +99,35 @@ it('rotations on both sides of a partition lose nothing, and end with a key that
     await expectReadable(mesh, 5, 'left');
     await expectReadable(mesh, 5, 'old');
   }));
+
+it('rotates with one of two members, and re-encrypts when the other returns', () =>
+  onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
+    await setSecret(mesh, 1, 'db');
+    mesh.kill(2);
+    await mesh.advance(30_000);
+    const { state, warnings } = await mesh.finished(1, await begin(mesh, 1, { kind: 'key.rotate' }));
+    expect([state, warnings?.length]).toEqual(['succeeded', 2]);
+    await mesh.restart(2);
+    await mesh.advance(15_000);
+    expect(await statusOn(mesh, 2)).toMatchObject(finished);
+    await expectReadable(mesh, 2, 'db');
+  }));
+
+atEveryStep('key-rotation', {
+  run: (play) =>
+    onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
+      await setSecret(mesh, 1, 'db');
+      await play(mesh, async () => {
+        const before = await statusOn(mesh, 1);
+        return {
+          start: (via) => begin(mesh, via, { kind: 'key.rotate' }),
+          async check({ state }) {
+            const status = await statusOn(mesh, 1);
+            expect(status).toMatchObject(finished);
+            expect(state).toBe(status.id === before.id ? 'cancelled' : 'succeeded');
+          },
+        };
+      });
+      await expectReadable(mesh, 3, 'db');
+    }),
+});

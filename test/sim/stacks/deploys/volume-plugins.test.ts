@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { beforeAll, expect, it } from 'vitest';
 import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
+import { deployed } from '../../framework/agent-scenario.ts';
 
 const { mesh, folder, cli, fails, pushImage } = await startStackCli();
 const { engine, services } = mesh.host(1);
@@ -45,7 +46,7 @@ it('needs a grant for the options of a team, in a stack and for a mount', async 
 
 it('refuses changed options, which take effect under a new name, and rolls back after a key rotation', async () => {
   await cli('up shop', { env, files: stackOf(withPassword) });
-  await mesh.run(1, { kind: 'key.rotate' });
+  await deployed(mesh, 1, { kind: 'key.rotate' });
   expect(await cli('up shop')).toMatch(/web +unchanged/);
   expect(await fails('up shop', { env: { PASS: 'new' }, files: stackOf(withPassword) })).toContain('cannot be changed');
   await cli('up shop --yes', { env: { PASS: 'new' }, files: stackOf(withPassword, '', 'other') });
