@@ -46,7 +46,7 @@ export const undivided = {
 /** Limits that need no share, by the reason. */
 export const notShared = {
   'a cache or a list of recent items, which forgets the oldest': `
-    terminal/revocation-checks:REMEMBERED_MAX mesh/merged-view:FLOORS_MAX
+    terminal/revocation-checks:REMEMBERED_MAX mesh/merged-view:FLOORS_MAX mesh/draft:DERIVED_MAX
     machine-pools/machine-requests:DEMANDS_MAX events/event-recorder:HELD_MAX
     apps/tick-votes:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
     http/list-changes:CHANGES_MAX http/list-changes:REMOVED_MAX registry/audited-gate:RECENT_LOGINS_MAX registry/auth-cache:CACHE_MAX

@@ -11,28 +11,6 @@ export interface KnownFailure {
 const knownFailures: readonly KnownFailure[] = [
   {
     issue: 83,
-    signature: /^ended stays ended: .*, after a partition$/,
-    consequences: /^stops have a reason: (replica|writer)$/,
-    description: 'After a partition, the later write of an operation wins, even if the other side has ended it.',
-  },
-  {
-    issue: 83,
-    signature: /^replicas match the catalog: database stays stopped after a partition$/,
-    description: 'A steward that returns begins an import from its old catalog, and nothing undoes that.',
-  },
-  {
-    issue: 83,
-    signature: /^stacks say what runs: other release, after a partition$/,
-    description:
-      'A steward that is cut off reverts a rollout which the other side has finished, and its later write wins.',
-  },
-  {
-    issue: 83,
-    signature: /^stops have a reason: replica is stopped and started again, after a partition$/,
-    description: 'A steward that returns scales an app to the size in its old catalog, and then back.',
-  },
-  {
-    issue: 83,
     signature: /^nothing is left: empty Docker volume after a fault$/,
     description:
       'A host that loses power after it has created a Docker volume, and before it has recorded it, never removes it.',
@@ -69,11 +47,6 @@ const knownFailures: readonly KnownFailure[] = [
     signature: /^data survives: old copy serves after a restore/,
     description:
       'The restore of a volume says that it is done while the old container still takes writes. Seen on real hosts.',
-  },
-  {
-    issue: 88,
-    signature: /^stops have a reason: new writer is moved back after a failover$/,
-    description: 'A host that returns after a failover acts on its old catalog, and stops the new writer.',
   },
 ];
 

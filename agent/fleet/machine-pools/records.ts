@@ -19,6 +19,7 @@ export const machineRecords = defineRecordKind({
   path: (pool: string, name: string) => `${pool}/${name}`,
   idOf: ({ pool, name }) => [pool, name] as const,
   topics: ['hosts'],
+  finalState: { isReached: ({ phase }) => phase === 'deleting' },
   // Machines are tagged with the id of their mesh, so a restored one could neither list nor delete them.
   isDroppedByRestore: true,
 });

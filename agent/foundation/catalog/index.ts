@@ -62,8 +62,8 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
   });
   const watchers = new Watchers(clock, log);
   const isEvicted = () => membership().isEvicted(transport.hostId);
-  /** Whether this member's catalog is recent enough to make decisions. */
-  const isReady = () => mesh.isCaughtUp() && !isEvicted();
+  /** Whether this member has a catalog to work with. Before a destructive step, also check `mesh.isCaughtUp`. */
+  const isReady = () => mesh.hasCaughtUpOnce() && !isEvicted();
   const hostName = (hostId: HostId) => membership().nameOf(hostId);
   const isFar = (hostId: HostId) => membership().zoneOf(hostId) !== membership().zoneOf(transport.hostId);
   const calls = new Calls({
@@ -84,7 +84,8 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
     ...deps,
     catalog,
     replicator,
-    isReady,
+    isReady: () => isReady() && mesh.isCaughtUp(),
+    whenCaughtUp: () => mesh.whenCaughtUp(),
     guard: () => extensions.one(writeGuard),
     shares: () => extensions.one(shareGuard),
   });

@@ -142,10 +142,10 @@ export class LocalCatalog implements Catalog {
   }
 
   /** Returns a write as it is stored. */
-  #textOf({ key, value, isFollowUp = false }: Write) {
+  #textOf({ key, value, isFollowUp = false, isDecisive = false }: Write) {
     const names = this.#stackNames;
     const stored = names.isEmpty ? value : names.byId(names.schemaOf(key), value);
-    return { key: names.keyById(key), isFollowUp, value: stored && JSON.stringify(stored) };
+    return { key: names.keyById(key), isFollowUp, isDecisive, value: stored && JSON.stringify(stored) };
   }
 
   /** A stack's record must keep its ID. It may have a new name, which renames the stack. */

@@ -59,10 +59,16 @@ export const operationRecords = defineRecordKind({
   path: (id: OperationId) => id,
   idOf: (operation) => [operation.id] as const,
   topics: ['operations'],
+  finalState: {
+    isReached: ({ state }) => state !== 'running',
+    // This matches what becomes of the subject: a newer request replaces any result, and finished work is not reverted.
+    precedenceOf: ({ state, problem }) => (problem?.code === 'superseded' ? 2 : Number(state === 'succeeded')),
+  },
   retention: {
     finished: {
       maxAgeMs: limits.operationRetentionMs,
-      isFinished: (value) => !('state' in value && value.state === 'running'),
+      finishedAtMs: ({ state, finishedAt }: Partial<OperationRecord>) =>
+        state === 'running' ? undefined : Date.parse(String(finishedAt)) || 0,
     },
   },
 });

@@ -48,8 +48,9 @@ export interface StewardDeps {
   readonly replicator: Pick<Replicator, 'commit'>;
   readonly commandTable: CommandTable;
   readonly clock: Clock;
-  /** False until this member has synced its catalog with another member, or is alone. Before that, it would decide on stale data. */
+  /** False while this member catches up after a start, a freeze or a partition. It would then decide on stale data. */
   readonly isReady: () => boolean;
+  readonly whenCaughtUp?: () => Promise<void>;
   /** Returns the guard that all commands and guarded changes must pass. */
   readonly guard?: () => WriteGuard;
   /** Returns the guard of shares, which all commands must pass. */
@@ -98,13 +99,15 @@ export class Steward {
 
   /**
    * Applies a controller's writes, in the same queue as the commands for that steward key. A write to the steward key itself is
-   * marked as a follow-up, so it never overrides a user's edit.
+   * marked as a follow-up, so it never overrides a user's edit. Work that was under way during a freeze or a partition waits here
+   * until this member has caught up.
    *
    * @param computeWrites reads the current records and returns the writes, or none if there is nothing to do
    * @param options set `isGuarded` for a change that may add containers
    */
   change(stewardKey: string, computeWrites: () => readonly Write[], { isGuarded = false } = {}): Promise<void> {
     return this.#queue.run(stewardKey, async () => {
+      await this.#deps.whenCaughtUp?.();
       const writes = computeWrites().map((write) => ({ ...write, isFollowUp: write.key === stewardKey }));
       if (writes.length === 0) return;
       const records = this.#deps.catalog.draft(writes);

@@ -29,7 +29,7 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
   const { hostId, mesh, view, hostChanges, meshEvents, clock, log } = deps;
   const conditions: Record<Condition, () => boolean> = {
     synced: deps.isReady,
-    'host-records': () => mesh.hasEveryRecord(),
+    'host-records': () => mesh.hasEveryRecord() && mesh.isCaughtUp(),
     connected: () => !mesh.isIsolated(),
     majority: () => view.conditions().majority,
     resumed: () => outsidePauseOf(catalogViewOf(deps.catalog)) === undefined,
@@ -39,6 +39,7 @@ export function createControllers(deps: ControllersDeps): ControllerRuntime {
     log,
     isSteward: (key) => view.isSteward(hostId, key),
     holds: (condition) => conditions[condition](),
+    isCatchingUp: () => !mesh.isCaughtUp(),
     onLasting(failure, hasEnded) {
       const code = hasEnded ? 'hosts.controller-recovered' : 'hosts.controller-failed';
       const message = msg(code, describeFailure(failure, view.nameOf(hostId)));

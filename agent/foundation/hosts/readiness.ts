@@ -22,7 +22,7 @@ export class Readiness {
     const { hostId, view, mesh } = this.#deps;
     if (view.isEvicted(hostId)) return { ready: false, reason: msg('hosts.not-ready-evicted') };
     if (view.isWorker(hostId) && mesh.isIsolated()) return { ready: false, reason: msg('uplink.cut-off') };
-    if (!mesh.isCaughtUp()) return { ready: false, reason: msg('hosts.not-ready-syncing') };
+    if (!mesh.hasCaughtUpOnce()) return { ready: false, reason: msg('hosts.not-ready-syncing') };
     if (mesh.isDiskFailing()) return { ready: false, reason: msg('hosts.not-ready-disk') };
     if (view.recordOf(hostId)?.engine.state !== 'ready') return { ready: false, reason: msg('hosts.not-ready-engine') };
     return { ready: true };

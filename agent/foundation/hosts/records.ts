@@ -29,6 +29,7 @@ export const tokenRecords = defineRecordKind({
   idOf: (token) => [token.id] as const,
   retention: { isEssential: true },
   topics: ['members'],
+  finalState: { isReached: ({ revoked }) => revoked },
   isDroppedByRestore: true,
 });
 

@@ -41,7 +41,7 @@ export class RecoveryService {
       events.record({ kind: 'host.twin', message, host: from });
     });
     calls.serve(pageCall, (afterKey) => {
-      if (!mesh.isCaughtUp() || mesh.isDiskFailing()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+      if (!mesh.hasCaughtUpOnce() || mesh.isDiskFailing()) throw new ShoalError('not-ready', msg('catalog.not-synced'));
       return readRecordPage(store, new TextDecoder().decode(afterKey));
     });
   }

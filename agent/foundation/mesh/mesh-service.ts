@@ -12,7 +12,6 @@ import { hostRecordsIn, withoutInvalid } from './core/host-records-in.ts';
 import type { LivenessChange } from './core/membership/state.ts';
 import { meshStep } from './core/mesh.ts';
 import type { GossipMessage } from './core/messages.ts';
-import { catalogSummary } from './core/records/catalog.ts';
 import type { SignedHostRecord } from './core/records/host-record.ts';
 import { compareVersions } from './core/records/host-records.ts';
 import type { Conflict } from './core/records/merge.ts';
@@ -110,7 +109,6 @@ export class MeshService implements LivenessView {
     const { identity, disk } = deps;
     this.#deps = deps;
     this.#log = deps.log.child({ part: 'mesh' });
-    this.#catchUp = new CatchUp(deps.clock);
     this.#version = { incarnation: disk.startIncarnation, sequence: 0 };
     this.catalogClock = new CatalogClock(deps.clock, disk.catalog.clock);
     this.state = createMesh({
@@ -120,6 +118,12 @@ export class MeshService implements LivenessView {
       hosts: disk.hosts,
     });
     this.#workers = new WorkerLiveness(this.state);
+    this.#catchUp = new CatchUp({
+      state: this.state,
+      clock: deps.clock,
+      catalogClock: this.catalogClock,
+      send: (to, message) => deps.transport.send(to, message),
+    });
     deps.transport.onMessage((from, message) => void this.#receive(from, message));
     deps.transport.onLink((peer, state) => this.#onLink(peer, state));
   }
@@ -129,7 +133,7 @@ export class MeshService implements LivenessView {
     this.#startedAtMs = this.#deps.clock.monotonicMs();
     this.#catchUp.start();
     this.#stopTicks = this.#deps.clock.every(TICK_MS, () => {
-      this.#catchUp.onTick(this.state.membership.members.values());
+      this.#catchUp.onTick();
       this.step({ type: 'tick' });
     });
   }
@@ -150,13 +154,24 @@ export class MeshService implements LivenessView {
     }
     this.#isStopped = true;
     this.#stopTicks?.();
+    this.#catchUp.stop();
     this.#cancelRepublish?.();
     await this.#deps.disk.flushed();
   }
 
-  /** Returns whether the catalog has matched a peer's, or there is no reason to wait for that any longer. */
+  /** Returns false for a moment after a start, a freeze or a partition, while this member fetches what it has missed. */
   isCaughtUp(): boolean {
-    return this.state.membership.members.size === 0 || this.#catchUp.isDone();
+    return this.#catchUp.isDone();
+  }
+
+  /** Returns whether this member has caught up after its start. From then on, it can serve requests. */
+  hasCaughtUpOnce(): boolean {
+    return this.#catchUp.wasDoneOnce();
+  }
+
+  /** Resolves when this member has caught up after a freeze or a partition, which takes about a second. */
+  whenCaughtUp(): Promise<void> {
+    return this.#catchUp.done();
   }
 
   status(hostId: HostId) {
@@ -275,9 +290,7 @@ export class MeshService implements LivenessView {
       if (!this.#isStopped && this.state.membership.members.has(from)) this.#onSwarm(from, message);
       return;
     }
-    if (this.#catchUp.onMessage(from) && !this.#isStopped)
-      this.#deps.transport.send(from, summaryOf(this.state.view, false));
-    if (message.type === 'summary') this.#compare(from, message.catalog, message.hosts);
+    if (!this.#isStopped) this.#catchUp.onMessage(from, message);
     const whole = this.#restored(from, message);
     if (whole === undefined) return;
     const [record] = whole.type === 'delta' ? hostRecordsIn(whole) : [];
@@ -315,17 +328,12 @@ export class MeshService implements LivenessView {
   }
 
   #onLink(peer: HostId, state: 'up' | 'down'): void {
-    if (state === 'up') {
+    if (state === 'up' && !this.#isStopped) {
       this.#catchUp.onLink(peer);
       // Start anti-entropy now instead of waiting for the next round.
       if (!this.isCaughtUp()) this.#deps.transport.send(peer, summaryOf(this.state.view, false));
     }
     this.step({ type: 'link', peer, state });
-  }
-
-  #compare(from: HostId, theirCatalog: string, theirHosts: string): void {
-    const { catalog, hosts } = this.state;
-    if (theirCatalog === catalogSummary(catalog) && theirHosts === hosts.summary()) this.#catchUp.onMatch(from);
   }
 
   /**
@@ -357,7 +365,6 @@ export class MeshService implements LivenessView {
    */
   #onMistaken({ previous: heldFor, incarnation }: LivenessChange): void {
     if (incarnation > this.#version.incarnation) this.#version = { incarnation, sequence: 0 };
-    if (heldFor === 'dead') this.#catchUp.onMissed();
     // A late death report may follow the newest record. One delayed republication then covers all such reports.
     if (heldFor !== 'suspect' && this.#version.sequence === 0) this.#republish();
     else this.#cancelRepublish ??= this.#deps.clock.after(REPUBLISH_MS, () => this.#republish());
@@ -416,6 +423,7 @@ export class MeshService implements LivenessView {
         break;
       case 'liveness-changed': {
         const { hostId, status, previous } = effect;
+        this.#catchUp.onLiveness(effect);
         if (hostId === this.state.self) {
           this.#onMistaken(effect);
           break;

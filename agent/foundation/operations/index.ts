@@ -6,12 +6,14 @@ import { endSuperseded } from './end-orphaned-operations.ts';
 import { operationKind } from './extension-points.ts';
 import { HostTasks } from './host-tasks.ts';
 import { createOperationsApi } from './operations-api.ts';
+import { cancellationRecords } from './records.ts';
+import { restoreCancellations } from './restore-cancellations.ts';
 import { operationRoutes } from './routes.ts';
 import type { OperationsDeps } from './run-operations.ts';
 import { runOperations } from './run-operations.ts';
 import { RunningOperations } from './running-operations.ts';
 
-export const operationsModule = { commands: operationCommands, routes: [operationRoutes] };
+export const operationsModule = { records: [cancellationRecords], commands: operationCommands, routes: [operationRoutes] };
 
 /** Creates the engine that runs sequential operations, and the API for operations of all kinds. */
 export function createOperationsModule(
@@ -28,6 +30,7 @@ export function createOperationsModule(
   };
   runOperations(deps);
   endSuperseded(deps);
+  restoreCancellations(deps);
   return {
     services: {
       ...services,

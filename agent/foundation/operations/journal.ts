@@ -11,6 +11,7 @@ import type { Clock } from '../lib/clock.ts';
 import { backoffMs } from '../lib/core/backoff.ts';
 import { pause } from '../lib/pause.ts';
 import { ignore } from '../mesh/byte-streams.ts';
+import type { MeshServices } from '../mesh/index.ts';
 import { operationWrite } from './core/lifecycle.ts';
 import { fitSteps, sizeBytesOf } from './core/steps.ts';
 
@@ -43,6 +44,7 @@ type Progress = Pick<SequentialRecord, 'steps' | 'notes'>;
 type Amend = (record: SequentialRecord) => { readonly record?: SequentialRecord; readonly writes?: readonly Write[] };
 
 export type JournalDeps = Pick<CatalogServices, 'catalog' | 'steward'> & {
+  readonly mesh: Pick<MeshServices['mesh'], 'whenCaughtUp'>;
   readonly hostId: HostId;
   readonly clock: Clock;
 };
@@ -132,6 +134,12 @@ export class Journal implements Disposable {
   /** Resolves when two members have the states of all steps. Steps that run side by side share one write. @throws Interrupted */
   save(amend?: Amend): Promise<void> {
     return this.#enqueue(amend, 'state');
+  }
+
+  /** Waits after a freeze or a partition, until this member knows whether a successor has taken over. @throws Interrupted */
+  async confirm(): Promise<void> {
+    await this.#deps.mesh.whenCaughtUp();
+    if (this.check() === undefined) throw this.signal.reason;
   }
 
   /** Removes a cancellation that has taken effect, so that a user can cancel an undo step too. */

@@ -143,6 +143,7 @@ export class StepScope extends Steps implements Disposable {
     senders.set(command, this.record);
     await journal.save();
     for (let tries = 1; ; tries++) {
+      await journal.confirm();
       this.signal.throwIfAborted();
       const { actor = this.actor } = options;
       try {

@@ -4,13 +4,14 @@ import { isActive, isJob } from '../../../protocol/run-state.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { historyOf } from '../../foundation/catalog/core/record-kind.ts';
 import { isReachable, type PlacedContainer } from '../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { RECHECK_MS } from '../../workloads/apps/controller/define-per-app.ts';
 import { controlledAmong } from '../../workloads/apps/core/restore-pause.ts';
 import { cancelRun, runsOf } from '../../workloads/apps/core/runs.ts';
-import { appRecords, versionRecords } from '../../workloads/apps/records.ts';
+import { appRecords, runRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { AttemptObserver } from './attempt-observer.ts';
 import { hasEnded } from './core/attempts.ts';
 import { advanceRun, nextAttemptAtMs, type RunSettings, surplusRuns, withAttempt } from './core/run-progress.ts';
@@ -83,7 +84,8 @@ export class JobController {
     if (isGone && ownership.canTakeOver()) await revokeAttempt(this.#deps, seen, last);
     await writer.change(seen, (stored, context) => {
       const containers = this.#containersOf(app);
-      let run = operations.running(stored.operationId)?.cancelRequested === true ? cancelRun(stored) : stored;
+      const isCancelled = operations.running(stored.operationId)?.cancelRequested || this.#hasLostStop(stored);
+      let run = isCancelled ? cancelRun(stored) : stored;
       // A container that the record does not list was started by another steward, whose write was overridden or is still on its way.
       const unlisted = containers.find(
         ({ id, operationId }) => operationId === run.operationId && !run.attempts.some((a) => a.containerId === id),
@@ -99,6 +101,13 @@ export class JobController {
       const observe = (attempt: Run['attempts'][number]) => this.#observer.observe(app, run, attempt, containers);
       return advanceRun(run, this.#settingsOf(run) ?? {}, observe, context, this.#isOverdue(run));
     });
+  }
+
+  /** Checks whether a request to stop the run has lost against progress on the other side of a partition. */
+  #hasLostStop({ stack, app, id }: Run): boolean {
+    return this.#deps.catalog
+      .list(historyOf(runRecords.key(stack, app, id)))
+      .some(({ value }) => value.cancelRequested);
   }
 
   /** Stops the containers that must not go on, and removes those whose logs need not be kept. */

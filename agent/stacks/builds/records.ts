@@ -28,6 +28,11 @@ export const buildRecords = defineRecordKind({
   path: ({ stack, definition = UPLOADS, id }: QueueId & { readonly id: string }) => `${stack}/${definition}/${id}`,
   idOf: (build) => [build] as const,
   topics: ['builds'],
+  finalState: {
+    isReached: ({ state }) => state !== 'queued' && state !== 'running',
+    // Its image exists, and may be deployed already.
+    precedenceOf: ({ state }) => Number(state === 'succeeded'),
+  },
   retention: { isBulk: true },
 });
 

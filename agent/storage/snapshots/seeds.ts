@@ -125,8 +125,10 @@ export class Seeds {
     const key = snapshotRecords.key(stack, id);
     const record = records.get(key);
     const sequence = (seedsOf(records, stack, volume)[0]?.sequence ?? 0) + 1;
-    if (record !== undefined)
-      await catalog.commit(catalog.draft([{ key, value: { ...record, seeded: { digest, sequence } } }]));
+    if (record === undefined) return;
+    // As a follow-up, it cannot bring back a snapshot that another member has deleted.
+    const value = { ...record, seeded: { digest, sequence } };
+    await catalog.commit(catalog.draft([{ key, value, isFollowUp: true }]));
   }
 
   async #entriesOf(stack: string, id: string | undefined, signal: AbortSignal): Promise<SeedEntry[]> {

@@ -53,7 +53,7 @@ export class StartGuard {
   ): Promise<void> {
     const { waitUntil, isReady, mesh, findLocalContainer, clock, records, isWorkerHost } = this.#context;
     if (mountsOf(this.#context, identity).length === 0) return start();
-    await waitUntil(() => isReady() && mesh.hasEveryRecord(), WAIT_MS, signal);
+    await waitUntil(() => isReady() && mesh.isCaughtUp() && mesh.hasEveryRecord(), WAIT_MS, signal);
     const mounted = await this.#inspect(identity, engineId, signal);
     const copies = mounted.flatMap(({ copy }) => copy ?? []);
     await this.#target.takeOver(copies, signal);

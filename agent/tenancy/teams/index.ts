@@ -74,6 +74,7 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
     ],
     keys: () => catalog.keys(ownerRecords.prefix()),
     stewardKey: () => TEAMS_STEWARD_KEY,
+    requires: ['synced'],
     debounceMs: 100,
     reconcile: (key) =>
       deps.steward.change(TEAMS_STEWARD_KEY, () => {

@@ -1,4 +1,5 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
+import { isActive } from '../../../protocol/run-state.ts';
 import { AdoptionRecord, RestoreRecord } from '../../../protocol/schemas/data/backup.ts';
 import { Quota } from '../../../protocol/schemas/tenancy/quota.ts';
 import { App } from '../../../protocol/schemas/workloads/app.ts';
@@ -72,6 +73,8 @@ export const runRecords = defineRecordKind({
   path: (stack: string, app: string, id: string) => `${stack}/${app}/${id}`,
   idOf: (run) => [run.stack, run.app, run.id] as const,
   topics: ['apps'],
+  // An unknown result is corrected if the lost host returns.
+  finalState: { isReached: (run) => !isActive(run) && run.state !== 'unknown' },
   retention: { isBulk: true },
 });
 

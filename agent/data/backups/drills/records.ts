@@ -21,5 +21,6 @@ export const drillRecords = defineRecordKind({
   path: (stack: string, number: number) => `${stack}/${String(number).padStart(8, '0')}`,
   idOf: ({ stack, number }) => [stack, number] as const,
   topics: ['volumes'],
+  finalState: { isReached: ({ result }) => result !== undefined },
   retention: { maxAgeMs: 400 * 86_400_000 },
 });

@@ -39,6 +39,7 @@ export const taskRecords = defineRecordKind({
   path: (operationId: string, hostId: string, setId: string) => `${operationId}/${hostId}/${setId}`,
   idOf: ({ operationId, hostId, setId }) => [operationId, hostId, setId] as const,
   topics: ['operations'],
+  finalState: { isReached: ({ isDone }) => isDone },
 });
 
 export const backupRecords = defineRecordKind({

@@ -1,6 +1,6 @@
 import type { Static, TSchema } from 'typebox';
 import { HISTORY_PREFIX } from '../../mesh/core/records/keys.ts';
-import type { Retention, RetentionRule } from '../../mesh/core/records/retention.ts';
+import type { FinalState, Retention, RetentionRule } from '../../mesh/core/records/retention.ts';
 import type { Topic } from './topics.ts';
 
 declare const valueAtKey: unique symbol;
@@ -20,6 +20,7 @@ export interface AnyRecordKind {
   /** Topics that are announced when a record of this kind changes. */
   readonly topics: readonly Topic[];
   readonly retention?: Retention;
+  readonly finalState?: FinalState | undefined;
   /** True if a restore of the mesh leaves these records out: membership, one-time secrets and work in progress. */
   readonly isDroppedByRestore?: boolean;
   /** True if the path of each key starts with a stack. The catalog stores the stack's ID in its place. */
@@ -46,6 +47,8 @@ interface RecordKindOptions<S extends TSchema, Id extends readonly unknown[]> {
   readonly idOf?: (value: Static<S>, sha256OfBase64: (base64: string) => string) => Readonly<NoInfer<Id>>;
   readonly topics?: readonly Topic[];
   readonly retention?: Retention;
+  /** Set it if a record can end, so that the other side of a partition cannot revive it. */
+  readonly finalState?: FinalState<Static<S>>;
   readonly isDroppedByRestore?: boolean;
   readonly isPerStack?: boolean;
 }
@@ -64,6 +67,7 @@ export function defineRecordKind<S extends TSchema, Id extends readonly unknown[
     isDroppedByRestore,
     isPerStack,
     ...(retention === undefined ? {} : { retention }),
+    finalState: options.finalState as FinalState | undefined,
     key,
     prefix: (...segments) => `${[name, ...segments].join('/')}/` as KeyPrefix<Static<S>>,
     owns: (text): text is RecordKey<Static<S>> => (path === undefined ? text === name : text.startsWith(start)),
@@ -81,6 +85,6 @@ export const mostSpecificFirst = (kinds: readonly AnyRecordKind[]): readonly Any
 
 /** Returns the retention rules of these record kinds in the form that the mesh applies. */
 export const retentionRulesOf = (kinds: readonly AnyRecordKind[]): readonly RetentionRule[] =>
-  mostSpecificFirst(kinds).flatMap(({ name, retention }) =>
-    retention === undefined ? [] : { prefix: `${name}/`, ...retention },
+  mostSpecificFirst(kinds).flatMap(({ name, retention, finalState }) =>
+    (retention ?? finalState) === undefined ? [] : { prefix: `${name}/`, ...retention, finalState },
   );

@@ -35,6 +35,8 @@ export interface Write {
   readonly value: object | undefined;
   /** Marks a controller's write, which never overrides a concurrent edit by a user. */
   readonly isFollowUp?: boolean;
+  /** Marks a controller's write that wins against those of a controller on the other side of a partition. */
+  readonly isDecisive?: boolean;
   /** Marks a deletion that is never undone, even if an app refers to the record. */
   readonly isFinal?: boolean;
 }

@@ -10,7 +10,7 @@ const CLOCK_CHECK_MS = 5_000;
 const STOP_TIMEOUT_MS = 5_000;
 
 /** Outside a mesh, every key is this process's own, and every condition holds. */
-type ControllerRuntimeDeps = KeyFailuresDeps & Partial<Pick<WorkQueueDeps, 'isSteward' | 'holds'>>;
+type ControllerRuntimeDeps = KeyFailuresDeps & Partial<Pick<WorkQueueDeps, 'isSteward' | 'holds' | 'isCatchingUp'>>;
 
 /** Runs all controllers of a process. */
 export class ControllerRuntime implements Controllers {

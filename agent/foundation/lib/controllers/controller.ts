@@ -4,11 +4,13 @@ import type { Emitter } from '../emitter.ts';
 /**
  * What must hold on this member before a controller acts. Its keys wait until then.
  *
- * - `synced`: its catalog has caught up after a start, a freeze or a partition, and it has not been evicted.
- * - `host-records`: it has the record of every running member. Until then, their containers would look missing.
+ * - `synced`: its catalog has caught up after a start, a freeze or a partition, and it has not been evicted. Require this
+ *   for everything that deletes or stops something. Catching up only holds back new runs, so that long ones, such as a backup, survive it.
+ * - `host-records`: it has the record of every running member. Until then, their containers would look missing. It also ends while the
+ *   member catches up, which cancels the runs that have planned with old records.
  * - `connected`: it has not just lost contact with most hosts.
- * - `majority`: it sees most members alive. Require this for what must not happen twice. It holds as soon as a partition heals, before
- *   the other side's records have arrived, so it is not enough for deleting what they may use.
+ * - `majority`: it sees most members alive. Require this for what must not happen twice. It says nothing about what
+ *   the smaller side of a partition has written, so it is not enough for deleting what they may use.
  * - `resumed`: the mesh is not paused after a restore from an off-site backup. Require this for what polls or changes an outside system.
  */
 export type Condition = 'synced' | 'host-records' | 'connected' | 'majority' | 'resumed';

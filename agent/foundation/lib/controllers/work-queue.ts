@@ -12,6 +12,8 @@ const LISTING = '*';
 export interface WorkQueueDeps extends KeyFailuresDeps {
   readonly isSteward: (catalogKey: string) => boolean;
   readonly holds: (condition: Condition) => boolean;
+  /** Whether this member is fetching what it has missed in a freeze or a partition. */
+  readonly isCatchingUp?: () => boolean;
   /** Called when keys wait for a condition. */
   readonly onBlocked: () => void;
 }
@@ -78,6 +80,10 @@ export class WorkQueue implements Controller {
       for (const { abort } of this.#running.values()) abort.abort();
       // A pause may last for days, and its end is announced.
       if (!requires.includes('resumed') || this.#deps.holds('resumed')) this.#deps.onBlocked();
+      return;
+    }
+    if (requires.includes('synced') && this.#deps.isCatchingUp?.()) {
+      this.#deps.onBlocked();
       return;
     }
     if (this.#listing !== undefined) this.#list();

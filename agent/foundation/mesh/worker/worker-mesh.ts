@@ -151,6 +151,13 @@ export class WorkerMesh implements LivenessView {
     return this.#deps.clock.monotonicMs() >= this.#caughtUpAtMs;
   }
 
+  hasCaughtUpOnce(): boolean {
+    return this.isCaughtUp();
+  }
+
+  /** A worker is no steward, so it has no need to wait. */
+  async whenCaughtUp(): Promise<void> {}
+
   /** While the worker is cut off, other hosts keep their last status. */
   status(hostId: HostId): ReturnType<LivenessView['status']> {
     const sinceMs = this.#deps.disk.startedAtMs;

@@ -7,6 +7,7 @@ import type { OperationRecord, OperationState } from '../../../../protocol/schem
 import type { CatalogView, DecideContext, Verdict, Write } from '../../catalog/core/verdict.ts';
 import { refuse, timestamp } from '../../catalog/core/verdict.ts';
 import { operationRecords } from '../../catalog/records.ts';
+import { cancellationRecords } from '../records.ts';
 
 export const readOperation = (view: Pick<CatalogView, 'get'>, id: string): OperationRecord | undefined =>
   view.get(operationRecords.key(id as OperationId));
@@ -52,7 +53,8 @@ export const canCancel = ({ state, isCommitted, problem }: OperationRecord): boo
 export function requestCancel(before: OperationRecord, primaryKey: string = operationRecords.key(before.id)): Verdict {
   if (before.state !== 'running') return refuse('conflict', alreadyEnded(before.id, before.state));
   const operation = { ...before, cancelRequested: true };
-  const writes = before.cancelRequested === true ? [] : [operationWrite(operation)];
+  const cancellation = { key: cancellationRecords.key(before.id), value: {} };
+  const writes = before.cancelRequested === true ? [] : [operationWrite(operation), cancellation];
   return { ok: true, writes, body: operation, primaryKey, operation };
 }
 

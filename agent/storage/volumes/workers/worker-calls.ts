@@ -141,7 +141,7 @@ export function serveWorkerCalls(context: VolumesContext, copyRecorder: CopyReco
     fateCall,
     (request) => {
       const copy = read(request);
-      if (!context.isReady()) return 'undecided';
+      if (!context.isReady() || !context.mesh.isCaughtUp()) return 'undecided';
       return copy === undefined || isCurrent(records, copy) ? 'kept' : copyRecorder.fateOf(copy, request.isDiskShort);
     },
     { allowWorker: isOwn },

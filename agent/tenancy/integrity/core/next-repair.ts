@@ -1,9 +1,10 @@
 import { msg } from '../../../../protocol/messages/message.ts';
+import { isActive } from '../../../../protocol/run-state.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { appRecords, fileRecords, versionRecords } from '../../../workloads/apps/records.ts';
+import { appRecords, fileRecords, runRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { missingRecords } from './references.ts';
 import { deletedValue, NO_REPAIR, type Repair, type RepairView } from './repair.ts';
 import { adoptVersions, pruneVersions, versionNumbersOf } from './versions.ts';
@@ -22,6 +23,8 @@ export function nextRepair(view: RepairView, { stack, name, running, nowMs }: Ob
   const app = readApp(view, stack, name);
   if (app === undefined) return repairDeleted(view, stack, name);
   if (app.state !== 'active') return NO_REPAIR;
+  const stranded = strandedRuns(view, stack, name).filter(({ value }) => value.appUid !== app.uid && isActive(value));
+  if (stranded.length > 0) return deleting(stranded);
   const adopted = adoptVersions(view, app);
   if (adopted.writes.length > 0) return adopted;
   const deployedFirst = new Set([...app.deployments.map(({ version }) => version), ...versionNumbersOf(app)]);
@@ -36,7 +39,7 @@ export function nextRepair(view: RepairView, { stack, name, running, nowMs }: Ob
 
 /**
  * Restores an app that lost its name to a first deploy that then failed. If a user deleted the app instead, this deletes the
- * versions and files that the other side of a partition added.
+ * versions, files and runs that the other side of a partition added.
  */
 function repairDeleted(view: RepairView, stack: string, name: string): Repair {
   const key = appRecords.key(stack, name);
@@ -53,5 +56,18 @@ function repairDeleted(view: RepairView, stack: string, name: string): Repair {
     return { writes: [{ key, value: loser.value }], events: [{ kind: 'app.restored', message }] };
   }
   const left = [...view.list(versionRecords.prefix(stack, name)), ...view.list(fileRecords.prefix(stack, name))];
-  return { writes: left.map((each) => ({ key: each.key, value: undefined })), events: [] };
+  return deleting([...left, ...strandedRuns(view, stack, name)]);
 }
+
+/** Returns the runs of the apps with this name that were deleted, or have lost a conflict. No controller would end them. */
+function strandedRuns(view: RepairView, stack: string, name: string) {
+  const key = appRecords.key(stack, name);
+  const runs = view.list(runRecords.prefix(stack, name));
+  const former = runs.length === 0 ? [] : [...view.list(deletedOf(key)), ...view.list(historyOf(key))];
+  return runs.filter(({ value: run }) => former.some(({ value }) => value.uid === run.appUid));
+}
+
+const deleting = (records: readonly { readonly key: string }[]): Repair => ({
+  writes: records.map(({ key }) => ({ key, value: undefined })),
+  events: [],
+});

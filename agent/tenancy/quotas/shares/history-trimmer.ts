@@ -39,8 +39,11 @@ export function defineHistoryTrimmer(deps: HistoryTrimmerDeps, shareState: () =>
   const read = (key: string): HistoryRecord[] => {
     const record = catalog.record(key);
     if (record === undefined) return [];
-    const times = { writtenAtMs: hlcMs(record.hlc), ageMs: elapsedMs(clock, hlcMs(record.hlc)) };
     const fields = catalog.stackNames.valueOf(record) as HistoryRecord['fields'];
+    // The timestamp of an operation's record stays close to its start.
+    const finishedAtMs = operationRecords.retention?.finished?.finishedAtMs(fields) ?? 0;
+    const writtenAtMs = Math.max(hlcMs(record.hlc), finishedAtMs);
+    const times = { writtenAtMs, ageMs: elapsedMs(clock, writtenAtMs) };
     return [{ ...record, ...times, value: JSON.stringify(fields), sizeBytes: sizeOf(record), isOnDisk: false, fields }];
   };
   const kinds = [operationRecords, idempotencyRecords];

@@ -1,6 +1,9 @@
+import type { OperationId } from '../../../../protocol/ids.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { isGone, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
@@ -33,7 +36,7 @@ export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithV
   readonly log: Log;
 }
 
-/** How long to wait before removing orphaned containers. The catalog converges within this time after a partition heals. */
+/** How long to wait for records that explain unexpected containers. The catalog converges within this time after a partition heals. */
 const ORPHAN_GRACE_MS = 10_000;
 
 /**
@@ -49,6 +52,8 @@ export class AppController {
   readonly #stuckReporter: StuckReporter;
   /** When orphaned containers were first seen, and the app's uid at that time. */
   #orphans: { readonly ownUid: string | undefined; readonly sinceMs: number } | undefined;
+  /** The newest operation that has created a container but is not in the catalog, and when that was first seen. */
+  #awaited: { readonly id: string; readonly sinceMs: number } | undefined;
   /** One driver per cluster. */
   readonly #drivers = new Map<string, DeploymentDriver>();
 
@@ -100,7 +105,7 @@ export class AppController {
     }
     if (app.mode === 'cron') this.#deps.requeueAfter(await this.#deps.cron.step(app, this.#deps.signal()));
     // The `jobs` module starts and removes the containers of runs.
-    if (isJob(app)) return [];
+    if (isJob(app) || this.#isBehind(app, own)) return [];
     const deployments = isAsleep(app) ? [] : app.deployments;
     const deployed = new Set(deployments.map((d) => d.cluster));
     await this.#removals.execute(planRemoval(own.filter((c) => !deployed.has(c.cluster))).actions);
@@ -126,6 +131,26 @@ export class AppController {
     const waitMs = this.#orphans.sinceMs + ORPHAN_GRACE_MS - nowMs;
     if (waitMs > 0) requeueAfter(waitMs);
     else await this.#removals.execute(planRemoval(orphans).actions);
+  }
+
+  /**
+   * Checks whether a container shows that the app was changed on the other side of a partition. Its host's record can arrive before
+   * that change, and it would then look like a surplus.
+   */
+  #isBehind({ deployments }: App, containers: readonly PlacedContainer[]): boolean {
+    const { catalog, clock, requeueAfter } = this.#deps;
+    const isUnknown = (id: string) =>
+      deployments.every(({ operationId }) => operationId < id) &&
+      catalog.record(operationRecords.key(id as OperationId)) === undefined;
+    const id = containers
+      .flatMap(({ operationId }) => (isUnknown(operationId) ? operationId : []))
+      .sort()
+      .at(-1);
+    if (id === undefined) return false;
+    if (this.#awaited?.id !== id) this.#awaited = { id, sinceMs: clock.monotonicMs() };
+    const waitMs = this.#awaited.sinceMs + ORPHAN_GRACE_MS - clock.monotonicMs();
+    if (waitMs > 0) requeueAfter(waitMs);
+    return waitMs > 0;
   }
 
   #driverOf(cluster: string): DeploymentDriver {

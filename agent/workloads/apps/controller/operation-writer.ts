@@ -76,7 +76,8 @@ export class OperationWriter {
                 d === reached ? { ...reachedNow(d, operation), ...(probation && { probation }) } : d,
               ),
             };
-      return [{ key: appKey(app), value: { ...changed, updatedAt: this.#now() } }];
+      // A steward that is cut off may revert the same operation, which must not win when it returns.
+      return [{ key: appKey(app), value: { ...changed, updatedAt: this.#now() }, isDecisive: true }];
     });
   }
 

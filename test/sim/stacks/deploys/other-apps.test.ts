@@ -193,9 +193,14 @@ describe('after a partition', () => {
       await mesh.until('the deploy', () => catalog.get(key) !== undefined);
       const value = catalog.get(key)?.value;
       await deployed(mesh, 1, remove());
-      await mesh.settle(catalog.commit(catalog.draft([{ key, value }])));
-      expect(mesh.host(1).platform.operation(id)?.state).toBe('running');
-      expect(await mesh.finished(1, id, 90_000)).toMatchObject({ state: 'cancelled', problem: { code: 'superseded' } });
+      // An operation that has ended cannot run again, so this stands for one that only the other side knows.
+      const other = `${id.slice(0, -4)}ZZZZ` as OperationId;
+      const write = { key: operationRecords.key(other), value: { ...value, id: other } };
+      await mesh.settle(catalog.commit(catalog.draft([write])));
+      expect(await mesh.finished(1, other, 90_000)).toMatchObject({
+        state: 'cancelled',
+        problem: { code: 'superseded' },
+      });
     }));
 
   it('a later deploy has not undone a change of the settings', across(describeStack, keepForEver, hasBoth));

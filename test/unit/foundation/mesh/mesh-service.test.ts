@@ -2,12 +2,14 @@ import { describe, expect, it, vi } from 'vitest';
 import { retentionRules } from '../../../../agent/daemon/modules.ts';
 import { eventRecords } from '../../../../agent/foundation/events/records.ts';
 import { evictionRecords, memberRecords } from '../../../../agent/foundation/hosts/records.ts';
+import type { Clock } from '../../../../agent/foundation/lib/clock.ts';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { isNewRun } from '../../../../agent/foundation/mesh/core/membership/liveness.ts';
 import { newCatalog } from '../../../../agent/foundation/mesh/core/records/catalog.ts';
 import { draft } from '../../../../agent/foundation/mesh/core/records/draft.ts';
 import type { SignedHostRecord } from '../../../../agent/foundation/mesh/core/records/host-record.ts';
+import { merge } from '../../../../agent/foundation/mesh/core/records/merge.ts';
 import type { CatalogRecord } from '../../../../agent/foundation/mesh/core/records/record.ts';
 import { FakeIdentity } from '../../../../agent/foundation/mesh/identity-fake.ts';
 import { loadMesh, storeRecords } from '../../../../agent/foundation/mesh/mesh-disk.ts';
@@ -30,6 +32,8 @@ class Node {
   duplicateReports = 0;
   readonly #world: World;
   mesh: MeshService | undefined;
+  /** While it is set, the node's timers do not run. */
+  isFrozen = false;
 
   constructor(name: string, world: World) {
     this.identity = new FakeIdentity(name);
@@ -40,7 +44,14 @@ class Node {
     const { clock, network, nodes } = this.#world;
     const transport = network.transport(this.identity.hostId);
     const disk = await loadMesh(this.store, clock, silentLog, retentionRules);
-    const mesh = new MeshService({ transport, identity: this.identity, disk, clock, log: silentLog });
+    const own: Clock = {
+      nowMs: () => clock.nowMs(),
+      monotonicMs: () => clock.monotonicMs(),
+      random: () => clock.random(),
+      after: (delayMs, callback) => clock.after(delayMs, callback),
+      every: (periodMs, callback) => clock.every(periodMs, () => this.isFrozen || callback()),
+    };
+    const mesh = new MeshService({ transport, identity: this.identity, disk, clock: own, log: silentLog });
     this.mesh = mesh;
     const listener: MeshListener = {
       onCatalogChanged: (changed) => this.keys.push(...changed),
@@ -73,6 +84,13 @@ class World {
     const node = this.nodes[index];
     if (node === undefined) throw new Error(`no node ${index}`);
     return node;
+  }
+
+  /** Cuts or heals the links between some nodes and all others. */
+  change(how: 'cut' | 'heal', ...indexes: number[]): void {
+    const side = indexes.map((index) => this.node(index));
+    for (const a of side)
+      for (const b of this.nodes) if (!side.includes(b)) this.network[how](a.identity.hostId, b.identity.hostId);
   }
 }
 
@@ -114,6 +132,95 @@ const publish = (node: Node, name: string) => {
   const record = recordOf(node.identity.hostId, name);
   return node.mesh?.publishHost(record, JSON.stringify(record));
 };
+
+describe('a member that returns', () => {
+  const key = stackRecords.key('team');
+
+  async function started(count: number): Promise<World> {
+    const world = new World(count);
+    for (const node of world.nodes) await node.start().then(() => publish(node, 'first'));
+    await world.clock.advance(15_000);
+    return world;
+  }
+
+  /** Returns how long each node was not caught up. Once a node has waited, it must have the last node's record. */
+  async function waitsOf(world: World, meanwhile: () => unknown = () => {}): Promise<number[]> {
+    const waits = world.nodes.map(() => 0);
+    for (let leftMs = 12_000; leftMs > 0; leftMs -= 20) {
+      await meanwhile();
+      await world.clock.advance(20);
+      for (const [index, { mesh }] of world.nodes.entries())
+        if (!mesh?.isCaughtUp()) waits[index] = (waits[index] ?? 0) + 20;
+        else if (waits[index] !== 0) expect(mesh.state.catalog.records.has(key)).toBe(true);
+    }
+    return waits;
+  }
+
+  const writeOnLast = (world: World) => {
+    const last = world.node(world.nodes.length - 1);
+    return last.mesh?.commit(stackOf(last, world.clock));
+  };
+  const briefly = expect.toSatisfy((ms: number) => ms > 0 && ms <= 1_500);
+
+  it.each([
+    { count: 3, side: [0], forMs: 60_000, waits: [briefly, 0, 0] },
+    { count: 5, side: [0, 1], forMs: 20_000, waits: [briefly, briefly, 0, 0, 0] },
+    { count: 7, side: [0], forMs: 5_000, waits: [briefly, 0, 0, 0, 0, 0, 0] },
+    { count: 2, side: [0], forMs: 20_000, waits: [briefly, briefly] },
+    { count: 3, side: [0], forMs: 1_000, waits: [0, 0, 0] },
+  ])('waits only if it had no majority: $side of $count, for $forMs ms', async ({ count, side, forMs, waits }) => {
+    const world = await started(count);
+    world.change('cut', ...side);
+    await world.clock.advance(forMs);
+    await writeOnLast(world);
+    expect(world.nodes.every(({ mesh }) => mesh?.isCaughtUp())).toBe(true);
+    world.change('heal', ...side);
+    expect(await waitsOf(world)).toEqual(waits);
+  });
+
+  it('does not wait for a busy mesh to rest', async () => {
+    const world = await started(3);
+    world.change('cut', 0);
+    await world.clock.advance(20_000);
+    await writeOnLast(world);
+    world.change('heal', 0);
+    // The writes are not broadcast, so the catalogs are never equal.
+    const writeSilently = () => {
+      const { catalog } = world.node(2).mesh?.state ?? { catalog: newCatalog() };
+      merge(catalog, stackOf(world.node(2), world.clock), world.clock.nowMs());
+      return publish(world.node(1), `at ${world.clock.nowMs()}`);
+    };
+    expect(await waitsOf(world, writeSilently)).toEqual([briefly, 0, 0]);
+  });
+
+  it('notices a freeze before any timer has run, and lets writes wait', async () => {
+    const world = await started(3);
+    const frozen = world.node(0);
+    frozen.isFrozen = true;
+    world.change('cut', 0);
+    await world.clock.advance(10_000);
+    await writeOnLast(world);
+    frozen.isFrozen = false;
+    expect([frozen.mesh?.isCaughtUp(), frozen.mesh?.hasCaughtUpOnce()]).toEqual([false, true]);
+    const hasRecord = frozen.mesh?.whenCaughtUp().then(() => frozen.mesh?.state.catalog.records.has(key));
+    world.change('heal', 0);
+    expect(await waitsOf(world)).toEqual([expect.toSatisfy((ms: number) => ms <= 2_500), 0, 0]);
+    expect(await hasRecord).toBe(true);
+  });
+
+  it('goes on with what it knows if contact ends again', async () => {
+    const world = await started(3);
+    world.change('cut', 0);
+    await world.clock.advance(20_000);
+    world.change('heal', 0);
+    while (world.node(0).mesh?.isCaughtUp()) await world.clock.advance(10);
+    world.change('cut', 0);
+    await world.clock.advance(9_000);
+    expect(world.node(0).mesh?.isCaughtUp()).toBe(false);
+    await world.clock.advance(1_500);
+    expect(world.node(0).mesh?.isCaughtUp()).toBe(true);
+  });
+});
 
 describe('a starting member', () => {
   it('is caught up at once if it is the only member', async () => {

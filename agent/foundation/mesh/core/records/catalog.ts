@@ -22,6 +22,8 @@ export interface CatalogState extends RetentionState {
   readonly index: KeyIndex;
   readonly quarantine: Quarantine;
   readonly clock: HlcClock;
+  /** The latest timestamps that `draft` has derived from other ones, by key and millisecond. */
+  readonly derivedStamps: Map<string, Hlc>;
   /** By key prefix: records older than this were dropped because there were too many, and are not accepted again. */
   readonly countFloors: Map<string, Hlc>;
   /** The retention step in which `expire` last ran. */
@@ -40,6 +42,7 @@ export const newCatalog = (retention: readonly RetentionRule[] = [], read?: Read
   index: new KeyIndex(),
   quarantine: new Quarantine(),
   clock: newClock(),
+  derivedStamps: new Map(),
   countFloors: new Map(),
   tombstoneFloorMs: 0,
   expiredStep: -1,

@@ -2,8 +2,9 @@ import type { HostId } from '../../../../../protocol/ids.ts';
 import { canWrite } from './capacity.ts';
 import type { CatalogState } from './catalog.ts';
 import { ANCESTORS_MAX, type RejectReason, validateRecord } from './check-record.ts';
-import { following, hlcMs, parseHlc, tick } from './hlc.ts';
+import { compareHlc, following, formatHlc, hlcMs, parseHlc, tick } from './hlc.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
+import type { FinalState } from './retention.ts';
 import { retentionOf } from './retention.ts';
 
 /** A requested change to one key. */
@@ -16,9 +17,16 @@ export interface CatalogWrite {
    * never overrides a concurrent user edit, such as one from the other side of a partition.
    */
   readonly isFollowUp?: boolean;
+  /** Marks a follow-up that wins against any number of other follow-ups of the same version, but not against a user's edit. */
+  readonly isDecisive?: boolean;
   /** The timestamp that the live record must have, or null if none may exist. Omit it to write unconditionally. */
   readonly expected?: Hlc | null;
 }
+
+/** How many derived timestamps are remembered. A draft is stored or repeated within seconds. */
+const DERIVED_MAX = 1_024;
+/** An ending is at least this far ahead of the version that it replaces. A long run of follow-ups can reach the next millisecond. */
+const ENDING_LEAD_MS = 2;
 
 export type DraftOutcome =
   | { readonly ok: true; readonly records: readonly CatalogRecord[] }
@@ -31,11 +39,12 @@ export type DraftOutcome =
     };
 
 /**
- * Creates the records for a batch of writes, all or none, with new timestamps and their ancestors. Only the clock is
- * changed: pass the records to `merge` to apply them.
+ * Creates the records for a batch of writes, all or none, with new timestamps and their ancestors. No record is
+ * changed: pass them to `merge` to apply them.
  *
  * What has ended stays ended. For a kind with a final state, every write that does not end the record is a follow-up, and keeps the
  * millisecond of its creation. The write that ends it has a later one, so it wins against all that a member behind a partition writes.
+ * A write that would revive a record returns its current version instead.
  */
 export function draft(
   state: CatalogState,
@@ -53,18 +62,22 @@ export function draft(
     if (!canWrite(state, write.key, write.value)) {
       return { ok: false, reason: 'full', key: write.key, actual };
     }
-    const [wasEnded, isEnded] = [before?.value, write.value].map((value) => hasEnded(state, write.key, value));
+    const finalState = retentionOf(state, write.key)?.finalState;
+    const [wasEnded, isEnded] = [before?.value, write.value].map((value) =>
+      value ? finalState?.isReached(JSON.parse(value)) : undefined,
+    );
     if (before !== undefined && wasEnded === true && isEnded === false) {
       drafted.set(write.key, before);
       continue;
     }
-    const isFollowUp = isEnded === undefined ? write.isFollowUp : !isEnded;
-    const earliestMs = before !== undefined && wasEnded === false ? Math.max(nowMs, hlcMs(before.hlc) + 1) : nowMs;
-    const hlc = (isFollowUp ? followUp(actual, author) : undefined) ?? tick(state.clock, earliestMs, author);
+    const stamping: Stamping = { state, write, author, nowMs };
+    const hlc =
+      actual !== undefined && wasEnded === false && isEnded === true
+        ? endingStamp(stamping, actual, finalState)
+        : ordinaryStamp(stamping, before, isEnded === false || write.isFollowUp === true);
     const record: CatalogRecord = {
       key: write.key,
-      // If the logical clock was set back, the write must still not lose against the version that it replaces.
-      hlc: before === undefined || hlc > before.hlc ? hlc : (followUp(before.hlc, author) ?? hlc),
+      hlc,
       author,
       deleted: write.value === undefined,
       value: write.value ?? '',
@@ -77,11 +90,46 @@ export function draft(
   return { ok: true, records: [...drafted.values()] };
 }
 
-/** Returns undefined for a deletion, and for a kind without a final state. */
-const hasEnded = (state: CatalogState, key: string, value: string | undefined): boolean | undefined =>
-  value ? retentionOf(state, key)?.finished?.isFinished(JSON.parse(value)) : undefined;
+interface Stamping {
+  readonly state: CatalogState;
+  readonly write: CatalogWrite;
+  readonly author: HostId;
+  readonly nowMs: number;
+}
 
-function followUp(hlc: Hlc | undefined, author: HostId): Hlc | undefined {
-  const stamp = parseHlc(hlc ?? '');
-  return stamp && following(stamp, author);
+function ordinaryStamp(stamping: Stamping, before: CatalogRecord | undefined, isFollowUp: boolean): Hlc {
+  const { state, write, author, nowMs } = stamping;
+  if (before !== undefined && !before.deleted && isFollowUp)
+    return derivedStamp(stamping, before.hlc, write.isDecisive ? 1 : 0);
+  const hlc = tick(state.clock, nowMs, author);
+  // If the logical clock was set back, the write must still not lose against the version that it replaces.
+  return before === undefined || hlc > before.hlc ? hlc : derivedStamp(stamping, before.hlc, 0);
+}
+
+function endingStamp(stamping: Stamping, before: Hlc, finalState: FinalState | undefined): Hlc {
+  const { state, write, author, nowMs } = stamping;
+  const precedence = finalState?.precedenceOf?.(JSON.parse(write.value ?? '{}'));
+  const earliest = derivedStamp(stamping, before, ENDING_LEAD_MS + (precedence ?? 0));
+  if (precedence !== undefined) return earliest;
+  const now = tick(state.clock, nowMs, author);
+  return compareHlc(now, earliest) > 0 ? now : earliest;
+}
+
+/**
+ * Returns the first timestamp that is after `base`, and `leadMs` ahead of it. It skips those of earlier drafts: a write that has
+ * failed here may have reached another member, and two values with one timestamp would differ for ever.
+ */
+function derivedStamp({ state: { derivedStamps }, write, author }: Stamping, base: Hlc, leadMs: number): Hlc {
+  const after = (hlc: Hlc) => following(parseHlc(hlc) ?? { ms: 0, counter: 0, author }, author);
+  const first = leadMs === 0 ? after(base) : formatHlc({ ms: hlcMs(base) + leadMs, counter: 0, author });
+  const slot = `${write.key} ${hlcMs(first)}`;
+  const used = derivedStamps.get(slot);
+  const hlc = used !== undefined && used >= first ? after(used) : first;
+  derivedStamps.delete(slot);
+  derivedStamps.set(slot, hlc);
+  for (const oldest of derivedStamps.keys()) {
+    if (derivedStamps.size <= DERIVED_MAX) break;
+    derivedStamps.delete(oldest);
+  }
+  return hlc;
 }

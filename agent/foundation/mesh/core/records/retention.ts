@@ -10,10 +10,10 @@ export interface Retention {
   /** The oldest records are dropped when there are more than this. */
   readonly maxCount?: number;
   /**
-   * Records expire this long after their last write, but only once they are finished. They leave a tombstone: a member that was
-   * offline still has the unfinished version and would bring it back. A finished record never becomes unfinished: see `draft`.
+   * Records expire this long after their end. They leave a tombstone: a member that was offline still has the unfinished
+   * version and would bring it back. `finishedAtMs` returns undefined for a record that has not ended.
    */
-  readonly finished?: { readonly maxAgeMs: number; isFinished(value: object): boolean };
+  readonly finished?: { readonly maxAgeMs: number; finishedAtMs(value: object): number | undefined };
   /** Records of this kind can fill the catalog, so new ones are refused before it is completely full. */
   readonly isBulk?: boolean;
   /** Hosts need records of this kind to join or leave, so they may use the catalog's reserve. */
@@ -22,9 +22,20 @@ export interface Retention {
   readonly isOnDisk?: boolean;
 }
 
-/** The retention of all keys that start with `prefix`. */
+/** Declares that the records of a kind end, and then stay ended: see `draft`. Its functions also get values that match no schema. */
+export interface FinalState<T = object> {
+  isReached(value: T): boolean;
+  /**
+   * Decides between two results from both sides of a partition: the one with the higher number, from 0 to 9, wins. Without it, the
+   * later one does. With it, a record's timestamp does not tell when it has ended, and its key must never be created twice.
+   */
+  precedenceOf?(value: T): number;
+}
+
+/** The rules for all keys that start with `prefix`. */
 export interface RetentionRule extends Retention {
   readonly prefix: string;
+  readonly finalState?: FinalState | undefined;
 }
 
 /** The part of the catalog's state that decides what has expired. */
@@ -81,8 +92,7 @@ export function isExpired(state: RetentionState, record: CatalogRecord, nowMs: n
   if (record.deleted) return isDeletionExpired(state, { key: record.key, ms }, nowMs);
   if (isKeyExpired(state, record.key, ms, nowMs)) return true;
   const finished = retentionOf(state, record.key)?.finished;
+  if (finished === undefined || ms >= cutoffMs(finished.maxAgeMs, nowMs)) return false;
   // The value was validated as a JSON object when it arrived.
-  return (
-    finished !== undefined && ms < cutoffMs(finished.maxAgeMs, nowMs) && finished.isFinished(JSON.parse(record.value))
-  );
+  return (finished.finishedAtMs(JSON.parse(record.value)) ?? nowMs) < cutoffMs(finished.maxAgeMs, nowMs);
 }

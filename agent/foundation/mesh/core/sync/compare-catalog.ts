@@ -81,6 +81,10 @@ export function keysOfLeaves(
 /** Estimates the encoded size of a key and its timestamp. */
 const stampBytes = ({ key, hlc }: KeyStamp): number => key.length + hlc.length + 8;
 
+/** Checks whether a list from `keysOfLeaves` is so long that it may lack some of the leaves. */
+export const mayBeTruncated = (keys: readonly KeyStamp[]): boolean =>
+  keys.reduce((bytes, pair) => bytes + stampBytes(pair), 0) > syncLimits.messageBytes / 2;
+
 /** Returns the peer's keys that this member should request. */
 export function keysWanted(catalog: CatalogState, theirs: readonly KeyStamp[], nowMs: number): readonly string[] {
   const wanted: string[] = [];

@@ -79,7 +79,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('buckets bucketobjects dnszones dnschallenges dnschecks dnssyncs', byAdmins),
   ...each('backuptargets backupstates backuptasks backups backuppages', byAdmins),
   // These are small, and there is one per user or route, or a fixed number.
-  ...each('passwords certificates orders hiddenblobs floatingfailures', byAdmins),
+  ...each('passwords certificates orders hiddenblobs floatingfailures cancellations', byAdmins),
   ...each('secondfactors codeattempts usedrecoverycodes lastsignins sessionorigins', byAdmins),
 ]);
 
