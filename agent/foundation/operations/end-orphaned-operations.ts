@@ -88,7 +88,7 @@ export function endSuperseded(deps: OperationsDeps): void {
     isOfKind: (operation): operation is OperationRecord => kindOf(operation) !== undefined,
     subjectKey: (operation) => kindOf(operation)?.stewardKey(operation) ?? operation.id,
     isReferenced: (view, operation) =>
-      rivalOf(view, operation) === undefined && kindOf(operation)?.isReferenced?.(view, operation) !== false,
+      rivalOf(view, operation, kindOf) === undefined && kindOf(operation)?.isReferenced?.(view, operation) !== false,
     reason: msg('apps.superseded-by-other-side'),
   });
 }

@@ -20,7 +20,7 @@ function waitingOf(deps: OperationsDeps, record: SequentialRecord): SequentialOp
     const since = timestamp({ nowMs: Math.max(lostMs, Date.parse(record.createdAt)) });
     return { ...toDetail(msg('operations.waiting-for-majority')), since };
   }
-  const rival = rivalOf(records, record);
+  const rival = rivalOf(records, record, deps.kindOf);
   if (rival !== undefined)
     return { ...toDetail(msg('operations.waiting-for-operation', { id: rival.id })), since: record.createdAt };
   const step = record.steps.find(({ state }) => state === 'waiting');

@@ -88,7 +88,7 @@ export function runOperations(deps: OperationsDeps): void {
       const isOwn = () =>
         deps.isReady() &&
         hasQuorum(deps, record) &&
-        rivalOf(records, record) === undefined &&
+        rivalOf(records, record, kindOf) === undefined &&
         kind?.isReferenced?.(records, record) !== false;
       using journal = new Journal(deps, stored, stewardKeyOf(id), isOwn);
       signal.addEventListener('abort', () => journal.interrupt());

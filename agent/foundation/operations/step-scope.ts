@@ -69,6 +69,17 @@ export class StepScope extends Steps implements Disposable {
     return this.#stored.attempt ?? 1;
   }
 
+  /** Whether this or an earlier steward has called `begin`. */
+  get hasBegun(): boolean {
+    return this.#stored.hasBegun === true;
+  }
+
+  /** Records that the step's turn has come, so that others can tell it from one that has only waited. Its next command stores that first. */
+  begin(): void {
+    this.signal.throwIfAborted();
+    this.setState(this.place.path, 'running', { hasBegun: true, ...detailChange(undefined) });
+  }
+
   /** Shows what the step is doing, and restarts its time limit if that has changed. Call it as often as you like. */
   progress({ status, ...amounts }: Progress): void {
     if (this.#update({ ...amounts, ...(status && detailChange(status)) })) this.#restartTimer();

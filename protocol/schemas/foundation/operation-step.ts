@@ -46,6 +46,8 @@ export const StepRecord = Type.Object({
   ...shown,
   /** The error code, if it has failed or was cancelled. */
   code: Type.Optional(Type.String({ maxLength: 64 })),
+  /** True once a step that waits for its turn may have changed something. */
+  hasBegun: Type.Optional(Type.Boolean()),
   /** The agent process that alone may run its host task. */
   claim: Type.Optional(Type.String({ maxLength: 64 })),
   /** What it has returned, as JSON, which is encrypted if it is secret. The API never shows it. */

@@ -20,21 +20,26 @@ export const runningOperationsOf = (view: CatalogView): readonly OperationRecord
   view.runningOperations?.() ??
   view.list(operationRecords.prefix()).flatMap(({ value }) => (value.state === 'running' ? value : []));
 
+type KindOf = (
+  record: OperationRecord,
+) => { isReferenced?(view: CatalogView, record: OperationRecord): boolean } | undefined;
+
 const hasBegun = (operation: OperationRecord): boolean => !isSequential(operation) || operation.steps.length > 0;
 
 /**
  * Returns the running operation that holds a lock. Locks are part of their operation's record, so none is left when it ends.
  * If both sides of a partition have taken one, an operation that has begun keeps it, and otherwise the later one.
  */
-export const lockHolderOf = (view: CatalogView, { stack, name }: Lock): OperationRecord | undefined =>
+export const lockHolderOf = (view: CatalogView, { stack, name }: Lock, kindOf?: KindOf): OperationRecord | undefined =>
   runningOperationsOf(view)
     .filter((operation) => operation.locks?.includes(name) && stackOf(operation) === stack)
+    .filter((operation) => kindOf?.(operation)?.isReferenced?.(view, operation) !== false)
     .sort((a, b) => Number(hasBegun(b)) - Number(hasBegun(a)) || compareText(b.id, a.id))[0];
 
-/** Returns another operation that holds one of an operation's locks. */
-export const rivalOf = (view: CatalogView, operation: OperationRecord): OperationRecord | undefined =>
+/** Returns another operation that holds one of an operation's locks. An orphan does not count, because it never runs again. */
+export const rivalOf = (view: CatalogView, operation: OperationRecord, kindOf: KindOf): OperationRecord | undefined =>
   operation.locks
-    ?.map((name) => lockHolderOf(view, { stack: stackOf(operation), name }))
+    ?.map((name) => lockHolderOf(view, { stack: stackOf(operation), name }, kindOf))
     .find((holder) => holder !== undefined && holder.id !== operation.id);
 
 /** Refuses a command while an operation holds a lock. */
