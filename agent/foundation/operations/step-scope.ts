@@ -32,7 +32,7 @@ interface WaitOptions {
   readonly intervalMs?: number;
 }
 
-interface SendOptions {
+export interface SendOptions {
   /** Distinguishes the commands of one step. Default: the kind. */
   readonly key?: string;
   readonly actor?: Actor | undefined;
@@ -163,7 +163,7 @@ export class StepScope extends Steps implements Disposable {
         const { operationId } = await runner.run(command, { ...context, actor });
         this.#sent.set(key, command);
         this.#showWait(undefined);
-        if (operationId !== undefined) this.#addChild(operationId);
+        if (operationId !== undefined) this.addChild(operationId);
         return operationId;
       } catch (error) {
         if (!(error instanceof ShoalError)) throw error;
@@ -187,7 +187,7 @@ export class StepScope extends Steps implements Disposable {
   async join(id: OperationId | undefined, check?: () => void): Promise<void> {
     if (id === undefined) return;
     const { records, kindOf } = this.context;
-    this.#addChild(id);
+    this.addChild(id);
     await this.wait(msg('operations.waiting-for-operation', { id }), () => readOperation(records, id));
     const hasSucceeded = () => {
       const child = readOperation(records, id);
@@ -199,6 +199,14 @@ export class StepScope extends Steps implements Disposable {
       return child.state !== 'running';
     };
     await this.wait(() => undefined, hasSucceeded, { timeoutMs: Number.POSITIVE_INFINITY });
+  }
+
+  /** Shows an operation as a child of the step. `send` and `join` do that themselves. */
+  addChild(id: OperationId): void {
+    const { operationIds = [] } = this.#stored;
+    if (operationIds.includes(id)) return;
+    const steps = withStep(this.record.steps, this.place.path, childrenChange([...operationIds, id]));
+    this.context.journal.change({ steps }, 'state');
   }
 
   /** Sends a command, and waits for its operation. */
@@ -248,13 +256,6 @@ export class StepScope extends Steps implements Disposable {
 
   get #title(): Message {
     return stepTitle(this.place.path.at(-1) ?? '');
-  }
-
-  #addChild(id: OperationId): void {
-    const { operationIds = [] } = this.#stored;
-    if (operationIds.includes(id)) return;
-    const steps = withStep(this.record.steps, this.place.path, childrenChange([...operationIds, id]));
-    this.context.journal.change({ steps }, 'state');
   }
 
   /** A wait that a new steward continues keeps its start. */
