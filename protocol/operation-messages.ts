@@ -31,10 +31,6 @@ const nameCodes = {
   'backup-check': 'offsite.operation-check',
   'snapshot-stack': 'stack-snapshots.operation-snapshot',
   'restore-stack': 'stack-snapshots.operation-restore',
-  'stack-deploy': 'stacks.operation-deploy',
-  'stack-rollback': 'stacks.operation-rollback',
-  'stack-fork': 'forks.operation',
-  'stack-remove': 'stacks.operation-remove',
 } as const;
 
 const stateCodes = {
@@ -50,7 +46,7 @@ export const operationKindName = (kind: (AppOperationRecord | BackupOperationRec
 export function operationName(record: OperationRecord): Message {
   if (isSequential(record)) return fromDetail(record.title);
   if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.stack}/${record.volumes[0]}` });
-  if ('apps' in record || 'parts' in record) return msg(nameCodes[record.kind], { stack: record.stack });
+  if ('parts' in record) return msg(nameCodes[record.kind], { stack: record.stack });
   const kind = msg(nameCodes[record.kind]);
   const subject = 'app' in record ? `${record.stack}/${record.app}` : isMoveOperation(record) && record.hostName;
   return subject ? msg('apps.operation-of', { kind, subject }) : kind;

@@ -42,8 +42,8 @@ export const forks = {
   'forks.taking-snapshot': 'taking a snapshot of {source}: {size}',
   'forks.filling': 'filling the volumes: {size}',
   'forks.starting-databases': 'starting the databases',
-  'forks.removing': 'removing the databases and the data',
-  'forks.operation': 'creation of the fork {stack}',
   'forks.event-forked': 'Copying stack "{source}" and its data to the fork "{stack}".',
   'forks.event-limits': 'Changed the limits of the fork "{stack}": {changes}.',
+  'forks.waiting-for-records': 'waiting for the records of {source}',
+  'forks.cannot-retry': 'A fork copies the current data of its source. Create it again with: shoal stack fork',
 } as const;

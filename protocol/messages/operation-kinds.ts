@@ -10,4 +10,8 @@ export const operationKinds = {
   'operation-kinds.key-rotation': 'rotation of the mesh key',
   'operation-kinds.mesh-upgrade': 'upgrade of the mesh to {release}',
   'operation-kinds.reboot': 'rolling reboot',
+  'operation-kinds.stack-deploy': 'deploy of stack {stack}',
+  'operation-kinds.stack-fork': 'creation of the fork {stack}',
+  'operation-kinds.stack-remove': 'removal of stack {stack}',
+  'operation-kinds.stack-rollback': 'rollback of stack {stack}',
 } as const;

@@ -13,7 +13,6 @@ export const stacks = {
   'stacks.in-progress': 'Operation {id} on stack "{stack}" is still running. Wait for it or cancel it.',
   'stacks.changed': 'Stack "{stack}" was changed while this request was being planned. Try again.',
   'stacks.superseded': 'Another operation on the stack replaced this one.',
-  'stacks.cannot-cancel': 'Operation {id} has ended or is already removing apps, so it cannot be cancelled.',
   'stacks.no-revision':
     'Stack "{stack}" has no such earlier revision. List its revisions with: shoal stack show {stack}',
   'stacks.revision-not-stored':
@@ -98,20 +97,26 @@ export const stacks = {
   'stacks.left-starting':
     'Still starting, and left running to finish: {names}. Deploy again to wait for {names|it|them} and complete the stack. Watch with: shoal logs {app}',
   'stacks.left-needed': 'Not undone, because a starting app may need {names|it|them}: {names}.',
-  'stacks.left-running': 'left running',
   'stacks.volumes-kept':
     'This deploy created and kept the {volumes|volume|volumes} {volumes}. The next deploy uses that data, even if it is incomplete. To start empty, remove an unused volume with: shoal volume rm STACK/VOLUME',
-  'stacks.awaiting-health': 'waiting for its health check to pass',
   'stacks.awaiting-job': 'waiting for the job to complete',
   'stacks.interrupts-first-start':
     '{name} is still in its first start. This change replaces its container, which may leave its data incomplete.',
   'stacks.retrying': 'exited; will try again, because other apps may still be starting',
-  'stacks.holding': 'the canary is running; go on with: shoal rollout continue {app}',
-  'stacks.paused': 'paused; go on with: shoal rollout resume {app}',
   'stacks.app-failed': 'App "{name}" failed: {reason}',
-  'stacks.revert-failed': 'Not all changes could be undone: {reason}',
-  'stacks.operation-deploy': 'deploy of stack {stack}',
-  'stacks.operation-rollback': 'rollback of stack {stack}',
-  'stacks.operation-remove': 'removal of stack {stack}',
   'stacks.event-expired': 'stack {stack} has reached its time to live, and is being removed',
+  'stacks.app-created': 'created',
+  'stacks.app-updated': 'updated',
+  'stacks.app-recreated': 'recreated',
+  'stacks.app-unchanged': 'unchanged',
+  'stacks.not-started': 'not started, because another step has failed',
+  'stacks.waiting-for-dependents': 'waiting for the removal of {names}',
+  'stacks.waiting-for-runs': 'waiting for the runs of {name} to stop',
+  'stacks.apps-reverted': 'reverted: {names}',
+  'stacks.nothing-to-undo': 'nothing to undo',
+  'stacks.still-exists': 'The stack still exists. {reason}',
+  'stacks.cannot-retry':
+    'This operation cannot be repeated from what is stored. Send its request again, or deploy the stack with: shoal stack deploy {stack}',
+  'stacks.cannot-retry-removal':
+    'Stack "{stack}" may have changed since this removal. To review what is left and remove it, run: shoal stack rm {stack}',
 } as const;

@@ -66,7 +66,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'workloads/secrets': 'restart-apps core/secrets core/usage',
   'storage/snapshots': 'seeds snapshot-store tasks core/last-with-data core/members core/schedules core/snapshots',
   'stacks/deploys': `deps git-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
-    source/stored-source source/plan-request source/stack-loader core/draft core/push-states execution
+    source/stored-source source/plan-request source/stack-loader core/draft core/push-states stack-step core/progress core/operation-types
     resolve-document stack-planner core/inventory core/linked-variables core/release-command-jobs core/stack-actor
     present running-stack source/apply-template core/change-set core/fork-changes core/fork-document
     core/plan-objects core/plan-apps snapshots/core/plan-restore snapshots/core/stack-data

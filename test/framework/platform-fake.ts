@@ -45,7 +45,6 @@ import {
   isBackupOperation,
   isSequential,
   isStackDataOperation,
-  isStackOperation,
   isVolumeOperation,
   type Move,
   type Operation,
@@ -525,10 +524,6 @@ export class FakePlatform implements Platform {
             ...(item.notes && { warnings: item.notes }),
             total: 1,
           };
-        if (isStackOperation(item)) {
-          const done = item.apps.filter(({ state }) => state === 'done').length;
-          return { ...item, done, total: item.apps.length };
-        }
         return composeMoves(item, {
           containers: [],
           stuck: new Map(),

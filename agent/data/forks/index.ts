@@ -46,7 +46,7 @@ export function createForksModule(base: ForksModuleDeps) {
       await sendToAllHosts(deps, stackRecords.key(command.stack), context);
       return result;
     },
-    forkSteps: { copyData: (run, changes) => copyData(deps, run, changes), remove: (run) => removeFork(deps, run) },
+    forkSteps: { copyData: (step, changes) => copyData(deps, step, changes), remove: (step) => removeFork(deps, step) },
   };
   return { api, adds };
 }

@@ -239,7 +239,7 @@ export async function forkCommand(
   const { records } = deps;
   const [{ name: stack }, digest] = [options, digestOf(deps, source, options)];
   const origin = forkOf(records, stack);
-  if (origin && runningOperationOf(records, stack)?.digest === digest)
+  if (origin && runningOperationOf(records, stack)?.input.digest === digest)
     return {
       kind: 'stack.fork',
       stack,

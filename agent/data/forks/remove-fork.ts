@@ -3,8 +3,9 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { isStackDataOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { pause } from '../../foundation/lib/pause.ts';
+import { failureOf } from '../../foundation/operations/steps.ts';
 import { networksNamedAfter } from '../../stacks/deploys/core/inventory.ts';
-import { type Execution, failureOf, Interrupted } from '../../stacks/deploys/execution.ts';
+import type { StackStep } from '../../stacks/deploys/stack-step.ts';
 import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import { forkActorOf } from './core/forks.ts';
 import { isBusy, objectDeletions, snapshotDeletions, workloadDeletions } from './core/leftovers.ts';
@@ -15,15 +16,15 @@ const STALLED_MS = 5 * 60_000;
 const PAUSE_MS = { first: 100, max: 30_000 };
 
 /** Returns the commands that can be sent now, or undefined if nothing is left. An empty list means that it must wait. */
-function nextCommands({ records, runningOperations }: ForksDeps, stack: string): Command[] | undefined {
+function nextCommands({ records, runningOperations, platform }: ForksDeps, stack: string): Command[] | undefined {
   const source = forkOf(records, stack)?.source;
   if (source === undefined) return undefined;
   const copying = runningOperations
     .list(isStackDataOperation)
     .filter((each) => each.actor === forkActorOf(records, stack).id);
   if (copying.length > 0)
-    return copying.flatMap(({ stack: of, id, cancelRequested, phase }): Command[] =>
-      cancelRequested || phase === 'starting' ? [] : [{ kind: 'stack-snapshot.cancel', stack: of, operationId: id }],
+    return copying.flatMap(({ id, cancelRequested, phase }): Command[] =>
+      cancelRequested || phase === 'starting' ? [] : [platform.cancellationOf(id)],
     );
   const workloads = workloadDeletions(records, stack);
   if (workloads.length > 0 || isBusy(records, stack)) return workloads;
@@ -33,10 +34,9 @@ function nextCommands({ records, runningOperations }: ForksDeps, stack: string):
 }
 
 /** Deletes everything in a fork, and the snapshot that it took of its source. @throws ShoalError conflict */
-export async function removeFork(deps: ForksDeps, run: Execution): Promise<void> {
+export async function removeFork(deps: ForksDeps, step: StackStep): Promise<void> {
   const { runner, records, clock } = deps;
-  const { stack, signal } = run;
-  await run.setActivity(msg('forks.removing'));
+  const { stack, signal } = step;
   let [state, sinceMs, pauseMs] = ['', clock.monotonicMs(), PAUSE_MS.first];
   for (let commands = nextCommands(deps, stack); commands !== undefined; commands = nextCommands(deps, stack)) {
     const refusals: Message[] = [];
@@ -44,19 +44,18 @@ export async function removeFork(deps: ForksDeps, run: Execution): Promise<void>
       const refusal = await failureOf(
         runner.run(command, { actor: forkActorOf(records, stack), isAutomatic: true, signal }),
       );
-      if (signal.aborted) throw new Interrupted();
+      signal.throwIfAborted();
       if (refusal !== undefined && refusal.code !== 'not-found') refusals.push(refusal.codedMessage);
     }
-    const next = `${run.operation.id} ${JSON.stringify(commands)}`;
+    const next = JSON.stringify(commands);
     if (next !== state) [state, sinceMs, pauseMs] = [next, clock.monotonicMs(), PAUSE_MS.first];
     if (clock.monotonicMs() - sinceMs >= STALLED_MS) {
-      await run.setActivity();
       const reason = refusals[0] ?? msg('forks.still-stopping');
       throw new ShoalError('conflict', msg('forks.not-removed', { stack, reason }));
     }
     await pause(clock, pauseMs, signal);
+    signal.throwIfAborted();
     // Each refusal is an event, so those are repeated less often.
     pauseMs = Math.min(2 * pauseMs, refusals.length > 0 ? PAUSE_MS.max : 1_000);
   }
-  await run.setActivity();
 }

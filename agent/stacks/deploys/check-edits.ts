@@ -25,8 +25,8 @@ export function checkNotDeploying(deps: StacksDeps, command: Command, { isAutoma
   const { stack } = command;
   const running = runningOperationOf(deps.records, stack);
   if (running === undefined || running.kind === 'stack-remove' || targetsOf(deps.records, command).length === 0) return;
-  const { id, phase } = running;
+  const { id, isCommitted } = running;
   if (!mayOverwrite(deps.records, running, readChanges(deps, stack, id), command)) return;
-  const code = phase === 'removing' ? 'overrides.being-removed' : 'overrides.being-deployed';
+  const code = isCommitted ? 'overrides.being-removed' : 'overrides.being-deployed';
   throw new ShoalError('in-progress', msg(code, { stack, id }));
 }

@@ -2,7 +2,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
-import { cancelOperation, deleteStack, deployStack, saveSettings } from './core/stacks.ts';
+import { deleteStack, deployStack, saveSettings } from './core/stacks.ts';
 import { settingsRecords } from './records.ts';
 
 interface OnStack {
@@ -22,7 +22,7 @@ export const stackCommands = [
     decide: deployStack,
     event: ({ stack, isRollback }) => ({
       kind: 'stack.deploy',
-      message: msg(isRollback ? 'stacks.operation-rollback' : 'stacks.operation-deploy', { stack }),
+      message: msg(isRollback ? 'operation-kinds.stack-rollback' : 'operation-kinds.stack-deploy', { stack }),
       stack,
     }),
   }),
@@ -38,17 +38,7 @@ export const stackCommands = [
     decide: deleteStack,
     event: ({ stack, isExpiry }) => ({
       kind: 'stack.delete',
-      message: msg(isExpiry ? 'stacks.event-expired' : 'stacks.operation-remove', { stack }),
-      stack,
-    }),
-  }),
-  defineCommand('stack-operation.cancel', {
-    ...onStack,
-    action: 'stack-operation.cancel',
-    decide: cancelOperation,
-    event: ({ stack, operationId: id }) => ({
-      kind: 'operation.cancel',
-      message: msg('volumes.event-cancel', { id }),
+      message: msg(isExpiry ? 'stacks.event-expired' : 'operation-kinds.stack-remove', { stack }),
       stack,
     }),
   }),

@@ -4,69 +4,101 @@ import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import { isAwaitedRoute, keepsContainers } from '../../../protocol/route-ports.ts';
 import { isActive } from '../../../protocol/run-state.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
-import { pause } from '../../foundation/lib/pause.ts';
+import { failureOf } from '../../foundation/operations/steps.ts';
 import { routeIdOf } from '../../traffic/ingress/core/route-decisions.ts';
 import { lateMessage } from '../../workloads/apps/core/deploy/lifecycle.ts';
 import { readAppOperation } from '../../workloads/apps/core/operations.ts';
 import { appRecords, runRecords } from '../../workloads/apps/records.ts';
 import { HEALTHY_DEADLINE_MS } from '../../workloads/runtime/core/startup.ts';
 import type { AppChanges, ChangeSet, PinnedApp, RouteChoices } from './core/change-set.ts';
-import { isAwaited, isMet, retryDelayMs } from './core/dependencies.ts';
+import { isAwaited, isMet, mayTryAgain, RETRY_DELAYS_MS } from './core/dependencies.ts';
 import { firstStartOf } from './core/first-starts.ts';
 import { isProtected, readRoute } from './core/plan-routes.ts';
+import type { AppProgress } from './core/progress.ts';
+import { appOf, appsOf, progressOf } from './core/progress.ts';
 import { releaseCommandsBefore } from './core/release-command-order.ts';
-import { type Execution, failureOf } from './execution.ts';
+import { blamingApp } from './delete-parts.ts';
+import type { StacksDeps } from './deps.ts';
 import { jobFailure, withLastOutput } from './last-output.ts';
+import { NO_TIMEOUT, onStack, type StackStep } from './stack-step.ts';
 
-const EARLY_ROUTE_ATTEMPTS = 5;
+const summaries = {
+  create: 'stacks.app-created',
+  update: 'stacks.app-updated',
+  recreate: 'stacks.app-recreated',
+  unchanged: 'stacks.app-unchanged',
+} as const;
 
-/** Deploys one app once its dependencies are met. It stays waiting if one of them fails. @throws ShoalError its failure */
-export async function deployApp(
-  run: Execution,
+interface Attempt {
+  /** True if it has failed because a new app may only have started too early. */
+  isRepeated: boolean;
+}
+
+/** Returns the step that deploys one app. */
+export function deployAppStep(deps: StacksDeps, changes: ChangeSet, app: PinnedApp, planned: AppChanges) {
+  const attempt: Attempt = { isRepeated: false };
+  const work = (step: StackStep) => {
+    attempt.isRepeated = false;
+    return blamingApp(step, app.name, deployApp(step, changes, app, planned, attempt));
+  };
+  // The next attempt begins with a wait of its own.
+  return [`deploy ${app.name}`, onStack(deps, work), { retry: () => (attempt.isRepeated ? 0 : undefined) }] as const;
+}
+
+/** Deploys one app once its dependencies are met. It is skipped if one of them fails. @throws ShoalError its failure */
+async function deployApp(
+  step: StackStep,
   changes: ChangeSet,
   app: PinnedApp,
   planned: AppChanges,
+  attempt: Attempt,
 ): Promise<void> {
   const { name, spec } = app;
-  const { stack } = run;
-  const { clock } = run.deps;
-  if (run.step(name).state === 'waiting' && !(await awaitDependencies(run, changes, app))) return;
-  for (;;) {
-    const { state, attempts, change } = run.step(name);
-    // Recorded first, so that a revert also covers a deploy whose response was lost.
-    if (state === 'waiting') await run.updateStep(name, { state: 'running', attempts: attempts + 1 });
-    if (change === 'recreate') await run.perform(`recreate ${name}`, [{ kind: 'app.delete', stack, app: name }]);
-    await stopRuns(run, name, ({ id }) => planned.replacedRuns.includes(id));
-    const operationId = await run.send(`deploy ${name} ${run.step(name).attempts}`, { ...planned.deploy, spec });
-    if (operationId !== undefined) await run.updateStep(name, { operationId });
-    await addEarlyRoutes(run, planned);
-    const failure = await failureOf(run.succeeded(operationId, firstStartDeadline(run, app)));
-    if (failure === undefined) break;
-    const mayRetry = failure.code === 'container-exited' && spec.restartRules?.maxAttempts === undefined;
-    const delayMs = mayRetry ? retryDelayMs(run.step(name), run.operation.apps) : undefined;
-    if (delayMs === undefined) throw await withLastOutput(run, name, failure);
-    await run.updateStep(name, { state: 'waiting' }, msg('stacks.retrying'));
-    // The delay counts from when the other apps have started, however long their images take to pull.
-    await run.until(() =>
-      run.operation.apps.every((step) => step.state !== 'running' || step.change !== 'create' || step.attempts > 1),
-    );
-    const dueMs = clock.monotonicMs() + delayMs;
-    await run.until(() => clock.monotonicMs() >= dueMs);
+  const { stack, scope } = step;
+  const { change } = appOf(step.operation, name);
+  if (!scope.hasBegun && !(await awaitDependencies(step, changes, app))) {
+    scope.summary = { message: msg('stacks.not-started'), isSkipped: true };
+    return;
   }
-  await restartIfGivenUp(run, name);
+  if (scope.attempt > 1) await awaitOtherStarts(step);
+  // Recorded first, so that a revert also covers a deploy whose response was lost.
+  scope.begin();
+  if (change === 'recreate') await step.perform('recreate', [{ kind: 'app.delete', stack, app: name }]);
+  await stopRuns(step, name, ({ id }) => planned.replacedRuns.includes(id));
+  const operationId = await step.send('deploy', { ...planned.deploy, spec });
+  await addEarlyRoutes(step, planned);
+  const failure = await failureOf(scope.join(operationId, firstStartDeadline(step, app)));
+  step.signal.throwIfAborted();
+  const hasExited = failure?.code === 'container-exited' && spec.restartRules?.maxAttempts === undefined;
+  attempt.isRepeated = hasExited && mayTryAgain(appOf(step.operation, name), appsOf(step.operation));
+  if (failure !== undefined) throw attempt.isRepeated ? failure : await withLastOutput(step, name, failure);
+  if (change === 'unchanged') await restartIfGivenUp(step, name);
   await addRoutes(
-    run,
-    name,
+    step,
     planned.routes.filter((choices) => !lateRoutesOf(planned).includes(choices)),
   );
-  await checkPortsOfRunning(run, planned);
-  if (app.mode === 'job') await awaitJob(run, changes, name);
-  await run.updateStep(name, { state: 'done' });
+  await checkPortsOfRunning(step, planned, operationId);
+  if (app.mode === 'job') await awaitJob(step, changes, name, operationId);
+  if (change !== 'remove') scope.summary = { message: msg(summaries[change]) };
+}
+
+/** Delays another attempt. The delay counts from when the other apps have started, however long their images take to pull. */
+async function awaitOtherStarts(step: StackStep): Promise<void> {
+  const { scope, deps } = step;
+  let dueMs: number | undefined;
+  const isDue = () => {
+    const isStarting = ({ state, change, attempts }: AppProgress) =>
+      state === 'running' && change === 'create' && attempts === 1;
+    if (dueMs === undefined && !appsOf(step.operation).some(isStarting))
+      dueMs = deps.clock.monotonicMs() + (RETRY_DELAYS_MS[scope.attempt - 2] ?? 0);
+    return dueMs !== undefined && deps.clock.monotonicMs() >= dueMs;
+  };
+  await scope.wait(msg('stacks.retrying'), isDue, NO_TIMEOUT);
 }
 
 /** Returns a check that throws once this deploy has waited too long for a first start. The app's own operation goes on. */
 export function firstStartDeadline(
-  { deps, stack }: Pick<Execution, 'deps' | 'stack'>,
+  { deps, stack }: Pick<StackStep, 'deps' | 'stack'>,
   { name, rollout }: Pick<PinnedApp, 'name' | 'rollout'>,
 ): () => void {
   const { records, view, clock } = deps;
@@ -82,67 +114,61 @@ export function firstStartDeadline(
 }
 
 /** Starts an app again that had used up its restarts before this deploy, as `docker compose up` does. */
-async function restartIfGivenUp(run: Execution, app: string): Promise<void> {
-  const { stack, deps } = run;
+async function restartIfGivenUp(step: StackStep, app: string): Promise<void> {
+  const { stack, deps } = step;
   const [deployment] = deps.records.get(appRecords.key(stack, app))?.deployments ?? [];
-  if (deployment === undefined || run.step(app).change !== 'unchanged' || endedOf(deployment).failed.length === 0)
-    return;
-  await run.perform(`restart ${app}`, [{ kind: 'app.restart', stack, app, cluster: deployment.cluster }]);
+  if (deployment === undefined || endedOf(deployment).failed.length === 0) return;
+  await step.perform('restart', [{ kind: 'app.restart', stack, app, cluster: deployment.cluster }]);
 }
 
 /** @throws ShoalError if an app has kept its containers, and they do not listen on the port of a new or changed route */
-async function checkPortsOfRunning(run: Execution, { name: app, routes }: AppChanges): Promise<void> {
-  const { records, platform } = run.deps;
-  const operation = readAppOperation(records, run.step(app).operationId ?? '');
+async function checkPortsOfRunning(
+  step: StackStep,
+  { name: app, routes }: AppChanges,
+  operationId = '',
+): Promise<void> {
+  const { records, platform } = step.deps;
+  const operation = readAppOperation(records, operationId);
   if (operation === undefined || routes.length === 0 || !keepsContainers(operation)) return;
   const ids = routes.flat().map((put) => routeIdOf(records, put, put));
   const changed = platform.ingress
-    .routes({ stack: run.stack, app })
+    .routes({ stack: step.stack, app })
     .filter((route) => ids.includes(route.id) && isAwaitedRoute(route));
   const [closed] = (await platform.ingress.withPortWarnings(changed)).flatMap(({ portWarning }) => portWarning ?? []);
   if (closed !== undefined) throw new ShoalError('container-unhealthy', fromDetail(closed));
 }
 
 /** Stops the selected runs of a job, and waits until they have released their volumes and ports. */
-export async function stopRuns(run: Execution, app: string, isSelected: (job: Run) => boolean): Promise<void> {
-  const { stack, deps } = run;
+export async function stopRuns(step: StackStep, app: string, isSelected: (job: Run) => boolean): Promise<void> {
+  const { stack, deps } = step;
   const active = () =>
     deps.records.list(runRecords.prefix(stack, app)).filter(({ value }) => isActive(value) && isSelected(value));
   for (const { value } of active())
-    await run.send(`stop ${app} ${value.id}`, { kind: 'job.stop', stack, app, run: value.id });
-  await run.until(() => active().length === 0);
+    await step.send(`stop ${app} ${value.id}`, { kind: 'job.stop', stack, app, run: value.id });
+  await step.scope.wait(msg('stacks.waiting-for-runs', { name: app }), () => active().length === 0, NO_TIMEOUT);
 }
 
 /** Waits for an app's dependencies, and for the release commands that come before it. Returns false if that would never end. */
 async function awaitDependencies(
-  run: Execution,
-  { document, releaseCommands = [] }: ChangeSet,
+  step: StackStep,
+  { releaseCommands = [] }: ChangeSet,
   { name, dependsOn = [] }: PinnedApp,
 ): Promise<boolean> {
-  const jobsBefore = (app: string) =>
-    run.step(app).change === 'unchanged'
-      ? []
-      : releaseCommandsBefore(releaseCommands, app).map(({ deploy }) => deploy.app);
-  const unmet = () => [
-    ...dependsOn
-      .filter((each) => !isMet(each, run.step(each.app), run.deps.view.containersOf(run.stack, each.app)))
-      .map(({ app }) => app),
-    ...jobsBefore(name).filter((job) => run.step(job).state !== 'done'),
+  const { stack, deps } = step;
+  const { change } = appOf(step.operation, name);
+  const commands = change === 'unchanged' ? [] : releaseCommandsBefore(releaseCommands, name);
+  const unmet = (operation = step.operation) => [
+    ...dependsOn.flatMap((dependency) => {
+      const app = appOf(operation, dependency.app);
+      return isMet(dependency, app, deps.view.containersOf(stack, app.name)) ? [] : app;
+    }),
+    ...commands
+      .map(({ app, deploy }) => ({ name: deploy.app, ...progressOf(operation, `release-command ${app}`) }))
+      .filter(({ state }) => state !== 'done'),
   ];
-  const isBlocked = () => {
-    if (run.operation.problem === undefined) return false;
-    const needed = new Set(unmet());
-    for (const next of needed) {
-      const { state, releaseCommandOf } = run.step(next);
-      if (state === 'failed' || (state === 'waiting' && releaseCommandOf !== undefined)) return true;
-      if (state !== 'waiting') continue;
-      for (const job of jobsBefore(next)) needed.add(job);
-      for (const { app } of document.apps.find((each) => each.name === next)?.dependsOn ?? []) needed.add(app);
-    }
-    return false;
-  };
-  if (unmet().length > 0) await run.updateStep(name, {}, msg('stacks.waiting-for', { names: unmet() }));
-  await run.until(() => unmet().length === 0 || isBlocked());
+  const isBlocked = () => unmet().some(({ state }) => state === 'failed' || state === 'skipped');
+  const what = () => msg('stacks.waiting-for', { names: unmet().map(({ name }) => name) });
+  await step.scope.wait(what, () => unmet().length === 0 || isBlocked(), NO_TIMEOUT);
   return !isBlocked();
 }
 
@@ -159,28 +185,24 @@ export function lateRoutesOf({ routes }: AppChanges): readonly RouteChoices[] {
  * Adds the new routes for names that are passed through. A proxy orders its certificates as soon as it starts, and Traefik does not
  * try again, so the challenges must reach it before it is ready.
  */
-async function addEarlyRoutes(run: Execution, planned: AppChanges): Promise<void> {
-  const { records, clock } = run.deps;
+async function addEarlyRoutes(step: StackStep, planned: AppChanges): Promise<void> {
+  const { records } = step.deps;
   const puts = lateRoutesOf(planned).length > 0 ? [] : planned.routes.flatMap(([put]) => put ?? []);
   const names = puts.flatMap(({ protocol, host }) => (protocol === 'tls' ? host : []));
   for (const [index, put] of puts.entries()) {
     if (!names.includes(put.host) || readRoute(records, put) !== undefined) continue;
-    for (let attempt = 1; ; attempt++) {
-      const refusal = await failureOf(run.send(`early route ${planned.name} ${index}`, put));
-      if (refusal === undefined) break;
-      // The steward of the routes may not know a new app yet. Other refusals are reported when all routes are added.
-      if (refusal.code !== 'not-found' || attempt === EARLY_ROUTE_ATTEMPTS) return;
-      await pause(clock, 100 * attempt, run.signal);
-    }
+    // A refusal is reported when all routes are added.
+    if (await failureOf(step.send(`early route ${index}`, put))) return;
   }
 }
 
-export async function addRoutes(run: Execution, key: string, routes: readonly RouteChoices[]): Promise<void> {
+export async function addRoutes(step: StackStep, routes: readonly RouteChoices[]): Promise<void> {
   for (const [index, choices] of routes.entries()) {
     for (const [choice, put] of choices.entries()) {
-      const refusal = await failureOf(run.send(`route ${key} ${index} ${choice}`, put));
+      const mayBeRefused = put !== choices.at(-1);
+      const refusal = await failureOf(step.send(`route ${index} ${choice}`, put, { mayBeRefused }));
       if (refusal === undefined) break;
-      if (refusal.code !== 'conflict' || put === choices.at(-1)) throw refusal;
+      if (refusal.code !== 'conflict' || !mayBeRefused) throw refusal;
     }
   }
 }
@@ -189,21 +211,21 @@ export async function addRoutes(run: Execution, key: string, routes: readonly Ro
  * Waits for a job to complete if another app needs that. Otherwise it is enough that it is ready, because `restart: "no"` is
  * also used for servers.
  */
-async function awaitJob(run: Execution, { document }: ChangeSet, name: string): Promise<void> {
-  const { records, view } = run.deps;
-  const { runId = '' } = readAppOperation(records, run.step(name).operationId ?? '') ?? {};
-  const current = () => records.get(runRecords.key(run.stack, name, runId));
+async function awaitJob(step: StackStep, { document }: ChangeSet, name: string, operationId = ''): Promise<void> {
+  const { records, view } = step.deps;
+  const { runId = '' } = readAppOperation(records, operationId) ?? {};
+  const current = () => records.get(runRecords.key(step.stack, name, runId));
   const mustComplete = isAwaited(document.apps, name, 'completed');
-  if (mustComplete && run.step(name).change !== 'unchanged') await run.updateStep(name, {}, msg('stacks.awaiting-job'));
-  await run.until(() => {
+  const isOver = () => {
     const job = current();
     const isReady = view
-      .containersOf(run.stack, name)
+      .containersOf(step.stack, name)
       .some(({ ready, operationId }) => ready && operationId === job?.operationId);
-    if (job === undefined && records.get(appRecords.key(run.stack, name)) === undefined)
-      throw new ShoalError('not-found', msg('apps.app-not-found', { stack: run.stack, app: name }));
+    if (job === undefined && records.get(appRecords.key(step.stack, name)) === undefined)
+      throw new ShoalError('not-found', msg('apps.app-not-found', { stack: step.stack, app: name }));
     return job !== undefined && (!isActive(job) || (isReady && !mustComplete));
-  });
+  };
+  await step.scope.wait(() => (mustComplete ? msg('stacks.awaiting-job') : undefined), isOver, NO_TIMEOUT);
   const job = current();
-  if (job !== undefined && !isActive(job) && job.state !== 'succeeded') throw await jobFailure(run, job);
+  if (job !== undefined && !isActive(job) && job.state !== 'succeeded') throw await jobFailure(step, job);
 }

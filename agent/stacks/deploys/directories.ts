@@ -2,6 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { ComposeSource } from '../../../protocol/schemas/stacks/stack-source.ts';
 import { hashSeed, listingOf, packSeed, type SeedItem } from '../../../protocol/seed-archive.ts';
@@ -11,7 +12,6 @@ import type { PlanContext } from '../../workloads/apps/api.ts';
 import type { ChangeSet, PinnedDocument } from './core/change-set.ts';
 import { type Comparison, pendingUpdates } from './core/plan-directories.ts';
 import type { StacksDeps } from './deps.ts';
-import type { Execution } from './execution.ts';
 import type { DirectoryReader } from './source/plan-request.ts';
 
 /** Asks the hosts of a stack's volumes what the changes in its directories would do there. */
@@ -101,23 +101,25 @@ export async function importSeeds(
   return { ...document, volumes };
 }
 
-/** Deletes the stored versions of a volume's directory, except the latest ones. */
-export async function deleteOldSeeds(run: Execution, volume: string, keep: number): Promise<void> {
-  for (const { id: snapshot } of seedsOf(run.deps.records, run.stack, volume).slice(keep))
-    await run.deleteIfUnused(snapshot, { kind: 'snapshot.delete', stack: run.stack, snapshot });
-}
+/** Returns the commands that delete the stored versions of a volume's directory, except the latest ones. */
+export const oldSeedDeletionsOf = ({ records }: StacksDeps, stack: string, volume: string, keep: number): Command[] =>
+  seedsOf(records, stack, volume)
+    .slice(keep)
+    .map(({ id: snapshot }) => ({ kind: 'snapshot.delete', stack, snapshot }));
 
-/** Deletes the snapshots that neither a later deploy nor a rollback needs. */
-export async function deleteSeeds(run: Execution, { document: { volumes = [] }, setup }: ChangeSet): Promise<void> {
-  const { stack, deps } = run;
-  for (const { name, seed: { snapshot } = {} } of volumes) {
+/** Returns the commands that delete the snapshots which neither a later deploy nor a rollback needs. */
+export const seedDeletionsOf = (
+  deps: StacksDeps,
+  stack: string,
+  { document: { volumes = [] }, setup }: ChangeSet,
+  hasSucceeded: boolean,
+): Command[] =>
+  volumes.flatMap(({ name, seed: { snapshot } = {} }): Command[] => {
     // The host's record of the copy may arrive after the end of its operation.
     const isCopied =
       seedsOf(deps.records, stack, name).some(({ id }) => id === snapshot) ||
-      (run.operation.problem === undefined &&
+      (hasSucceeded &&
         setup.some((command) => command.kind === 'snapshot.restore' && command.seed && command.snapshot === snapshot));
-    if (snapshot !== undefined && !isCopied)
-      await run.deleteIfUnused(snapshot, { kind: 'snapshot.delete', stack, snapshot });
-    await deleteOldSeeds(run, name, limits.seedVersions);
-  }
-}
+    const old = oldSeedDeletionsOf(deps, stack, name, limits.seedVersions);
+    return snapshot === undefined || isCopied ? old : [{ kind: 'snapshot.delete', stack, snapshot }, ...old];
+  });

@@ -2,9 +2,17 @@ import type { RestoreSource } from '../../../protocol/schemas/stacks/stack-snaps
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { definePoint } from '../../foundation/lib/extensions.ts';
-import type { PinnedDocument } from './core/change-set.ts';
-import type { ForkSteps } from './fork-steps.ts';
+import type { ChangeSet, PinnedDocument } from './core/change-set.ts';
 import type { RestoreFiller } from './snapshots/restore-parts.ts';
+import type { StackStep } from './stack-step.ts';
+
+/** The steps of a stack's operations that only forks have. The later `forks` module provides them. Each can be repeated. */
+export interface ForkSteps {
+  /** Gives a new fork its secrets, data and databases. @throws ShoalError */
+  copyData(step: StackStep, changes: ChangeSet): Promise<void>;
+  /** Deletes everything in a fork. @throws ShoalError that says what is left */
+  remove(step: StackStep): Promise<void>;
+}
 
 export const forkSteps = definePoint<ForkSteps>({
   name: 'deploys.forkSteps',

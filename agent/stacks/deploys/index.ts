@@ -1,26 +1,33 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isStackOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck, commandPreparation } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
-import { operationPresenter } from '../../foundation/operations/extension-points.ts';
+import { operationKind } from '../../foundation/operations/extension-points.ts';
+import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
+import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { StacksApi } from './api.ts';
 import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
 import { checkReleaseCommandNotSkipped } from './check-release-command.ts';
 import { stackCommands } from './commands.ts';
+import type { StackKind } from './core/operation-types.ts';
+import { asStackRun, stackOperationType } from './core/operation-types.ts';
 import { othersOf } from './core/others.ts';
-import type { DeploysModuleDeps } from './deps.ts';
+import { operationActor } from './core/stack-actor.ts';
+import { isCurrent } from './core/stacks.ts';
+import { performDeploy, planDeploy } from './deploy-stack.ts';
+import type { DeploysModuleDeps, StacksDeps } from './deps.ts';
 import { diffRevision, diffStacks, listOverrides } from './overrides.ts';
-import { dependenciesOf, presentOperation, presentStack } from './present.ts';
+import { dependenciesOf, presentStack } from './present.ts';
 import { chunkRecords, settingsRecords } from './records.ts';
+import { performRemoval, planRemoval, retryRemoval } from './remove-stack.ts';
 import { stackRoutes } from './routes.ts';
 import { exportSource, settingsCommand } from './source/load-stack.ts';
 import { sourceRoutes } from './source/routes.ts';
 import { readableChanges } from './source/stored-source.ts';
-import { defineStackControllers } from './stack-controllers.ts';
+import { defineStackCleanup } from './stack-controllers.ts';
 import { StackPlanner } from './stack-planner.ts';
 
 export const deploysModule = {
@@ -32,7 +39,10 @@ export const deploysModule = {
     stackNotEdited: commandCheck('stack.deploy'),
     stackNotDeploying: commandPreparation,
     stackHasNoSavedSettings: stackEmptyCheck,
-    operationPresenter,
+    deploy: operationKind('stack-deploy'),
+    rollback: operationKind('stack-rollback'),
+    fork: operationKind('stack-fork'),
+    remove: operationKind('stack-remove'),
   },
 };
 
@@ -40,7 +50,7 @@ export const deploysModule = {
 export function createDeploysModule(base: DeploysModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const planner = new StackPlanner(deps);
-  defineStackControllers(deps);
+  defineStackCleanup(deps);
   const api: StacksApi = {
     stacks: {
       list: () => deps.records.list(stackRecords.prefix()).map(({ value }) => presentStack(deps, value)),
@@ -72,7 +82,27 @@ export function createDeploysModule(base: DeploysModuleDeps) {
       if (deps.records.get(settingsRecords.key(stack)) !== undefined)
         throw new ShoalError('conflict', msg('sources.stack-not-empty', { stack }));
     },
-    operationPresenter: (record) => (isStackOperation(record) ? presentOperation(deps, record) : undefined),
+    deploy: defineStackOperation(deps, planner, 'stack-deploy'),
+    rollback: defineStackOperation(deps, planner, 'stack-rollback'),
+    fork: defineStackOperation(deps, planner, 'stack-fork'),
+    remove: defineStackOperation(deps, planner, 'stack-remove'),
   };
   return { services: { dependenciesOfApp }, api, adds };
+}
+
+/** Defines one kind of operation on a stack. */
+function defineStackOperation(deps: StacksDeps, planner: StackPlanner, kind: StackKind): OperationKind {
+  const isRemoval = kind === 'stack-remove';
+  return defineOperation(stackOperationType(kind), {
+    stewardKey: ({ stack = '' }) => stackRecords.key(stack),
+    isReferenced: (view, record) => isCurrent(view, asStackRun(record)),
+    actor: (record) => operationActor(deps.records, asStackRun(record), deps.clock.nowMs()),
+    plan: ({ input }) => (isRemoval ? planRemoval(input) : planDeploy(input)),
+    run: (op) => (isRemoval ? performRemoval(deps, op) : performDeploy(deps, op)),
+    retry(record, context) {
+      const operation = asStackRun(record);
+      if (kind === 'stack-fork') throw new ShoalError('conflict', msg('forks.cannot-retry'));
+      return isRemoval ? retryRemoval(deps, operation) : planner.retryCommand(operation, context);
+    },
+  });
 }

@@ -2,7 +2,8 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { fromDetail, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
-import { type Execution, failureOf } from './execution.ts';
+import { failureOf } from '../../foundation/operations/steps.ts';
+import type { StackStep } from './stack-step.ts';
 
 const LOG_OPTIONS = { follow: false, tail: 20 };
 const OUTPUT_LENGTH = 2_000;
@@ -10,7 +11,7 @@ const OUTPUT_LENGTH = 2_000;
 type Logs = AsyncIterable<readonly LogEntry[]>;
 
 /** Returns the error of a failed job, with its last output. */
-export async function jobFailure({ deps, signal }: Execution, job: Run): Promise<ShoalError> {
+export async function jobFailure({ deps, signal }: StackStep, job: Run): Promise<ShoalError> {
   const reason = job.detail === undefined ? verbatim(job.state) : fromDetail({ ...job, detail: job.detail });
   const output = await readOutput(
     () => deps.platform.runLogs(job, LOG_OPTIONS, signal),
@@ -21,7 +22,7 @@ export async function jobFailure({ deps, signal }: Execution, job: Run): Promise
 
 /** Adds the last output of the container that a failure names. A rollout can give up before the host has reported that output. */
 export async function withLastOutput(
-  { deps: { platform }, stack, signal }: Pick<Execution, 'deps' | 'stack' | 'signal'>,
+  { deps: { platform }, stack, signal }: Pick<StackStep, 'deps' | 'stack' | 'signal'>,
   app: string,
   failure: ShoalError,
 ): Promise<ShoalError> {

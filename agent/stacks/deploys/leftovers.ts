@@ -4,18 +4,20 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { ChangeSet } from './core/change-set.ts';
 import { appsToKeep, firstStartOf, hasData } from './core/first-starts.ts';
 import { inventoryOf, volumesOf } from './core/inventory.ts';
-import type { Execution } from './execution.ts';
+import type { StackRun } from './core/operation-types.ts';
+import { appOf, appsOf } from './core/progress.ts';
+import type { StacksDeps } from './deps.ts';
 
-const startingApps = ({ deps: { records, view }, stack }: Execution, { apps }: ChangeSet): string[] =>
+const startingApps = ({ records, view }: StacksDeps, stack: string, { apps }: ChangeSet): string[] =>
   apps.flatMap(({ name }) => (firstStartOf(records, stack, name, view.containersOf(stack, name)) ? name : []));
 
 /** Returns the apps that a revert leaves as they are. A user who cancels a deploy wants all of it undone. */
-export function keptApps(run: Execution, changes: ChangeSet): ReadonlySet<string> {
-  const { problem, apps: steps } = run.operation;
+export function keptApps(deps: StacksDeps, operation: StackRun, changes: ChangeSet): ReadonlySet<string> {
+  const { problem, stack } = operation;
   const { apps } = changes.document;
   if (problem?.code === 'cancelled') return new Set();
-  const withData = apps.flatMap((app) => (hasData(run.deps.records, run.stack, app) ? app.name : []));
-  return appsToKeep(apps, steps, startingApps(run, changes), withData);
+  const withData = apps.flatMap((app) => (hasData(deps.records, stack, app) ? app.name : []));
+  return appsToKeep(apps, appsOf(operation), startingApps(deps, stack, changes), withData);
 }
 
 /** Checks whether a command changes a secret that only kept apps use. */
@@ -30,13 +32,14 @@ export function isOfKeptSecret({ document }: ChangeSet, kept: ReadonlySet<string
 
 /** Tells the user what a failed deploy leaves behind. */
 export function describeLeftovers(
-  run: Execution,
+  deps: StacksDeps,
+  operation: StackRun,
   changes: ChangeSet,
-  kept: ReadonlySet<string> = new Set(),
+  kept: readonly string[],
 ): Message[] {
-  const { stack, deps } = run;
-  const names = startingApps(run, changes);
-  const others = [...kept].filter((name) => !names.includes(name) && run.step(name).change !== 'unchanged');
+  const { stack } = operation;
+  const names = startingApps(deps, stack, changes);
+  const others = kept.filter((name) => !names.includes(name) && appOf(operation, name).change !== 'unchanged');
   const volumes = volumesOf(deps.records, stack, inventoryOf(deps.records, stack))
     .filter(({ name }) => !changes.existingVolumes.includes(name))
     .map(({ name }) => `${stack}/${name}`);

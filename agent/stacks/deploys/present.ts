@@ -1,24 +1,17 @@
 import { countFinished } from '../../../protocol/ended-replicas.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { namedFirst } from '../../../protocol/main-url.ts';
-import { fromDetail, type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
-import {
-  isAppOperation,
-  type Operation,
-  type StackOperation,
-  type StackOperationRecord,
-} from '../../../protocol/schemas/foundation/operation.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import type { DeployState, StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
 import { sleepStatusOf } from '../../../protocol/sleep.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
-import { isGone, isReachable } from '../../foundation/hosts/core/placed-container.ts';
+import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { routeRecords } from '../../traffic/ingress/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { modeOf } from '../../workloads/apps/core/modes.ts';
 import { deployStateOf, withoutDeploys } from '../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
-import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
 import { union } from './core/inventory.ts';
 import { otherAppsOf } from './core/others.ts';
 import { withGit } from './core/push-states.ts';
@@ -111,36 +104,4 @@ export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
     apps,
     hasSource: current?.sourceDigest !== undefined,
   });
-}
-
-/** Says what an app's operation is doing, if that can take long. */
-function activityOf(child: Operation, view: StacksDeps['view']): Message | undefined {
-  if (!isAppOperation(child)) return undefined;
-  const app = `${child.stack}/${child.app}`;
-  if (child.rollout?.phase === 'holding') return msg('stacks.holding', { app });
-  if (child.rollout?.phase === 'paused') return msg('stacks.paused', { app });
-  const unready = view
-    .containersOf(child.stack, child.app)
-    .filter((c) => c.version === child.version && !c.ready && !isGone(c));
-  const [reason] = unready.flatMap((c) => (c.phase === 'completed' ? [] : (c.reason ?? [])));
-  if (reason !== undefined) return fromDetail(reason);
-  if (unready.some(({ health }) => health === 'starting')) return msg('stacks.awaiting-health');
-  return child.steps.some(({ step }) => step === 'pulling') ? msg('apps.phase-pulling') : undefined;
-}
-
-export function presentOperation({ platform, view }: StacksDeps, record: StackOperationRecord): StackOperation {
-  const apps = record.apps.map((step) => {
-    const child = record.state === 'running' && step.operationId ? platform.operation(step.operationId) : undefined;
-    if (child?.state !== 'running') return step;
-    const activity = activityOf(child, view);
-    return { ...step, done: child.done, total: child.total, ...(activity && toDetail(activity, 1_024)) };
-  });
-  const steward = view.stewardOf(stackRecords.key(record.stack));
-  return {
-    ...record,
-    ...(steward && { steward }),
-    apps,
-    done: apps.filter(({ state }) => state === 'done').length,
-    total: apps.length,
-  };
 }

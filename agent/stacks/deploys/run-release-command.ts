@@ -1,100 +1,86 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { isActive } from '../../../protocol/run-state.ts';
-import type { AppStep } from '../../../protocol/schemas/foundation/operation.ts';
+import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
+import { failureOf } from '../../foundation/operations/steps.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { runsOf } from '../../workloads/apps/core/runs.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { HEALTHY_DEADLINE_MS } from '../../workloads/runtime/core/startup.ts';
 import type { ChangeSet, ReleaseCommandChanges } from './core/change-set.ts';
 import { isServing } from './core/dependencies.ts';
+import { appsOf, hasFailure, progressOf } from './core/progress.ts';
 import { RELEASE_COMMAND_LABEL } from './core/release-command-jobs.ts';
 import { stopRuns } from './deploy-app.ts';
-import { type Execution, failureOf } from './execution.ts';
+import type { StacksDeps } from './deps.ts';
 import { jobFailure } from './last-output.ts';
 import {
-  cancelSnapshot,
+  cancelDataOperations,
   runningRestoresOf,
   snapshotBeforeReleaseCommand,
   withSnapshotNote,
 } from './snapshots/release-command-snapshot.ts';
+import { NO_TIMEOUT, onStack, type StackStep } from './stack-step.ts';
 
-/** Adds a step to the operation for each release command, and for each job of one that the stack no longer has. */
-export async function addReleaseCommandSteps(
-  run: Execution,
-  { releaseCommands = [], staleJobs = [] }: ChangeSet,
-): Promise<void> {
-  const steps = [
-    ...releaseCommands.map(({ app, deploy }) => ({
-      name: deploy.app,
-      change: 'update' as const,
-      releaseCommandOf: app,
-    })),
-    ...staleJobs.map((name) => ({ name, change: 'remove' as const })),
-  ]
-    .filter(({ name }) => run.operation.apps.every((step) => step.name !== name))
-    .map((step): AppStep => ({ ...step, state: 'waiting', attempts: 0 }));
-  if (steps.length > 0) await run.update(({ apps }) => ({ apps: [...apps, ...steps] }));
+/** Returns the step that runs a release command. */
+export function releaseCommandStep(deps: StacksDeps, changes: ChangeSet, releaseCommand: ReleaseCommandChanges) {
+  const { app: name } = releaseCommand;
+  const work = async (step: StackStep) => {
+    const failure = await failureOf(runReleaseCommand(step, changes, releaseCommand));
+    if (failure === undefined) return;
+    step.signal.throwIfAborted();
+    throw new ShoalError(failure.code, msg('release-commands.failed', { name, reason: failure.codedMessage }));
+  };
+  return [`release-command ${name}`, onStack(deps, work)] as const;
 }
 
-/** Runs a release command when its turn comes. It stays waiting if the deploy fails before that. @throws ShoalError its failure */
-export async function runReleaseCommand(
-  run: Execution,
+/** Runs a release command when its turn comes. It is skipped if the deploy fails before that. @throws ShoalError its failure */
+async function runReleaseCommand(
+  step: StackStep,
   changes: ChangeSet,
   releaseCommand: ReleaseCommandChanges,
 ): Promise<void> {
+  const { scope, deps } = step;
   const { stack, app, spec } = releaseCommand.deploy;
-  if (run.step(app).state === 'waiting') {
-    await awaitTurn(run, changes, releaseCommand);
-    await snapshotBeforeReleaseCommand(run, changes, releaseCommand);
-    // In one write, because the apps stop waiting for a command that had not begun when the deploy failed.
-    await run.update(({ problem, apps }) => ({
-      apps: apps.map((step) =>
-        step.name === app && !problem
-          ? {
-              name: app,
-              change: step.change,
-              releaseCommandOf: releaseCommand.app,
-              state: 'running',
-              attempts: 1,
-              ...(step.snapshot && { snapshot: step.snapshot }),
-            }
-          : step,
-      ),
-    }));
+  if (!scope.hasBegun) {
+    await awaitTurn(step, changes, releaseCommand);
+    if (!hasFailure(step.operation)) await snapshotBeforeReleaseCommand(step, changes, releaseCommand);
+    if (hasFailure(step.operation)) {
+      scope.summary = { message: msg('stacks.not-started'), isSkipped: true };
+      return;
+    }
   }
-  if (run.step(app).state !== 'running') return;
-  const detail = withSnapshotNote(run, releaseCommand, msg('release-commands.logs', { job: `${stack}/${app}` }));
-  if (run.step(app).operationId === undefined) {
-    const labels = { [RELEASE_COMMAND_LABEL]: run.operation.id };
-    const operationId =
-      ownRun(run, app)?.operationId ??
-      (await run.send(`release command ${app}`, { ...releaseCommand.deploy, spec: { ...spec, labels } }));
-    if (operationId !== undefined) await run.updateStep(app, { operationId }, detail);
-  }
-  await run.until(() => {
-    const job = ownRun(run, app);
-    return job === undefined ? readApp(run.deps.records, stack, app) === undefined : !isActive(job);
-  });
-  const job = ownRun(run, app);
+  scope.begin();
+  const labels = { [RELEASE_COMMAND_LABEL]: step.operation.id };
+  const started = ownRun(step, app);
+  if (started === undefined) await step.send('job', { ...releaseCommand.deploy, spec: { ...spec, labels } });
+  else if (started.operationId !== undefined) scope.addChild(started.operationId);
+  const detail = withSnapshotNote(step, releaseCommand, msg('release-commands.logs', { job: `${stack}/${app}` }));
+  scope.progress({ status: detail });
+  const isOver = () => {
+    const job = ownRun(step, app);
+    return job === undefined ? readApp(deps.records, stack, app) === undefined : !isActive(job);
+  };
+  await scope.wait(() => undefined, isOver, NO_TIMEOUT);
+  const job = ownRun(step, app);
   if (job === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { stack, app }));
-  if (job.state !== 'succeeded') throw await releaseCommandFailure(run, releaseCommand, job);
-  await run.updateStep(app, { state: 'done' }, detail);
+  if (job.state !== 'succeeded') throw await releaseCommandFailure(step, releaseCommand, job);
+  scope.summary = { message: detail };
 }
 
-/** Stops the release command of a deploy that has failed or was cancelled. */
-export async function stopReleaseCommands(run: Execution, { releaseCommands = [] }: ChangeSet): Promise<void> {
-  for (const { app } of releaseCommands.map(({ deploy }) => deploy)) {
-    await cancelSnapshot(run, app);
-    if (run.step(app).state !== 'running') continue;
-    await failureOf(stopRuns(run, app, ({ id }) => id === ownRun(run, app)?.id));
-    await run.updateStep(app, { state: ownRun(run, app)?.state === 'succeeded' ? 'done' : 'failed' });
-  }
+/** Stops the release command of a deploy that has failed or was cancelled, or the snapshot before it. */
+export async function stopReleaseCommands(
+  step: StackStep,
+  releaseCommands: readonly ReleaseCommandChanges[],
+): Promise<void> {
+  await cancelDataOperations(step);
+  for (const { app } of releaseCommands.map(({ deploy }) => deploy))
+    await failureOf(stopRuns(step, app, ({ id }) => id === ownRun(step, app)?.id));
 }
 
 /** Returns the run that this operation has started, on this steward or an earlier one. */
-function ownRun({ deps: { records }, stack, operation }: Execution, name: string): Run | undefined {
+function ownRun({ deps: { records }, stack, operation }: StackStep, name: string): Run | undefined {
   const job = readApp(records, stack, name);
   return (
     job &&
@@ -105,23 +91,27 @@ function ownRun({ deps: { records }, stack, operation }: Execution, name: string
 }
 
 async function awaitTurn(
-  run: Execution,
+  step: StackStep,
   { releaseCommands = [], document }: ChangeSet,
   releaseCommand: ReleaseCommandChanges,
 ): Promise<void> {
-  const { records, view, clock, platform } = run.deps;
+  const { records, view, clock, platform } = step.deps;
   const { stack, app } = releaseCommand.deploy;
   const { dependsOn = [], rollout } = document.apps.find(({ name }) => name === releaseCommand.app) ?? {};
   const waitFor = async (pending: () => string[], deadlineMs = Number.POSITIVE_INFINITY) => {
     const dueMs = clock.monotonicMs() + deadlineMs;
-    const isOver = () => run.operation.problem !== undefined || pending().length === 0;
-    if (!isOver()) await run.updateStep(app, {}, msg('stacks.waiting-for', { names: pending() }));
-    await run.until(() => isOver() || clock.monotonicMs() >= dueMs);
+    const isOver = () => hasFailure(step.operation) || pending().length === 0;
+    const what = () => msg('stacks.waiting-for', { names: pending() });
+    await step.scope.wait(what, () => isOver() || clock.monotonicMs() >= dueMs, NO_TIMEOUT);
     if (!isOver())
       throw new ShoalError('container-unhealthy', msg('release-commands.unhealthy', { names: pending(), stack }));
   };
-  const earlier = releaseCommands.slice(0, releaseCommands.indexOf(releaseCommand)).map(({ deploy }) => deploy.app);
-  await waitFor(() => [...earlier, ...releaseCommand.needs].filter((name) => run.step(name).state !== 'done'));
+  const earlier = releaseCommands.slice(0, releaseCommands.indexOf(releaseCommand));
+  const isDone = (name: StepName) => progressOf(step.operation, name).state === 'done';
+  await waitFor(() => [
+    ...earlier.flatMap(({ app, deploy }) => (isDone(`release-command ${app}`) ? [] : deploy.app)),
+    ...releaseCommand.needs.filter((name) => !isDone(`deploy ${name}`)),
+  ]);
   // An earlier run may still be stopping, or a user has started one. The job's timeout ends it.
   await waitFor(() =>
     platform
@@ -130,7 +120,7 @@ async function awaitTurn(
       .map(({ id }) => id),
   );
   // A restore would replace what the command writes.
-  await waitFor(() => runningRestoresOf(run));
+  await waitFor(() => runningRestoresOf(step));
   const isHealthy = (name: string) => isServing(readApp(records, stack, name), view.containersOf(stack, name));
   await waitFor(
     () => dependsOn.flatMap(({ app }) => (isHealthy(app) ? [] : app)),
@@ -139,12 +129,12 @@ async function awaitTurn(
 }
 
 async function releaseCommandFailure(
-  run: Execution,
+  step: StackStep,
   { app, needs }: ReleaseCommandChanges,
   job: Run,
 ): Promise<ShoalError> {
-  const { code, codedMessage } = await jobFailure(run, job);
-  const names = run.operation.apps.flatMap(({ name, change, state }) =>
+  const { code, codedMessage } = await jobFailure(step, job);
+  const names = appsOf(step.operation).flatMap(({ name, change, state }) =>
     change === 'create' && state === 'waiting' && name !== app ? name : [],
   );
   const lines = [codedMessage];

@@ -1,29 +1,21 @@
-import { limits } from '../../../protocol/limits.ts';
-import { msg } from '../../../protocol/messages/message.ts';
-import type { StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { isStackOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import { isStackOperation } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { historyOf } from '../../foundation/catalog/core/record-kind.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Result, Watch } from '../../foundation/lib/controllers/controller.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
-import { endOrphanedOperations } from '../../foundation/operations/end-orphaned-operations.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { settleConflict } from './core/conflicts.ts';
-import { runningOperationOf, timeToLiveMs } from './core/stacks.ts';
+import { timeToLiveMs } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
-import { Execution, Interrupted } from './execution.ts';
-import { forkSteps } from './extension-points.ts';
-import { performPhase } from './phases.ts';
 import { chunkRecords } from './records.ts';
 
 const RETRY_MS = 1_000;
 
-/** Performs the operations of stacks, and removes those whose time to live has passed. The key is the name of a stack. */
-export function defineStackControllers(deps: StacksDeps): void {
-  const { controllers, runningOperations, hostChanges, catalog, records } = deps;
-  const executions = new Map<StackOperationRecord, Execution>();
+/** Settles conflicts over the records of stacks, and removes those whose time to live has passed. The key is the name of a stack. */
+export function defineStackCleanup(deps: StacksDeps): void {
+  const { controllers, runningOperations, catalog } = deps;
   const temporary = new RecordIndex(catalog, stackRecords.prefix(), ({ name, deploys }) =>
     deploys?.expiresAt ? [name] : [],
   );
@@ -37,52 +29,17 @@ export function defineStackControllers(deps: StacksDeps): void {
   const deletedContent = watchRecords(catalog, [chunkRecords], (key) =>
     catalog.record(key)?.deleted ? key.split('/').slice(1, 2) : [],
   );
-  const onSteward = { stewardKey: stackRecords.key, requires: ['synced', 'connected'], debounceMs: 10 } as const;
-  hostChanges.liveness.on(() => {
-    for (const [operation, execution] of executions) if (!mayPerform(deps, operation)) execution.interrupt();
-  });
-  // An execution's own writes must not cut short the pause before its retry.
-  const unlessExecuting = ({ id, stack }: StackOperationRecord) =>
-    executions.keys().some((each) => each.id === id) ? [] : [stack];
+  const operations = runningOperations.watch(isStackOperation, ({ stack, state, steps }) =>
+    state === 'running' && steps.length > 0 ? [] : [stack],
+  );
   controllers.define({
-    ...onSteward,
-    name: 'stack-operations',
-    watches: [stacks, runningOperations.watch(isStackOperation, unlessExecuting)],
-    keys: busy,
-    // A phase waits for its apps, which must not hold up other stacks.
-    concurrency: limits.stacks,
-    retry: { firstMs: RETRY_MS, maxMs: 5 * RETRY_MS },
-    async reconcile(name, signal) {
-      const operation = runningOperationOf(records, name);
-      if (operation === undefined) return;
-      if (!mayPerform(deps, operation)) return { requeueAfterMs: RETRY_MS };
-      const execution = new Execution(deps, operation, signal);
-      executions.set(operation, execution);
-      try {
-        await performPhase(execution, deps.extensions.one(forkSteps));
-        return { requeueAfterMs: 0 };
-      } catch (error) {
-        const cause = error instanceof Interrupted ? error.cause : error;
-        if (cause !== undefined) throw cause;
-        return { requeueAfterMs: RETRY_MS };
-      } finally {
-        executions.delete(operation);
-      }
-    },
-  });
-  controllers.define({
-    ...onSteward,
     name: 'stack-cleanup',
-    watches: [stacks, conflicts, deletedContent, runningOperations.watch(isStackOperation, unlessExecuting)],
+    stewardKey: stackRecords.key,
+    requires: ['synced', 'connected'],
+    debounceMs: 10,
+    watches: [stacks, conflicts, deletedContent, operations],
     keys: () => [...temporary.terms(), ...busy(), ...catalog.list(lost).map(({ value }) => value.name)],
     reconcile: (name, signal) => cleanUp(deps, name, signal),
-  });
-  endOrphanedOperations<StackOperationRecord>(deps, {
-    name: 'orphaned-stack-operations',
-    isOfKind: isStackOperation,
-    subjectKey: ({ stack }) => stackRecords.key(stack),
-    isReferenced: (view, { id, stack }) => deployStateOf(view, stack)?.operationId === id,
-    reason: msg('stacks.superseded'),
   });
 }
 

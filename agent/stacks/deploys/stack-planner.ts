@@ -5,6 +5,8 @@ import { isJob } from '../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
+import { withoutUndefined } from '../../../protocol/setting-reader.ts';
+import { failureOf } from '../../foundation/operations/steps.ts';
 import { encryptPlugin } from '../../storage/volumes/plugin-options.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
@@ -12,6 +14,7 @@ import { localContext, predictVerdict } from '../../workloads/apps/local-decisio
 import type { PinnedApp, PinnedDocument } from './core/change-set.ts';
 import { Draft, notice } from './core/draft.ts';
 import { inventoryOf } from './core/inventory.ts';
+import type { StackRun } from './core/operation-types.ts';
 import type { CopyInput } from './core/plan-apps.ts';
 import { choicesOf, wantedRoutes } from './core/plan-routes.ts';
 import { type PlannedStack, planStack } from './core/plan-stack.ts';
@@ -19,7 +22,6 @@ import { actingFor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { compareDirectories, importSeeds } from './directories.ts';
-import { failureOf } from './execution.ts';
 import { gitStackRecords } from './git-records.ts';
 import { reviewInputOf } from './overrides.ts';
 import { describeApp } from './present.ts';
@@ -28,7 +30,7 @@ import { checkNeeds, type NeedsInput } from './source/foreign-source.ts';
 import type { LoadedRequest, PlanRequest } from './source/plan-request.ts';
 import { readableSource, summaryOf, withoutFiles } from './source/stored-source.ts';
 import { encodeChanges, latestStackApps } from './stored-changes.ts';
-import { revisionToReset, revisionToRestore } from './stored-revisions.ts';
+import { attemptToRetry, revisionToReset, revisionToRestore } from './stored-revisions.ts';
 
 const ERRORS_LISTED_MAX = 20;
 
@@ -102,6 +104,11 @@ export class StackPlanner {
     options: Pick<StackRequest, 'healthyDeadlineMs' | 'acceptedRisks'> = {},
   ): Promise<Deploy> {
     return this.#command(this.#resolveRollback(stack, to, options), context);
+  }
+
+  /** Plans a failed deploy or rollback again. @throws ShoalError conflict, invalid-request */
+  async retryCommand(operation: StackRun, context: PlanContext): Promise<Deploy> {
+    return this.#command({ ...this.#stateOf(operation.stack), ...attemptToRetry(this.#deps, operation) }, context);
   }
 
   async planRollback(stack: string, to: number | undefined, context: PlanContext): Promise<StackPlan> {
@@ -178,9 +185,11 @@ export class StackPlanner {
       ({ name, seed, source }) => seed?.snapshot && source?.listing && planned.outdated.has(name),
     );
     if (skipped?.source) throw new ShoalError('conflict', msg('stacks.directory-raced', { path: skipped.source.path }));
+    const { prune, autoPorts, reset, rollback, healthyDeadlineMs, ttlMs, acceptedRisks } = request;
+    const options = withoutUndefined({ prune, autoPorts, reset, rollback, healthyDeadlineMs, ttlMs, acceptedRisks });
     return {
       ...command,
-      content: encodeChanges(this.#deps, stack, { ...changes, ...(source && { source }) }),
+      content: encodeChanges(this.#deps, stack, { ...changes, options, ...(source && { source }) }),
       apps: steps,
       inventory,
     };

@@ -5,8 +5,10 @@ import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { deployStateOf, noDeploysOf } from '../../workloads/apps/core/stacks.ts';
 import { declaredDocumentOf, type PinnedApp } from './core/change-set.ts';
+import type { StackRun } from './core/operation-types.ts';
 import { extraImagesOf } from './core/overrides/merge-app.ts';
 import type { StacksDeps } from './deps.ts';
+import { gitStackRecords } from './git-records.ts';
 import { deployedVersion } from './resolve-document.ts';
 import { readableSource, reportRestored, sourceAfterRollback } from './source/stored-source.ts';
 import { readChanges } from './stored-changes.ts';
@@ -66,4 +68,22 @@ export function revisionToReset(deps: StacksDeps, stack: string) {
   const { document, ...rest } = revisionToRestore(deps, stack, revisions.at(-1)?.number);
   const apps = document.apps.map((each) => withImagesOf(each, deployedVersion(deps, stack, each.name)));
   return { ...rest, source: readableSource(deps, stack), document: { ...document, apps } };
+}
+
+/** Reads what the retry of a stack's latest operation deploys. @throws ShoalError conflict */
+export function attemptToRetry(deps: StacksDeps, { id, kind, stack, input }: StackRun) {
+  const { operationId, isRemoved } = deployStateOf(deps.records, stack) ?? {};
+  const changes = operationId === id && !isRemoved && !input.copiesData ? readChanges(deps, stack, id) : undefined;
+  const isRollback = kind === 'stack-rollback';
+  // The directories that a failed deploy had uploaded are deleted, and a repository is deployed by its pushes.
+  const needsFiles =
+    changes?.document.volumes?.some(({ seed }) => seed?.snapshot) || deps.records.get(gitStackRecords.key(stack));
+  if (changes?.source === undefined || (needsFiles && !isRollback))
+    throw new ShoalError('conflict', msg('stacks.cannot-retry', { stack }));
+  return {
+    document: declaredDocumentOf(changes),
+    source: changes.source,
+    notices: [],
+    options: { ...changes.options, isRollback },
+  };
 }

@@ -4,7 +4,7 @@ import { extraNameIn } from '../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isStackOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import { isStackOperation } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import { StoredFile } from '../../../protocol/schemas/workloads/file.ts';
 import { sha256Of } from '../../../protocol/seed-archive.ts';

@@ -342,76 +342,6 @@ export const VolumeOperationRecord = Type.Object({
 });
 export type VolumeOperationRecord = Type.Static<typeof VolumeOperationRecord>;
 
-const StackOperationKind = Type.Union([
-  Type.Literal('stack-deploy'),
-  Type.Literal('stack-rollback'),
-  Type.Literal('stack-remove'),
-  Type.Literal('stack-fork'),
-]);
-
-/** `recreate`: the app is deleted first, because its mode or cluster changes. */
-export const AppChangeKind = Type.Union([
-  Type.Literal('create'),
-  Type.Literal('update'),
-  Type.Literal('recreate'),
-  Type.Literal('unchanged'),
-  Type.Literal('remove'),
-]);
-
-/** The progress of one app in a stack operation. */
-export const AppStep = Type.Object({
-  name: AppName,
-  change: AppChangeKind,
-  /** Present if the step is the release command of this app. `name` is then the command's job. */
-  releaseCommandOf: Type.Optional(AppName),
-  /** The stack snapshot that is taken before the release command. */
-  snapshot: Type.Optional(StackSnapshotId),
-  /** `waiting` for its dependencies or a retry. Once the operation has ended, it means that the app was not touched, or was left starting. */
-  state: Type.Union([
-    Type.Literal('waiting'),
-    Type.Literal('running'),
-    Type.Literal('done'),
-    Type.Literal('failed'),
-    Type.Literal('reverting'),
-    Type.Literal('reverted'),
-  ]),
-  /** The app's own operation. */
-  operationId: Type.Optional(OperationIdSchema),
-  attempts: Type.Integer({ minimum: 0 }),
-  /** What it is waiting for, or why it failed. */
-  detail: Type.Optional(Type.String({ maxLength: 1_024 })),
-  codedDetail,
-});
-export type AppStep = Type.Static<typeof AppStep>;
-
-/** An operation on a stack, which starts one operation per app. Its `problem` is set as soon as it begins to revert. */
-export const StackOperationRecord = Type.Object({
-  ...common,
-  kind: StackOperationKind,
-  stack: Name,
-  /** The role of `actor`, on whose behalf the apps are deployed. */
-  actorRole: Role,
-  phase: Type.Union([
-    Type.Literal('preparing'),
-    Type.Literal('deploying'),
-    Type.Literal('removing'),
-    Type.Literal('reverting'),
-    Type.Literal('copying'),
-  ]),
-  apps: Type.Array(AppStep),
-  /** Forks only: what the operation does before it deploys the apps, or after it has removed them. */
-  activity: Type.Optional(detailOf(512)),
-  /** A keyed hash of the request. */
-  digest: Type.Optional(Type.String({ maxLength: 64 })),
-  /** `stack-remove` only: the volumes that were created since this time are deleted too. */
-  volumesSince: Type.Optional(Timestamp),
-  /** Present if a removal includes what the stack's source did not create. Such apps and databases are among its `apps`. */
-  removesOthers: Type.Optional(Type.Object({ secrets: Type.Array(Type.String()), volumes: Type.Array(Type.String()) })),
-  /** Why the stack still exists after its removal, such as for its volumes. */
-  kept: Type.Optional(detailOf(512)),
-});
-export type StackOperationRecord = Type.Static<typeof StackOperationRecord>;
-
 const StackDataOperationKind = Type.Union([Type.Literal('snapshot-stack'), Type.Literal('restore-stack')]);
 
 /** An operation on the volumes of a stack as one. Hosts perform its `parts`, and the steward decides when all may go on. */
@@ -444,7 +374,6 @@ export const OperationRecord = Type.Union([
   AppOperationRecord,
   MoveOperationRecord,
   VolumeOperationRecord,
-  StackOperationRecord,
   SequentialRecord,
   BackupOperationRecord,
   StackDataOperationRecord,
@@ -465,13 +394,6 @@ type VolumeKind = Type.Static<typeof VolumeOperationKind>;
 export const isVolumeOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: VolumeKind }> => operation.kind.startsWith('volume-');
-
-type StackKind = Type.Static<typeof StackOperationKind>;
-
-/** Checks whether an operation deploys or removes a stack. */
-export const isStackOperation = <T extends Pick<OperationRecord, 'kind'>>(
-  operation: T,
-): operation is Extract<T, { kind: StackKind }> => operation.kind.startsWith('stack-');
 
 /** Checks whether an operation is a function of named steps, and not the work of a controller. */
 export const isSequential = <T extends Pick<OperationRecord, 'kind'>>(
@@ -499,15 +421,14 @@ export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
 ): operation is Exclude<
   T,
   {
-    kind: MoveKind | VolumeKind | StackKind | StackDataKind | SequentialKind | BackupOperationKind;
+    kind: MoveKind | VolumeKind | StackDataKind | SequentialKind | BackupOperationKind;
   }
 > =>
   !isMoveOperation(operation) &&
   !isVolumeOperation(operation) &&
   !isSequential(operation) &&
   !isBackupOperation(operation) &&
-  !isStackDataOperation(operation) &&
-  !isStackOperation(operation);
+  !isStackDataOperation(operation);
 
 /** The fields that the API adds to every operation record. */
 const apiFields = {
@@ -558,23 +479,6 @@ export const MoveOperation = Type.Object(
 );
 export type MoveOperation = Type.Static<typeof MoveOperation>;
 
-export const StackOperation = Type.Object(
-  {
-    ...StackOperationRecord.properties,
-    ...apiFields,
-    /** `done` and `total` count the steps of the app's own operation while it runs. */
-    apps: Type.Array(
-      Type.Object({
-        ...AppStep.properties,
-        done: Type.Optional(Type.Integer()),
-        total: Type.Optional(Type.Integer()),
-      }),
-    ),
-  },
-  { $id: 'StackOperation' },
-);
-export type StackOperation = Type.Static<typeof StackOperation>;
-
 export const SequentialOperation = Type.Object(
   { ...sequential, ...apiFields, ...progressFields },
   { $id: 'SequentialOperation' },
@@ -598,7 +502,6 @@ export const Operation = Type.Union(
     AppOperation,
     MoveOperation,
     VolumeOperation,
-    StackOperation,
     SequentialOperation,
     BackupOperation,
     StackDataOperation,

@@ -1,12 +1,12 @@
 import Type from 'typebox';
 import { ForkOrigin } from '../data/fork-origin.ts';
 import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
-import { AppChangeKind } from '../foundation/operation.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { AppMode } from '../workloads/app.ts';
 import { DeployState, hash, SourceSummary, StackInventory, stackFields } from '../workloads/stack.ts';
 import { GitSummary, PushIdSchema } from './git-stack.ts';
 import { StackDocument, StackNotice } from './stack-document.ts';
+import { AppChange, AppChangeKind } from './stack-operation.ts';
 import { deployOptions } from './stack-options.ts';
 import { acceptedRisks, StackOverrides, StackReview } from './stack-review.ts';
 import { ComposeSource, Promotion } from './stack-source.ts';
@@ -143,7 +143,7 @@ export const stackDeployFields = {
   content: Type.String(),
   /** Identifies the request, so that a repeated one joins the running operation. */
   digest: Type.String({ maxLength: 64 }),
-  apps: Type.Array(Type.Object({ name: AppName, change: AppChangeKind })),
+  apps: Type.Array(AppChange),
   inventory: StackInventory,
   /** The stack's latest operation when the changes were planned. */
   basedOn: Type.Optional(OperationIdSchema),
@@ -165,5 +165,4 @@ export const stackCommands = [
     others: Type.Optional(OthersChoice),
     isExpiry: Type.Optional(Type.Boolean()),
   }),
-  command('stack-operation.cancel', { stack: Name, operationId: OperationIdSchema }),
 ] as const;

@@ -7,7 +7,8 @@ import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { AppStep, StackOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import type { StepRecord } from '../../../protocol/schemas/foundation/operation-step.ts';
 import { brokenRules, editorText, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 import { fillRows } from '../../framework/rows.ts';
@@ -30,20 +31,28 @@ let url: string;
 let page: Page;
 let errors: string[];
 
-function report(web: AppStep['state'], change: Partial<StackOperationRecord> = {}): void {
-  const value: StackOperationRecord = {
+function report(web: StepRecord['state'], change: Partial<SequentialRecord> = {}): void {
+  const since = new Date().toISOString();
+  const value: SequentialRecord = {
     id: stackOperationId,
     kind: 'stack-deploy',
     state: 'running',
-    createdAt: new Date().toISOString(),
+    createdAt: since,
     actor: 'admin',
     actorRole: 'admin',
     acceptedBy: mesh.hostId,
     stack: 'shop',
-    phase: 'deploying',
-    apps: [
-      { name: 'db', change: 'unchanged', state: 'done', attempts: 0 },
-      { name: 'web', change: 'update', state: web, attempts: 1 },
+    title: { detail: 'deploy of stack shop' },
+    subject: { type: 'stack' },
+    input: {
+      apps: [
+        { name: 'db', change: 'unchanged' },
+        { name: 'web', change: 'update' },
+      ],
+    },
+    steps: [
+      { path: ['deploy db'], state: 'done', since, detail: 'unchanged' },
+      { path: ['deploy web'], state: web, since },
     ],
     ...change,
   };
@@ -123,7 +132,7 @@ it('deploys a Compose file only after a current plan without errors, and shows t
   expect(await button('Deploy').isDisabled()).toBe(true);
   await button('Show plan').click();
   await button('Deploy').click();
-  await page.getByRole('row', { name: 'web update in progress' }).waitFor();
+  await page.getByText('Deploy web').waitFor();
   expect(deploy.mock.lastCall?.[1]).toEqual({
     compose: {
       files: { 'shop.yml': compose, 'conf/web.conf': 'listen 80;', 'compose.override.yaml': '{}' },
@@ -285,7 +294,12 @@ it('creates a stack without a source, shows its app, edits its settings, and lis
   await dialog.getByRole('listitem').filter({ hasText: 'App demo/web' }).waitFor();
   expect(await dialog.getByLabel('Keep these').count()).toBe(0);
   await expectAccessible('the removal of a stack without a source');
-  report('done', { kind: 'stack-remove', stack: 'demo', state: 'succeeded', kept: { detail: 'It has a volume.' } });
+  report('done', {
+    kind: 'stack-remove',
+    stack: 'demo',
+    state: 'succeeded',
+    notes: [{ detail: 'The stack still exists. It has a volume.' }],
+  });
   expect(await removeStack('demo')).toEqual({ kind: 'stack.delete', stack: 'demo', volumes: false, others: 'remove' });
   await page.getByText('The stack still exists. It has a volume.').waitFor();
   report('done', { state: 'succeeded' });

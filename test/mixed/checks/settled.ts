@@ -1,6 +1,7 @@
 import { parse } from 'yaml';
 import { canonicalJson } from '../../../agent/foundation/lib/core/canonical-json.ts';
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
+import { isStackOperation } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { type Client, kindOf } from '../client.ts';
 import type { Doubt, Run } from '../run.ts';
 import { appOf, DATABASE, isCrashing, isTemporary } from '../test-app.ts';
@@ -107,7 +108,11 @@ export async function statedReleases(client: Client, stack: string): Promise<Rea
 
 async function hasPruned(client: Client, operation: string | undefined, app: string): Promise<boolean> {
   const found = operation === undefined ? undefined : await client.get('getOperation', { params: { operation } });
-  return found?.kind === 'stack-deploy' && found.apps.some(({ name, change }) => name === app && change === 'remove');
+  return (
+    found?.kind === 'stack-deploy' &&
+    isStackOperation(found) &&
+    found.input.apps.some(({ name, change }) => name === app && change === 'remove')
+  );
 }
 
 /**

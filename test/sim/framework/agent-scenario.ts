@@ -117,5 +117,5 @@ export const drain = (mesh: MemoryMesh, via: number, number: number, deadlineMs?
 export async function keptBy(mesh: MemoryMesh, via: number, stack: string): Promise<string | undefined> {
   const operation = await mesh.finished(via, await begin(mesh, via, { kind: 'stack.delete', stack, others: 'keep' }));
   if (operation.problem !== undefined) throw new Error(operation.problem.detail);
-  return 'kept' in operation ? operation.kept?.detail : undefined;
+  return operation.warnings?.[0]?.detail;
 }

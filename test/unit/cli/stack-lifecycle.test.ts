@@ -33,7 +33,17 @@ const mixed = {
     { kind: 'volume', name: 'uploads' },
   ],
 };
-const removed = { id: 'op_1', kind: 'stack-remove', stack: 'shop', state: 'succeeded', done: 0, total: 0, apps: [] };
+const removed = {
+  id: 'op_1',
+  kind: 'stack-remove',
+  stack: 'shop',
+  state: 'succeeded',
+  done: 0,
+  total: 0,
+  title: { detail: 'removal of stack shop' },
+  subject: { type: 'stack' },
+  steps: [],
+};
 
 let api: FakeApi;
 beforeEach(async () => {
@@ -98,10 +108,13 @@ describe('stack rm', () => {
   });
 
   test('says why the stack stays', async () => {
-    expect((await run('stack rm shop --yes')).stderr).not.toContain('stays');
-    api.json('GET /v1/operations/op_1', { ...removed, kept: { detail: 'Stack "shop" still has 1 volume: uploads.' } });
+    expect((await run('stack rm shop --yes')).stderr).not.toContain('still exists');
+    api.json('GET /v1/operations/op_1', {
+      ...removed,
+      warnings: [{ detail: 'The stack still exists. It has 1 volume.' }],
+    });
     const { stderr } = await run('stack rm shop --yes');
-    expect(stderr).toContain('the stack stays in shoal stack ls: Stack "shop" still has 1 volume: uploads.');
+    expect(stderr).toContain('The stack still exists. It has 1 volume.');
     expect(stderr).toContain('shoal stack rm shop --volumes');
   });
 });

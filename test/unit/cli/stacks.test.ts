@@ -24,7 +24,9 @@ const operation = (state: string, step: object) => ({
   state,
   done: 0,
   total: 1,
-  apps: [{ name: 'web', change: 'create', ...step }],
+  title: { detail: 'deploy of stack shop' },
+  subject: { type: 'stack' },
+  steps: [{ name: 'deploy web', title: { detail: 'Deploy web' }, depth: 0, ...step }],
 });
 
 let api: FakeApi;
@@ -34,8 +36,8 @@ beforeEach(async () => {
   api = await FakeApi.start();
   api.json(PLAN, plan).json(DEPLOY, {}, 202, accepted).json(`GET ${PATH}`, stack);
   api.operation('op_1', [
-    operation('running', { state: 'running', done: 1, total: 2 }),
-    operation('succeeded', { state: 'done' }),
+    operation('running', { state: 'running' }),
+    operation('succeeded', { state: 'done', detail: 'created' }),
   ]);
   write('compose.yaml', 'name: shop\nservices: { web: { image: nginx } }');
 });
@@ -56,7 +58,9 @@ const bodies = (route: string) => api.asked(route).map(({ body }) => body);
 test.each([false, true])('up prints the plan, the progress and the URLs (terminal: %s)', async (isTty) => {
   const { exitCode, stdout } = await compose('up --prune --no-rollback --auto-ports --ttl 8h', isTty);
   expect(exitCode).toBe(0);
-  expect(stdout).toMatch(/web +create +2 +nginx.*web +creating 1\/2.*web +created.*web +http:\/\/10.0.0.1\//s);
+  expect(stdout).toMatch(
+    /web +create +2 +nginx.*Deploy web: running.*Deploy web: done, created.*web +http:\/\/10.0.0.1\//s,
+  );
   expect(bodies(DEPLOY)).toMatchObject([{ prune: true, rollback: false, autoPorts: true, ttlMs: 28_800_000 }]);
 });
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { historyOf } from '../../../console/screens/stacks/deploys/deploys/history-of.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
-import type { StackOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Push } from '../../../protocol/schemas/stacks/git-stack.ts';
 
 const at = (minute: number) => new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString();
@@ -25,7 +25,7 @@ it('lists each deploy once, newest first, with what its push, operation and revi
     { id: 'rollback', createdAt: at(40), finishedAt: at(42) },
     { id: 'pushed', createdAt: at(23), finishedAt: at(24) },
     { id: 'of a removed stack', createdAt: at(5) },
-  ] as StackOperation[];
+  ] as Operation[];
   const rows = historyOf({ revisions, createdAt: at(10) }, pushes, operations);
   expect(
     rows.map((row) => [row.key, row.revision?.number, row.origin?.subject, row.durationMs, row.isCurrent]),

@@ -166,7 +166,6 @@ export const sampleCommands: readonly AnyCommand[] = [
   },
   { kind: 'stack.save', stack: 'shop', id: '', encrypted: '' },
   { kind: 'stack.delete', stack: 'shop' },
-  { kind: 'stack-operation.cancel', stack: 'shop', operationId },
   { kind: 'team.put', team: 'red' },
   { kind: 'team.delete', team: 'red' },
   { kind: 'membership.answer', team: 'red', user: 'ann', isAccepted: true },

@@ -11,7 +11,6 @@ import type { Session } from '../../session.ts';
 import { fetchLinks } from '../../stack/fetch-links.ts';
 import { installedTemplateOf } from '../../stack/fetch-template.ts';
 import { keptDatabaseLines } from '../../view/database-links.ts';
-import { printableLine } from '../../view/format.ts';
 import { mentionKeptSnapshots } from './stack-snapshots.ts';
 
 interface RemoveFlags extends ConfirmFlags, DetachFlag {
@@ -50,9 +49,9 @@ async function removeStack(session: Session, flags: RemoveFlags, args: readonly 
   await mentionKeptSnapshots(session, stack);
   if (response.operationId === undefined || found?.fork) return;
   const operation = await api.call('getOperation', { params: { operation: response.operationId } });
-  const kept = 'kept' in operation ? operation.kept : undefined;
-  if (kept) session.info(`the stack stays in shoal stack ls: ${printableLine(kept.detail)}`);
-  if (!volumes && (kept || flags.detach))
+  // The only warning of a removal says why the stack still exists.
+  const isKept = operation.warnings !== undefined;
+  if (!volumes && (isKept || flags.detach))
     session.info(
       `its stored variables are deleted, and any volumes are kept; to delete those: shoal stack rm ${stack} --volumes${sourceOnly ? ' --source-only' : ''}`,
     );

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { type Drill, drillLimits } from '../../../../protocol/schemas/data/drill.ts';
-import { isStackOperation, type StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isStackOperation } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
@@ -9,9 +9,11 @@ import { outsidePauseRecord } from '../../../foundation/hosts/records.ts';
 import type { Result } from '../../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import { isTransient } from '../../../foundation/operations/journal.ts';
+import type { StackRun } from '../../../stacks/deploys/core/operation-types.ts';
+import { appsOf } from '../../../stacks/deploys/core/progress.ts';
 import { DRILL_ACTOR_ID } from '../../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
-import { transient } from '../../../stacks/deploys/execution.ts';
 import { deployStateOf, forkOf } from '../../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { HEALTHY_DEADLINE_MS } from '../../../workloads/runtime/core/startup.ts';
@@ -82,8 +84,8 @@ async function removeCopies({ records, runner }: StackBackupsDeps, stack: string
     .filter(({ value: { fork } }) => active?.phase !== 'restoring' || fork?.drill !== active.number);
   const context = { actor: { id: DRILL_ACTOR_ID, role: 'admin' }, isAutomatic: true, signal } as const;
   for (const stack of copies.map(({ value }) => value.name)) {
-    const { kind, phase } = runningOperationOf(records, stack) ?? {};
-    if (forkOf(records, stack)?.drill === undefined || kind === 'stack-remove' || phase === 'reverting') continue;
+    const { kind, problem } = runningOperationOf(records, stack) ?? {};
+    if (forkOf(records, stack)?.drill === undefined || kind === 'stack-remove' || problem !== undefined) continue;
     await runner.run({ kind: 'stack.delete', stack, volumes: true }, context);
   }
   return copies.length > 0;
@@ -123,8 +125,7 @@ async function advance(deps: StackBackupsDeps, drill: Drill, isRemoving: boolean
     const refusal = await startFork(deps, drill, signal);
     if (refusal !== undefined) await end('failed', refusal);
   } catch (error) {
-    if (!(error instanceof ShoalError) || signal.aborted || (transient.has(error.code) && ageMs < RETRIED_MS))
-      throw error;
+    if (!(error instanceof ShoalError) || signal.aborted || (isTransient(error) && ageMs < RETRIED_MS)) throw error;
     await end('failed', msg('drills.not-started', { reason: error.codedMessage }));
   }
 }
@@ -164,8 +165,9 @@ async function startFork(deps: StackBackupsDeps, drill: Drill, signal: AbortSign
   return undefined;
 }
 
-function resultOf({ view, clock }: StackBackupsDeps, drill: Drill, operation: StackOperationRecord): Drill {
-  const { problem, apps, state, finishedAt = '' } = operation;
+function resultOf({ view, clock }: StackBackupsDeps, drill: Drill, operation: StackRun): Drill {
+  const { problem, state, finishedAt = '' } = operation;
+  const apps = appsOf(operation);
   const nowMs = clock.nowMs();
   // A user has cancelled the operation, or removed the copy.
   if (state === 'cancelled') return withResult(drill, 'cancelled', nowMs);

@@ -5,10 +5,11 @@ import { backupLimits } from '../../../../protocol/schemas/data/offsite-backup.t
 import {
   type BackupOperationRecord,
   isBackupOperation,
-  isStackOperation,
   type OperationRecord,
 } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isStackOperation } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
+import { isCopying } from '../../../stacks/deploys/core/progress.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { drillsOf } from '../drills/core/history.ts';
 import { backupRecordsOf, indexWrites, unindexWrites, withPages } from './core/backup-index.ts';
@@ -96,8 +97,8 @@ const isRestore = (operation: OperationRecord): operation is OperationRecord => 
 /** Returns why nothing may be deleted now. restic's lock covers only one step of a restore, and the other side of a partition has its own steward. */
 export function whyNotPrune({ view, records, runningOperations }: OffsiteDeps): ShoalError | undefined {
   if (!view.conditions().majority) return new ShoalError('in-progress', msg('offsite.no-majority'));
-  // A fork, a drill and the restore of a removed stack read images and volumes in several steps of one phase.
-  const copying = runningOperations.list(isStackOperation).filter(({ phase }) => phase === 'copying');
+  // A fork, a drill and the restore of a removed stack read images and volumes with several commands of one step.
+  const copying = runningOperations.list(isStackOperation).filter(isCopying);
   const [restore] = [...copying, ...runningOperations.list(isRestore)];
   if (restore !== undefined) return new ShoalError('in-progress', msg('offsite.busy', { id: restore.id }));
   // A drill reads its backup before it has an operation.

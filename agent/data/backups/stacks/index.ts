@@ -30,9 +30,8 @@ const commands = [
     stewardKey: ({ stack }) => stackRecords.key(stack),
     references: ({ stack }) => [stackRecords.key(stack)],
     decide: (command, view, context) =>
-      deployStack({ ...command, kind: 'stack.deploy', isRollback: false }, view, context, {
-        kind: 'stack-deploy',
-        phase: 'copying',
+      deployStack({ ...command, kind: 'stack.deploy', isRollback: false }, view, context, 'stack-deploy', {
+        copiesData: true,
       }),
     event: ({ stack }) => ({
       kind: 'stack.restore',

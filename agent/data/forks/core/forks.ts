@@ -81,11 +81,10 @@ export function startFork(command: CommandOf<'stack.fork'>, view: CatalogView, c
   const { kind: _, origin, team, ...fields } = command;
   const { stack, digest } = fields;
   const deploy = (on: CatalogView) =>
-    deployStack({ ...fields, kind: 'stack.deploy', isRollback: false }, on, context, {
-      kind: 'stack-fork',
-      phase: 'copying',
+    deployStack({ ...fields, kind: 'stack.deploy', isRollback: false }, on, context, 'stack-fork', {
+      copiesData: true,
     });
-  if (runningOperationOf(view, stack)?.digest === digest) return deploy(view);
+  if (runningOperationOf(view, stack)?.input.digest === digest) return deploy(view);
   // The source of a stored stack may no longer exist.
   if (
     ownerOf(view, 'stack', stack) !== team ||

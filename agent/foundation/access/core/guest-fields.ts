@@ -15,12 +15,12 @@ const names = `acceptedBy actor additionalApps address app appUid auctioneer aut
   repository resolvedImage revokedGrants role secrets service services snapshot stack steward subdomain tag team toHostName toImage
   tokenSecret uid updatedBy version volume volumes withheldSecrets zone operationIds`;
 
-const groups = `active activity additionalDeploys affinity alerts apps approval attempts auth autoscale awaitedMachines baseImages builds
+const groups = `active additionalDeploys affinity alerts apps approval attempts auth autoscale awaitedMachines baseImages builds
   bulkUpgrade certificateWarning changes constraints cookie cron decisions deliveries deploy deployments draft drills endpoints
   endpointWarning errors extraImages extraPlatforms extras failing failures fallback files fork forwardAuth git head header homes images
-  initContainers items kept keptVolumes lastCrash macvlan maintenance members metrics networks nfs notes notices offers oldCopies onHostLoss
+  initContainers items keptVolumes lastCrash macvlan maintenance members metrics networks nfs notes notices offers oldCopies onHostLoss
   others overrides owner partOf parts paths paused placed plugin policies policy pollProblem ports portWarning preview probation problem
-  problems push pushes recipe records refusals remedy removesOthers reset reusedFrom reverting revision revisions roles rollout schedule
+  problems push pushes recipe records refusals remedy reset reusedFrom reverting revision revisions roles rollout schedule
   schedules scratch settings sidecars skipped slowest source spec spread standby stats steps targets template traffic users variables
   versionIds versions warnings writable children waiting`;
 
@@ -29,7 +29,7 @@ const details = `$.adopt $.allowList $.changedFiles $.command $.confinedTo $.des
   breakerStatuses changes.path composeFiles context copyHeaders dataSince day deny dockerfile earlierCrashes envFiles expression
   extraImages.* extraPlatforms.* failing.path $.files.path homes.* macvlan.gateway macvlan.range macvlan.subnet metrics.path
   nextCursor nfs.server pointer publicKey pullRequestUrl records.value repositoryDockerfile result.digest secrets.env since slowest.path
-  subject template.digest timeZone title unsetEnv url urls versionIds.* volumesSince
+  subject template.digest timeZone title unsetEnv url urls versionIds.*
   lostAfter push.options pushes.options silencedUntil`;
 
 /** Options of a container that have a fixed notation, without room for other text. */

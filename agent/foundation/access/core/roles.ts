@@ -68,7 +68,6 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'stack.delete',
     'stack.fork',
     'fork.set-limits',
-    'stack-operation.cancel',
     'stack-forge.set',
     'previews.set',
     'previews.refresh',

@@ -1,6 +1,7 @@
 import type { Event } from '../../../../protocol/schemas/foundation/event.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StepRecord } from '../../../../protocol/schemas/foundation/operation-step.ts';
+import { isStackOperation } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
 
 export interface Incident {
@@ -63,11 +64,9 @@ const isReportedPart = ({ state, path: [name = ''], operationIds }: StepRecord):
 function kindOf(operation: OperationRecord): string | undefined {
   // A run and an app in a stack operation report their own failures.
   if (operation.problem?.code === 'superseded' || 'runId' in operation) return undefined;
-  if (
-    'apps' in operation &&
-    operation.apps.some(({ state, operationId }) => state === 'failed' && operationId !== undefined)
-  )
-    return undefined;
+  const hasFailedChild = ({ state, hasBegun, operationIds }: StepRecord) =>
+    state === 'failed' && hasBegun && operationIds;
+  if (isStackOperation(operation) && operation.steps.some(hasFailedChild)) return undefined;
   if (operation.kind === 'push') return operation.steps.some(isReportedPart) ? undefined : 'deploy.failed';
   if (operation.kind === 'snapshot-stack' || (operation.kind === 'volume-snapshot' && !operation.parentId))
     return 'snapshot.failed';

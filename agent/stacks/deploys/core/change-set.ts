@@ -1,5 +1,6 @@
 import type { StackSource } from '../../../../protocol/compose/source/stack-source.ts';
 import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { ForkChanges } from './fork-changes.ts';
@@ -91,6 +92,11 @@ export interface ChangeSet {
   readonly baselines: readonly Baseline[];
   /** The digests of `editableStateOf` when the deploy was planned. */
   readonly plannedOn?: Readonly<Record<string, string>>;
+  /** The options of its request, with which a retry plans it again. */
+  readonly options?: Pick<
+    StackRequest,
+    'prune' | 'autoPorts' | 'reset' | 'rollback' | 'healthyDeadlineMs' | 'ttlMs' | 'acceptedRisks'
+  >;
   readonly rollsBack: boolean;
   /** Run before and after the apps are reverted. */
   readonly undoFirst: readonly Command[];

@@ -1,12 +1,13 @@
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { routeIdOf } from '../../../traffic/ingress/core/route-decisions.ts';
 import type { ChangeSet } from './change-set.ts';
 import { union } from './inventory.ts';
+import type { StackRun } from './operation-types.ts';
 import { readLiveApp } from './overrides/app-fields.ts';
 import { filterFields } from './overrides/fields.ts';
 import { currentSecret } from './plan-objects.ts';
+import { appOf, hasEnded, removedAppsOf } from './progress.ts';
 
 /** Returns a digest of what users can edit, by the name of the app or secret. The autoscaler's changes do not affect it. */
 export function editableStateOf(
@@ -75,37 +76,30 @@ const givenOf = (settings: object, parent: string): string[] =>
   Object.entries(settings).flatMap(([name, value]) => (value === undefined ? [] : `${parent}/${name}/`));
 
 /** Lists the commands that a running deploy may still send, including those that undo it after a failure. */
-function pendingCommands({ stack, phase, apps: steps }: StackOperationRecord, changes: ChangeSet): Command[] {
-  const stepOf = (app: string) => steps.find(({ name }) => name === app);
-  const deletionOf = (app: string): Command => ({ kind: 'app.delete', stack, app });
-  const removals = steps.flatMap(({ name, change }) => (change === 'remove' ? deletionOf(name) : []));
-  if (phase === 'removing') return removals;
-  const undo = [
-    ...changes.undoFirst,
-    ...changes.apps.flatMap(({ name, undo }) => (stepOf(name)?.state === 'reverted' ? [] : undo)),
-    ...changes.undoLast,
-  ];
-  if (phase === 'reverting') return undo;
+function pendingCommands(operation: StackRun, changes: ChangeSet): Command[] {
+  const deletionOf = (app: string): Command => ({ kind: 'app.delete', stack: operation.stack, app });
+  const removals = removedAppsOf(operation, changes).map(deletionOf);
+  if (operation.isCommitted) return removals;
+  const isReverted = (app: string) =>
+    hasEnded(operation, 'revert-apps') || hasEnded(operation, 'revert-apps', `revert ${app}`);
+  const undo = changes.rollsBack
+    ? [
+        ...changes.undoFirst,
+        ...changes.apps.flatMap(({ name, undo }) => (isReverted(name) ? [] : undo)),
+        ...changes.undoLast,
+      ]
+    : [];
+  if (operation.problem !== undefined) return undo;
   const ofApps = changes.apps.flatMap(({ name, deploy, routes }): Command[] => {
-    const { state, change } = stepOf(name) ?? {};
+    const { state, change } = appOf(operation, name);
     const own = change === 'recreate' ? deletionOf(name) : deploy;
     return [...(state === 'done' || state === 'failed' ? [] : [own]), ...routes.flat()];
   });
-  return [
-    ...(phase === 'preparing' || phase === 'copying' ? changes.setup : []),
-    ...ofApps,
-    ...removals,
-    ...(changes.rollsBack ? undo : []),
-  ];
+  return [...(hasEnded(operation, 'prepare-stack') ? [] : changes.setup), ...ofApps, ...removals, ...undo];
 }
 
 /** Checks whether a running deploy could overwrite an edit. */
-export function mayOverwrite(
-  view: CatalogView,
-  operation: StackOperationRecord,
-  changes: ChangeSet,
-  edit: Command,
-): boolean {
+export function mayOverwrite(view: CatalogView, operation: StackRun, changes: ChangeSet, edit: Command): boolean {
   const edited = targetsOf(view, edit);
   return pendingCommands(operation, changes)
     .flatMap((command) => targetsOf(view, command))

@@ -5,7 +5,8 @@ import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { chunkRecords } from '../records.ts';
 import { remainingOf } from './inventory.ts';
-import { deployStateWrite, ifRunning, superseding } from './stacks.ts';
+import { superseding } from './operation-types.ts';
+import { deployStateWrite, ifRunning } from './stacks.ts';
 
 /** Checks whether the change set of a state's latest operation or revision is stored. */
 const hasContent = (view: CatalogView, stack: string, state: DeployState | undefined): boolean =>

@@ -1,11 +1,11 @@
 import { countFinished } from '../../../../protocol/ended-replicas.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
-import type { AppStep } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StackApp, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { isReachable, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import { notice } from './draft.ts';
+import type { AppProgress } from './progress.ts';
 
 type Dependency = NonNullable<StackApp['dependsOn']>[number];
 
@@ -44,14 +44,14 @@ export const isAwaited = (apps: readonly StackApp[], name: string, condition: De
  */
 export function isMet(
   { condition }: Dependency,
-  step: AppStep | undefined,
+  step: AppProgress | undefined,
   containers: readonly ContainerState[],
 ): boolean {
   if (step?.state === 'done') return true;
   if (condition !== 'started' || step?.state !== 'running') return false;
   return containers.some(
     (c) =>
-      c.operationId === step.operationId &&
+      step.operationIds.some((id) => id === c.operationId) &&
       c.phase === 'running' &&
       (step.change === 'create' || c.ready || c.health !== 'none'),
   );
@@ -67,12 +67,10 @@ export const isServing = (
     containers.some((c) => c.appUid === app.uid && c.ready && isReachable(c)));
 
 /** Docker Compose restarts a container until its database is up, and many files rely on that in place of a health check. */
-const RETRY_DELAYS_MS = [3_000, 10_000, 20_000];
+export const RETRY_DELAYS_MS = [3_000, 10_000, 20_000];
 
-/** Returns how long to wait before a new app whose containers exited is deployed again, or undefined if it has failed. */
-export function retryDelayMs(step: AppStep, steps: readonly AppStep[]): number | undefined {
-  const areOthersNew = steps.some(
-    ({ name, change, attempts }) => name !== step.name && change === 'create' && attempts > 0,
-  );
-  return step.change === 'create' && areOthersNew ? RETRY_DELAYS_MS[step.attempts - 1] : undefined;
-}
+/** Checks whether an app whose containers exited is deployed again. */
+export const mayTryAgain = ({ name, change, attempts }: AppProgress, apps: readonly AppProgress[]): boolean =>
+  change === 'create' &&
+  attempts <= RETRY_DELAYS_MS.length &&
+  apps.some((other) => other.name !== name && other.change === 'create' && other.attempts > 0);

@@ -1,12 +1,12 @@
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
-import type { AppStep } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { firstStarts, type Reported } from '../../../workloads/apps/core/deploy/lifecycle.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import type { AppProgress } from './progress.ts';
 
 /** Returns a container of an app that is still in its first start, if there is one. */
 export function firstStartOf(
@@ -34,7 +34,7 @@ export const hasData = (view: CatalogView, stack: string, { name, spec, dataPath
  */
 export function appsToKeep(
   apps: readonly StackApp[],
-  steps: readonly AppStep[],
+  steps: readonly AppProgress[],
   starting: readonly string[],
   withData: readonly string[],
 ): ReadonlySet<string> {

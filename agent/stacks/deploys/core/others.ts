@@ -31,7 +31,7 @@ const databasesOf = (view: CatalogView, stack: string): string[] =>
   view.list(databaseRecords.prefix(stack)).map(({ value }) => value.name);
 
 /** Lists the apps and the databases of a stack that its source did not create. */
-export const otherWorkloadsOf = (view: CatalogView, stack: string): string[] => [
+const otherWorkloadsOf = (view: CatalogView, stack: string): string[] => [
   ...otherAppsOf(view, stack),
   ...databasesOf(view, stack),
 ];

@@ -1,7 +1,8 @@
 import { mapExtras } from '../../../../protocol/extra-containers.ts';
 import { isActive } from '../../../../protocol/run-state.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import { type AppStep, isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isAppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { AppChange } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
@@ -23,7 +24,7 @@ import type { Draft } from './draft.ts';
 export interface DraftedApp {
   readonly definition: PinnedApp;
   readonly deploy: Omit<Deploy, 'spec'>;
-  readonly change: AppStep['change'];
+  readonly change: AppChange['change'];
   readonly app: App;
   readonly deployment: Deployment;
   readonly version: Version;

@@ -6,8 +6,8 @@ import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
-import type { AppStep } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
+import type { AppChange } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import type { StackReview } from '../../../../protocol/schemas/stacks/stack-review.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
@@ -62,7 +62,7 @@ export interface PlanInput
 export interface PlannedStack {
   readonly changes: ChangeSet;
   readonly review: Required<StackReview>;
-  readonly steps: Pick<AppStep, 'name' | 'change'>[];
+  readonly steps: AppChange[];
   /** Everything that the stack has, or may have once the deploy has begun. */
   readonly inventory: StackInventory;
   readonly seeds: string[];
@@ -150,6 +150,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     ...apps.map(({ app: { name }, change }) => ({
       name,
       change: change === 'unchanged' && isUpdated(name) ? ('update' as const) : change,
+      ...(changes.releaseCommands?.some(({ app }) => app === name) && { hasReleaseCommand: true }),
     })),
     ...pruned.map((name) => ({ name, change: 'remove' as const })),
   ];

@@ -1,4 +1,3 @@
-import type { StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import { may, ownerOf } from '../../../foundation/access/core/access.ts';
 import { teamPushActor } from '../../../foundation/access/core/push-actors.ts';
 import { tokenActor } from '../../../foundation/access/core/token-actor.ts';
@@ -6,6 +5,7 @@ import { findUser, userActor } from '../../../foundation/access/core/users.ts';
 import { accessTokenRecords } from '../../../foundation/access/records.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import type { StackRun } from './operation-types.ts';
 
 /** Drills act for the team of their stack. No user or robot can have this name. */
 export const DRILL_ACTOR_ID = 'shoal:drill';
@@ -20,11 +20,7 @@ export function actingFor(view: CatalogView, stack: string, actor: Actor): Actor
  * Returns the actor of an operation's next command. Unless a mesh admin started it, that is a developer of the stack's team, for
  * as long as its user or robot still may deploy there. Signing out does not stop an operation.
  */
-export function operationActor(
-  view: CatalogView,
-  { stack, actor: id, actorRole }: StackOperationRecord,
-  nowMs: number,
-): Actor {
+export function operationActor(view: CatalogView, { stack, actor: id, actorRole }: StackRun, nowMs: number): Actor {
   if (actorRole === 'admin') return actingFor(view, stack, { id, role: 'admin' });
   const team = ownerOf(view, 'stack', stack);
   if (team !== undefined && id === teamPushActor(team).id) return teamPushActor(team);

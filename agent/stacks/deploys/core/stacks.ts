@@ -1,7 +1,8 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { isStackOperation, type StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { StackPart } from '../../../../protocol/schemas/stacks/stack.ts';
+import { isStackOperation, type StackInput } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import type { DeployState } from '../../../../protocol/schemas/workloads/stack.ts';
 import {
   accept,
@@ -13,14 +14,7 @@ import {
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
-import {
-  beginOperation,
-  endOperation,
-  operationWrite,
-  readOperation,
-  requestCancel,
-  supersedeOperation,
-} from '../../../foundation/operations/core/lifecycle.ts';
+import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import {
   deployStateOf,
   forkOf,
@@ -34,19 +28,22 @@ import { stackRecords } from '../../../workloads/apps/records.ts';
 import { gitStackRecords } from '../git-records.ts';
 import { chunkRecords, settingsRecords } from '../records.ts';
 import { inventoryOf, remainingOf, union } from './inventory.ts';
-import { othersOf, otherWorkloadsOf, refuseOthers } from './others.ts';
+import type { StackKind, StackRun } from './operation-types.ts';
+import { asStackRun, startOnStack } from './operation-types.ts';
+import { othersOf, refuseOthers } from './others.ts';
 import { generatedKeyOf, startPush } from './push-states.ts';
 import { releaseCommandJobsOf } from './release-command-jobs.ts';
 
 const CHUNK_LENGTH = limits.recordBytes / 2;
-const EPOCH = timestamp({ nowMs: 0 });
+/** The `volumesSince` of a removal that deletes all volumes. */
+export const EPOCH = timestamp({ nowMs: 0 });
 
 /** Returns the operation that is running on a stack's source. */
-export const runningOperationOf = (view: CatalogView, stack: string): StackOperationRecord | undefined =>
+export const runningOperationOf = (view: CatalogView, stack: string): StackRun | undefined =>
   ifRunning(view, deployStateOf(view, stack));
 
 /** Returns the latest operation of a deploy state, if it is running. */
-export function ifRunning(view: CatalogView, state: DeployState | undefined): StackOperationRecord | undefined {
+export function ifRunning(view: CatalogView, state: DeployState | undefined): StackRun | undefined {
   const operation = state && view.get(operationRecords.key(state.operationId));
   return operation?.state === 'running' && isStackOperation(operation) ? operation : undefined;
 }
@@ -57,20 +54,7 @@ export function deployStateWrite(view: CatalogView, stack: string, deploys: Depl
   return { key: stackRecords.key(stack), value: markChanged({ ...record, deploys }, 'deploysMs', nowMs) };
 }
 
-function newOperation(
-  fields: Pick<StackOperationRecord, 'kind' | 'stack' | 'phase' | 'digest' | 'volumesSince' | 'removesOthers'>,
-  steps: CommandOf<'stack.deploy'>['apps'],
-  context: DecideContext,
-): StackOperationRecord {
-  return {
-    ...fields,
-    ...beginOperation(context),
-    actorRole: context.actor.role,
-    apps: steps.map((step) => ({ ...step, state: 'waiting', attempts: 0 })),
-  };
-}
-
-const accepted = (operation: StackOperationRecord, writes: readonly Write[]): Verdict => ({
+const accepted = (operation: StackRun, writes: readonly Write[]): Verdict => ({
   ok: true,
   writes,
   body: operation,
@@ -83,23 +67,23 @@ export function deployStack(
   command: CommandOf<'stack.deploy'>,
   view: CatalogView,
   context: DecideContext,
-  start: Pick<StackOperationRecord, 'kind' | 'phase'> = {
-    kind: command.isRollback ? 'stack-rollback' : 'stack-deploy',
-    phase: 'preparing',
-  },
+  kind: StackKind = command.isRollback ? 'stack-rollback' : 'stack-deploy',
+  options: Pick<StackInput, 'copiesData'> = {},
 ): Verdict {
   const { stack, digest, content, inventory, ttlMs, source } = command;
   const refused = refuseNewStack(view, stack);
   if (refused !== undefined) return refused;
   const before = deployStateOf(view, stack);
   const running = runningOperationOf(view, stack);
-  if (running?.digest === digest && command.pushId === undefined) return accepted(running, []);
+  if (running?.input.digest === digest && command.pushId === undefined) return accepted(running, []);
   if (running !== undefined) return refuse('in-progress', msg('stacks.in-progress', { stack, id: running.id }));
   const savedId = view.get(settingsRecords.key(stack))?.id ?? '';
   const lacksSettings = (source?.settingsId ?? savedId) !== savedId;
   if (before?.operationId !== command.basedOn || content === '' || lacksSettings)
     return refuse('conflict', msg('stacks.changed', { stack }));
-  const operation = newOperation({ ...start, stack, digest }, command.apps, context);
+  const started = startOnStack(kind, stack, { apps: command.apps, digest, ...options }, view, context);
+  if (!started.ok) return started;
+  const operation = asStackRun(started.operation);
   const pushed = command.pushId === undefined ? [] : startPush(view, command.pushId, operation);
   if ('ok' in pushed) return pushed;
   const expiresAt =
@@ -126,7 +110,7 @@ export function deployStack(
     ...chunks,
     ...pushed,
     deployStateWrite(view, stack, deployState, context.nowMs),
-    operationWrite(operation),
+    ...started.writes,
   ]);
 }
 
@@ -154,36 +138,31 @@ export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogVie
   if (refused !== undefined) return refused;
   const volumesSince = forkOf(view, stack) ? EPOCH : isExpiry ? before?.temporarySince : volumes ? EPOCH : undefined;
   // The removal deletes only what exists now, because that is what its user has seen.
-  const others = (kind: 'secret' | 'volume') =>
+  const others = (kind: StackPart['kind']) =>
     othersOf(view, stack).flatMap((part) => (part.kind === kind ? part.name : []));
   const removesOthers = command.others === 'remove' && {
+    databases: others('database'),
     secrets: others('secret'),
     volumes: volumes ? others('volume') : [],
   };
   const running = runningOperationOf(view, stack);
   if (
     running?.kind === 'stack-remove' &&
-    running.volumesSince === volumesSince &&
-    (running.removesOthers !== undefined) === (command.others === 'remove')
+    running.input.volumesSince === volumesSince &&
+    (running.input.removesOthers !== undefined) === (command.others === 'remove')
   )
     return accepted(running, []);
   const own = inventoryOf(view, stack);
-  const apps = [
-    ...own.apps,
-    ...releaseCommandJobsOf(view, stack, own),
-    ...(removesOthers ? otherWorkloadsOf(view, stack) : []),
-  ];
-  const operation = newOperation(
-    {
-      kind: 'stack-remove',
-      stack,
-      phase: 'removing',
-      ...(volumesSince && { volumesSince }),
-      ...(removesOthers && { removesOthers }),
-    },
-    apps.map((name) => ({ name, change: 'remove' as const })),
-    context,
-  );
+  const apps = [...own.apps, ...releaseCommandJobsOf(view, stack, own), ...(removesOthers ? others('app') : [])];
+  const input = {
+    apps: apps.map((name) => ({ name, change: 'remove' as const })),
+    ...(forkOf(view, stack) && { removesFork: true }),
+    ...(volumesSince && { volumesSince }),
+    ...(removesOthers && { removesOthers }),
+  };
+  const started = startOnStack('stack-remove', stack, input, view, context);
+  if (!started.ok) return started;
+  const operation = asStackRun(started.operation);
   const {
     expiresAt: _expiry,
     nextSource: _source,
@@ -204,29 +183,21 @@ export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogVie
       },
       context.nowMs,
     ),
-    operationWrite(operation),
-    ...(running ? [superseding(running, context.nowMs)] : []),
+    ...started.writes,
     ...(saved ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
     ...(git ? [{ key: gitStackRecords.key(stack), value: undefined }] : []),
   ]);
 }
 
-/** Returns the write that ends an operation because another one on its stack has replaced it. */
-export const superseding = (running: StackOperationRecord, nowMs: number): Write =>
-  supersedeOperation(running, msg('stacks.superseded'), nowMs);
-
 /** Returns the time until a stack expires, or NaN if it never does. Steps of the clock since its last operation do not count. */
 export const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: (start: string) => number): number =>
   Date.parse(stack.expiresAt ?? '') - nowSinceMs((readOperation(view, stack.operationId) ?? stack).createdAt);
 
-export function cancelOperation(
-  { stack, operationId: id }: CommandOf<'stack-operation.cancel'>,
-  view: CatalogView,
-): Verdict {
-  const running = runningOperationOf(view, stack);
-  if (running?.id !== id || running.phase === 'removing')
-    return refuse('conflict', msg('stacks.cannot-cancel', { id }));
-  return requestCancel(running, stackRecords.key(stack));
+/** Checks whether its stack refers to an operation, and whether the change set of a deploy is here. */
+export function isCurrent(view: CatalogView, { id, kind, stack }: StackRun): boolean {
+  if (deployStateOf(view, stack)?.operationId !== id) return false;
+  const chunkAt = (index: number) => view.get(chunkRecords.key(stack, id, index));
+  return kind === 'stack-remove' || Array.from({ length: chunkAt(0)?.count ?? 1 }).every((_, index) => chunkAt(index));
 }
 
 /** Records which source the next deploy starts from. */
@@ -244,18 +215,17 @@ function withSourceAfter(
   };
 }
 
-/**
- * Returns the writes that end an operation: its result, the stack's new revision, and the deletion of unneeded change sets.
- *
- * @param revertedTo the stack's earlier apps, if a failure was fully undone
- * @param isEmpty true if nothing is left in the stack, so that its record can go */
-export function finishWrites(
-  view: CatalogView,
-  operation: StackOperationRecord,
-  { revertedTo, isEmpty }: { readonly revertedTo?: string[] | undefined; readonly isEmpty?: boolean | undefined },
-  nowMs: number,
-): Write[] {
-  const { id: operationId, kind, problem, stack, createdAt, actor: createdBy } = operation;
+/** What the end of an operation means for its stack. */
+interface Outcome {
+  /** The stack's earlier apps, if a failure was fully undone. */
+  readonly revertedTo?: string[] | undefined;
+  /** True if nothing is left in the stack, so that its record can go. */
+  readonly isEmpty: boolean;
+}
+
+/** Returns the writes that go with the end of an operation: the stack's new revision, and the deletion of unneeded change sets. */
+export function finishWrites(view: CatalogView, operation: StackRun, { revertedTo, isEmpty }: Outcome): Write[] {
+  const { id: operationId, kind, problem, stack, createdAt, actor: createdBy, input, steps } = operation;
   const record = readStack(view, stack);
   const deployState = record?.deploys;
   if (record === undefined || deployState === undefined) return [];
@@ -269,7 +239,8 @@ export function finishWrites(
     last === undefined ||
     deployState.isIncomplete === true ||
     (sourceDigest !== undefined && sourceDigest !== deployState.sourceDigest) ||
-    operation.apps.some(({ change }) => change !== 'unchanged');
+    input.apps.some(({ change, hasReleaseCommand }) => change !== 'unchanged' || hasReleaseCommand) ||
+    steps.some(({ path }) => path[0]?.startsWith('delete-app '));
   const added =
     problem === undefined && isNew
       ? [{ number: (last?.number ?? 0) + 1, operationId, createdAt, createdBy, ...(commit && { commit }) }]
@@ -278,7 +249,7 @@ export function finishWrites(
   const isIncomplete =
     !isRemoved && (revertedTo === undefined ? problem !== undefined : deployState.isIncomplete === true);
   const hasData =
-    inventory.volumes.length > 0 || (Object.keys(inventory.pins).length > 0 && operation.volumesSince !== EPOCH);
+    inventory.volumes.length > 0 || (Object.keys(inventory.pins).length > 0 && input.volumesSince !== EPOCH);
   const isGone = isRemoved && (kind === 'stack-remove' || !hasData);
   const isAttempt =
     problem !== undefined && sourceDigest !== undefined && (revertedTo === undefined || last === undefined);
@@ -296,7 +267,6 @@ export function finishWrites(
   const remaining = isEmpty ? undefined : rest;
   return [
     { key: stackRecords.key(stack), value: isRemoved && !hasData ? remaining : { ...rest, deploys: next } },
-    operationWrite(endOperation(operation, problem, nowMs)),
     ...(isApplied ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
     ...unneeded.map(({ key }) => ({ key, value: undefined })),
   ];

@@ -1,9 +1,16 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import type { OperationId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
-import { isStackDataOperation, type StackOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import { operationIdOf, stackSnapshotIdOf } from '../../../storage/snapshots/core/members.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import { isStackDataOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { failureOf } from '../../../foundation/operations/steps.ts';
+import { stackSnapshotIdOf } from '../../../storage/snapshots/core/members.ts';
 import type { ChangeSet, ReleaseCommandChanges } from '../core/change-set.ts';
-import { type Execution, failureOf } from '../execution.ts';
+import type { StackRun } from '../core/operation-types.ts';
+import { progressOf } from '../core/progress.ts';
+import { EPOCH } from '../core/stacks.ts';
+import { NO_TIMEOUT, type StackStep } from '../stack-step.ts';
 import { stackDataOf } from './core/stack-data.ts';
 import { stackSnapshotsOf } from './core/stack-snapshots.ts';
 import { readStackDataOperation } from './core/start-operations.ts';
@@ -12,101 +19,110 @@ import { readStackDataOperation } from './core/start-operations.ts';
 const BUSY_MS = 30 * 60_000;
 
 /**
- * Snapshots the stack if its release command asks for that. The step is `waiting` meanwhile, and the command starts only once it is
- * `running`, so a new steward never takes a snapshot of what the command has written.
+ * Snapshots the stack if its release command asks for that. The command starts only once the step has recorded that it has
+ * begun, so a new steward never takes a snapshot of what the command has written.
  *
  * @throws ShoalError the reason why there is no snapshot
  */
 export async function snapshotBeforeReleaseCommand(
-  run: Execution,
+  step: StackStep,
   changes: ChangeSet,
   releaseCommand: ReleaseCommandChanges,
 ): Promise<void> {
-  if (releaseCommand.snapshotsKept === undefined || run.operation.problem !== undefined) return;
-  const failure = await failureOf(take(run, changes, releaseCommand, releaseCommand.snapshotsKept));
+  if (releaseCommand.snapshotsKept === undefined) return;
+  const failure = await failureOf(take(step, changes, releaseCommand, releaseCommand.snapshotsKept));
   if (failure === undefined) return;
-  if (run.operation.cancelRequested) throw failure;
+  step.signal.throwIfAborted();
   const code = failure.code === 'cancelled' ? 'conflict' : failure.code;
   throw new ShoalError(code, msg('release-commands.snapshot-failed', { reason: failure.codedMessage }));
 }
 
 async function take(
-  run: Execution,
+  step: StackStep,
   { existingVolumes }: ChangeSet,
-  { app: owner, deploy }: ReleaseCommandChanges,
+  { app }: ReleaseCommandChanges,
   keep: number,
 ): Promise<void> {
-  const { stack, deps } = run;
-  const { app } = deploy;
+  const { stack, deps, scope } = step;
   const hadData = () =>
     stackDataOf(deps.records, stack).volumes.some(
       ({ volume, database }) => database ?? existingVolumes.includes(volume.name),
     );
-  const command = { kind: 'stack-snapshot.create', stack, releaseCommand: { app: owner, keep } } as const;
+  const command = { kind: 'stack-snapshot.create', stack, releaseCommand: { app, keep } } as const;
   const dueMs = deps.clock.monotonicMs() + BUSY_MS;
   const mustWait = (refusal?: ShoalError) => refusal?.code === 'in-progress' && deps.clock.monotonicMs() < dueMs;
-  const start = async () => {
-    const id = await run.send(`snapshot ${app}`, command);
+  const join = (id: OperationId | undefined) => {
     if (id === undefined) throw new Error('the snapshot has no operation');
-    const snapshot = stackSnapshotIdOf(id);
-    await run.updateStep(app, { snapshot }, msg('release-commands.snapshot-taking', { id: snapshot }));
+    scope.progress({ status: msg('release-commands.snapshot-taking', { id: stackSnapshotIdOf(id) }) });
+    return scope.join(id);
   };
-  for (;;) {
-    const { snapshot } = run.step(app);
-    if (snapshot !== undefined) return run.succeeded(operationIdOf(snapshot));
-    if (!hadData()) return;
-    const refusal = await failureOf(start());
-    if (refusal === undefined) continue;
+  while (hadData()) {
+    const sending = step.send('snapshot', command, { mayBeRefused: true });
+    const refusal = await failureOf(sending);
+    if (refusal === undefined) return join(await sending);
     if (!mustWait(refusal)) throw refusal;
-    await run.updateStep(app, {}, msg('release-commands.snapshot-waiting', { reason: refusal.codedMessage }));
     // The volumes' steward may know more than this member.
     const retryAtMs = deps.clock.monotonicMs() + 1_000;
-    await run.until(() => deps.clock.monotonicMs() >= retryAtMs && !mustWait(run.refusalOf(command)));
+    const isFree = () => deps.clock.monotonicMs() >= retryAtMs && !mustWait(step.refusalOf(command));
+    await scope.wait(msg('release-commands.snapshot-waiting', { reason: refusal.codedMessage }), isFree, NO_TIMEOUT);
   }
 }
 
+/** Returns the operation that has taken the snapshot before an app's release command. */
+const snapshotOf = (view: CatalogView, operation: StackRun, app: string) =>
+  progressOf(operation, `release-command ${app}`).operationIds.flatMap(
+    (id) => readStackDataOperation(view, id) ?? [],
+  )[0];
+
 /** Adds to the detail of a release command's step which snapshot was taken, and what that leaves out. */
 export function withSnapshotNote(
-  run: Execution,
-  { snapshotsKept, deploy }: ReleaseCommandChanges,
+  step: StackStep,
+  { snapshotsKept, app }: ReleaseCommandChanges,
   detail: Message,
 ): Message {
   if (snapshotsKept === undefined) return detail;
-  const { snapshot: id } = run.step(deploy.app);
-  const notices = (id && readStackDataOperation(run.deps.records, operationIdOf(id))?.notices.map(fromDetail)) || [];
-  const note = id ? msg('release-commands.snapshot-taken', { id }) : msg('release-commands.snapshot-skipped');
+  const snapshot = snapshotOf(step.deps.records, step.operation, app);
+  const notices = snapshot?.notices.map(fromDetail) ?? [];
+  const note = snapshot
+    ? msg('release-commands.snapshot-taken', { id: stackSnapshotIdOf(snapshot.id) })
+    : msg('release-commands.snapshot-skipped');
   return msg('release-commands.notes', { notes: [note, detail, ...notices] });
 }
 
-/** Cancels the snapshot of a deploy that has failed or was cancelled, if it still runs. */
-export async function cancelSnapshot(run: Execution, app: string): Promise<void> {
-  const { snapshot } = run.step(app);
-  const operation =
-    snapshot === undefined ? undefined : readStackDataOperation(run.deps.records, operationIdOf(snapshot));
-  if (operation?.state !== 'running') return;
-  await failureOf(
-    run.send(`cancel snapshot ${app}`, { kind: 'stack-snapshot.cancel', stack: run.stack, operationId: operation.id }),
-  );
+/** Cancels the snapshots and restores that a failed or cancelled deploy has started, if they still run. */
+export async function cancelDataOperations(step: StackStep): Promise<void> {
+  const { records, platform } = step.deps;
+  for (const id of step.operation.steps.flatMap(({ operationIds = [] }) => operationIds))
+    if (readStackDataOperation(records, id)?.state === 'running')
+      await failureOf(step.send(id, platform.cancellationOf(id), { mayBeRefused: true }));
 }
 
 /** Lists the operations that are restoring the stack. */
-export const runningRestoresOf = ({ deps, stack }: Execution): string[] =>
+export const runningRestoresOf = ({ deps, stack }: StackStep): string[] =>
   deps.runningOperations
     .list(isStackDataOperation)
     .flatMap((each) => (each.kind === 'restore-stack' && each.stack === stack ? each.id : []));
 
 /** Names the command that undoes each release command that has begun. Reverting a deploy does not undo them. */
-export const restoreAdviceOf = ({ stack, apps }: StackOperationRecord): Message[] =>
-  apps.flatMap(({ snapshot: id, releaseCommandOf: name, attempts }) =>
-    id && name && attempts > 0 ? msg('release-commands.restore', { name, stack, id }) : [],
-  );
+export const restoreAdviceOf = (view: CatalogView, operation: StackRun): Message[] =>
+  operation.input.apps.flatMap(({ name }) => {
+    const hasBegun = progressOf(operation, `release-command ${name}`).attempts > 0;
+    const snapshot = hasBegun && snapshotOf(view, operation, name);
+    return snapshot
+      ? msg('release-commands.restore', { name, stack: operation.stack, id: stackSnapshotIdOf(snapshot.id) })
+      : [];
+  });
 
-/** Deletes the snapshots that release commands have taken during a stack's time to live. Any other removal keeps all snapshots. */
-export async function deleteExpiredSnapshots(run: Execution): Promise<void> {
-  const { stack, deps } = run;
-  const { volumesSince } = run.operation;
-  if (volumesSince === undefined || Date.parse(volumesSince) === 0) return;
-  for (const { id: snapshot, releaseCommandOf, createdAt } of stackSnapshotsOf(deps.records, stack))
-    if (releaseCommandOf !== undefined && createdAt >= volumesSince)
-      await run.deleteIfUnused(snapshot, { kind: 'stack-snapshot.delete', stack, snapshot });
+/**
+ * Returns the commands that delete the snapshots which release commands have taken during a stack's time to live. Any other removal
+ * keeps all snapshots.
+ */
+export function expiredSnapshotDeletionsOf(
+  view: CatalogView,
+  { stack, input: { volumesSince = EPOCH } }: StackRun,
+): Command[] {
+  if (volumesSince === EPOCH) return [];
+  return stackSnapshotsOf(view, stack)
+    .filter(({ releaseCommandOf, createdAt }) => releaseCommandOf !== undefined && createdAt >= volumesSince)
+    .map(({ id: snapshot }) => ({ kind: 'stack-snapshot.delete', stack, snapshot }));
 }

@@ -1,6 +1,6 @@
 import type { Detail } from '../../../../protocol/messages/message.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
-import type { Operation, StackOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Operation, SequentialOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Alert } from '../../../../protocol/schemas/health/alert.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
@@ -93,7 +93,8 @@ export const isStepOfStack = (operation: Operation, all: readonly Operation[]): 
       operation.createdAt <= (other.finishedAt ?? operation.createdAt),
   );
 
-const isStackOperation = (operation: Operation): operation is StackOperation => operation.kind.startsWith('stack-');
+const isStackOperation = (operation: Operation): operation is SequentialOperation & { readonly stack: string } =>
+  operation.kind.startsWith('stack-');
 
 /** Returns a warning for each recent failure that no later operation has replaced. */
 function operationWarnings({ operations = [], nowMs = Date.now() }: MeshState, detailText: DetailText) {

@@ -35,8 +35,8 @@ export const forks = {
   'forks.taking-snapshot': '正在创建 {source} 的快照：{size}',
   'forks.filling': '正在填充卷：{size}',
   'forks.starting-databases': '正在启动数据库',
-  'forks.removing': '正在移除数据库和数据',
-  'forks.operation': '创建分叉 {stack}',
   'forks.event-forked': '正在将堆栈“{source}”及其数据复制到分叉“{stack}”。',
   'forks.event-limits': '已更改分叉“{stack}”的限制：{changes}。',
+  'forks.waiting-for-records': '正在等待 {source} 的记录',
+  'forks.cannot-retry': '分叉会复制其源的当前数据。请重新创建：shoal stack fork',
 } as const;

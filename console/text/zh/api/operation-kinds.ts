@@ -11,4 +11,8 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.key-rotation': '轮换网格密钥',
   'operation-kinds.mesh-upgrade': '将网格升级到 {release}',
   'operation-kinds.reboot': '滚动重启',
+  'operation-kinds.stack-deploy': '部署堆栈 {stack}',
+  'operation-kinds.stack-fork': '创建分叉 {stack}',
+  'operation-kinds.stack-remove': '移除堆栈 {stack}',
+  'operation-kinds.stack-rollback': '回滚堆栈 {stack}',
 };

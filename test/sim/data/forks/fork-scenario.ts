@@ -6,7 +6,7 @@ import { NameResolver } from '../../../../agent/traffic/network/core/name-resolv
 import type { PlanContext } from '../../../../agent/workloads/apps/api.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import { isStackOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
 import { databaseImages } from '../../../framework/linked-containers.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';
@@ -56,7 +56,7 @@ function shopOn(mesh: MemoryMesh) {
       expect(await shop.problemOf(await shop.begin(command, sender))).toBeUndefined(),
     fork: async (options?: Partial<ForkOptions>, sender: PlanContext = context) =>
       shop.succeeds(await shop.commandOf(options, sender), sender),
-    /** Waits until an operation is in a phase, or shows an activity. */
+    /** Waits until an operation has started a step, or one of its steps shows a message. */
     reaches: (id: string, step: string) =>
       mesh.until(
         step,
@@ -64,8 +64,10 @@ function shopOn(mesh: MemoryMesh) {
           const operation = shop.platform().operation(id);
           return (
             operation !== undefined &&
-            isStackOperation(operation) &&
-            [operation.phase, operation.activity?.codedDetail?.code].includes(step as never)
+            isSequential(operation) &&
+            operation.steps.some(
+              ({ name, since, codedDetail }) => since && (name === step || codedDetail?.code === step),
+            )
           );
         },
         240_000,

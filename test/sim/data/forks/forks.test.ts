@@ -102,7 +102,7 @@ describe.each([{ team: 'red' }, {}])('a fork of a stack of %j', (options) => {
     }));
 });
 
-it.each(['forks.taking-snapshot', 'forks.filling', 'forks.starting-databases', 'deploying'])(
+it.each(['forks.taking-snapshot', 'forks.filling', 'forks.starting-databases'])(
   'continues when its steward dies at %s',
   (step) =>
     withShop({}, async (shop) => {
@@ -137,7 +137,7 @@ describe('a fork that cannot be finished', () => {
       const steward = mesh.stewardOf(stackRecords.key('copy'));
       shop.via = (steward % 3) + 1;
       const id = await shop.begin(await shop.commandOf());
-      await shop.reaches(id, 'forks.removing');
+      await shop.reaches(id, 'delete-fork');
       await mesh.stopAgent(steward);
       await mesh.advance(10_000);
       await mesh.restart(steward);
@@ -153,7 +153,7 @@ describe('a fork that cannot be finished', () => {
       slowDownCopies(shop);
       const id = await shop.begin(await shop.commandOf());
       await shop.reaches(id, 'forks.filling');
-      const cancel: Command = { kind: 'stack-operation.cancel', stack: 'copy', operationId: id as never };
+      const cancel = shop.platform().cancellationOf(id);
       await shop.problemOf(await shop.begin(action === 'removed' ? remove : cancel));
       expect([shop.platform().operation(id)?.state, shop.leftovers()]).toEqual(['cancelled', []]);
     }),

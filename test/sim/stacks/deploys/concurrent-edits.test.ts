@@ -67,7 +67,7 @@ it(
     const operationId = await startReleaseCommand(stack, mesh, source(1, 'deploy: { replicas: 2 }', 'sleep 60'));
     for (const command of [scale(3), autoscale])
       await expect(mesh.run(1, command)).rejects.toMatchObject({ code: 'in-progress' });
-    await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId } as Command);
+    await mesh.cancel(1, operationId);
     await mesh.finished(1, operationId);
     await deployed(mesh, 1, scale(3));
   }),

@@ -98,7 +98,7 @@ describe('what the source of a stack did not create', () => {
       await mesh.run(1, { kind: 'volume.create', stack: 'shop', volume: 'new' });
       expect(await mesh.finished(1, id)).toMatchObject({
         state: 'succeeded',
-        kept: { detail: expect.stringContaining('new') },
+        warnings: [{ detail: expect.stringContaining('new') }],
       });
       expect(shown(mesh)?.others).toEqual([{ kind: 'volume', name: 'new' }]);
     }),
@@ -188,10 +188,11 @@ describe('after a partition', () => {
   it('a deploy that one side continued is cancelled if the other has removed its stack', () =>
     onMesh(options, async (mesh) => {
       const { catalog } = mesh.host(1).services;
-      const id = await begin(mesh, 1, await stackOn(mesh).commandOf({ web: '' }));
-      const key = operationRecords.key(id as OperationId);
-      await mesh.until('the deploy', () => catalog.get(key) !== undefined);
-      const value = catalog.get(key)?.value;
+      const first = (await begin(mesh, 1, await stackOn(mesh).commandOf({ web: '' }))) as OperationId;
+      await mesh.until('the deploy', () => catalog.get(operationRecords.key(first)) !== undefined);
+      // The removal ends the deploy that it knows, so the other side needs another one.
+      const id = `${first.slice(0, -1)}${first.endsWith('0') ? 1 : 0}` as OperationId;
+      const [key, value] = [operationRecords.key(id), { ...catalog.get(operationRecords.key(first))?.value, id }];
       await deployed(mesh, 1, remove());
       // An operation that has ended cannot run again, so this stands for one that only the other side knows.
       const other = `${id.slice(0, -4)}ZZZZ` as OperationId;

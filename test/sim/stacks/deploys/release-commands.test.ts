@@ -1,4 +1,8 @@
 import { expect, it } from 'vitest';
+import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
+import { readOperation } from '../../../../agent/foundation/operations/core/lifecycle.ts';
+import { findStep } from '../../../../agent/foundation/operations/core/steps.ts';
+import { isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
 import '../../../../agent/stacks/deploys/source/load-request.ts';
 import { appRecords } from '../../../../agent/workloads/apps/records.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
@@ -178,7 +182,7 @@ it.for([true, false])('is stopped by a cancel (rollback: %s)', (rollback) =>
   scenario(async ({ mesh, start, running, runs }) => {
     const operationId = (await start(shop(1, 'sleep 999'), { rollback })) as OperationId;
     await mesh.until('it runs', () => running('web-release-command') !== undefined);
-    await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId });
+    await mesh.cancel(1, operationId);
     expect(await mesh.finished(1, operationId)).toMatchObject({ state: 'cancelled' });
     await mesh.until('it has stopped', () => runs()[0] === 'cancelled');
   }),
@@ -248,10 +252,10 @@ it.for(faults)('runs once if the steward of $key dies when it is $moment (seed $
       stack.via = (steward % 3) + 1;
       await mesh.run(stack.via, { kind: 'host.set', hostId: mesh.host(steward).id, cordoned: true });
       const id = await stack.start(shop(1));
-      const isDue = () =>
-        /"releaseCommandOf":"web","state":"running"/.test(
-          JSON.stringify(stack.platform().operation(id), ['apps', 'releaseCommandOf', 'state']),
-        );
+      const isDue = () => {
+        const operation = readOperation(catalogViewOf(mesh.host(stack.via).services.catalog), id);
+        return operation && isSequential(operation) && findStep(operation.steps, 'release-command web')?.hasBegun;
+      };
       while (!(moment === 'due' ? isDue() : moment === 'recorded' ? runs().length > 0 : running('web-release-command')))
         await mesh.advance(2);
       mesh.kill(steward);

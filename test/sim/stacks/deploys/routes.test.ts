@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { idempotencyRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { canonicalJson } from '../../../../agent/foundation/lib/core/canonical-json.ts';
-import type { OperationId } from '../../../../protocol/ids.ts';
 import { NO_TIMEOUT_MS } from '../../../../protocol/schemas/traffic/route.ts';
 import { begin } from '../../framework/agent-scenario.ts';
 import { named, routed, scenario, stackOn, withPassword } from './stack-scenario.ts';
@@ -35,7 +34,7 @@ describe('the routes of a stack', () => {
       );
       await mesh.until('both routes', () => stack.routes().length === 2);
       expect(stack.routes()).toMatchObject([{ host: 'a.test' }, { host: 'a.test' }]);
-      await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId: operationId as OperationId });
+      await mesh.cancel(1, operationId);
       await mesh.until('no route', () => stack.routes().length === 0);
     }),
   );

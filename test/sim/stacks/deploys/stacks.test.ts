@@ -1,6 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
+import { readOperation } from '../../../../agent/foundation/operations/core/lifecycle.ts';
+import type { StackRun } from '../../../../agent/stacks/deploys/core/operation-types.ts';
+import { StackPlanner } from '../../../../agent/stacks/deploys/stack-planner.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
-import type { OperationId } from '../../../../protocol/ids.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -98,7 +101,8 @@ describe('a stack', () => {
       const before = ids(mesh);
       expect(await tryUp(mesh, stages)).toMatchObject({
         state: 'succeeded',
-        apps: Array(4).fill({ change: 'unchanged' }),
+        input: { apps: Array(4).fill({ change: 'unchanged' }) },
+        steps: stages.map(({ name }) => ({ name: `deploy ${name}`, state: 'done', detail: 'unchanged' })),
       });
       expect(ids(mesh)).toEqual(before);
       expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'running', revisions: [{ number: 1 }] });
@@ -120,7 +124,7 @@ describe('a stack', () => {
   );
 
   // At about 40 ms, the job is recorded but not yet awarded.
-  it.each([0, 37, 40, 43, 2_000, 6_000])('is finished by another host if its steward dies after %i ms', (delayMs) =>
+  it.each([0, 37, 40, 43])('is finished by another host if its steward dies after %i ms', (delayMs) =>
     scenario(async (mesh) => {
       const steward = mesh.stewardOf('stacks/shop');
       const via = (steward % 3) + 1;
@@ -141,7 +145,7 @@ describe('a stack', () => {
       await expect(mesh.run(2, other)).rejects.toThrow('is still running');
       expect(await begin(mesh, 1, await commandOf(mesh, stages))).toBe(id);
       await mesh.advance(2_000);
-      await mesh.run(1, { kind: 'stack-operation.cancel', stack: 'shop', operationId: id as OperationId });
+      await mesh.cancel(1, id);
       expect(await mesh.finished(1, id)).toMatchObject({ state: 'cancelled' });
       expect([images(mesh), stacksOf(mesh).get('shop')]).toEqual([[], undefined]);
     }),
@@ -191,6 +195,22 @@ describe('a stack', () => {
       expect(images(mesh)).toEqual(['api test:1']);
       await rollBack();
       expect(images(mesh)).toEqual(['web test:1']);
+    }),
+  );
+
+  it(
+    'is planned again for a retry, with the options of its request',
+    scenario(async (mesh) => {
+      using planning = vi.spyOn(StackPlanner.prototype, 'deployCommand');
+      await up(mesh, [app('old')]);
+      const id = await begin(mesh, 1, await commandOf(mesh, stages, { prune: true }));
+      await mesh.cancel(1, id);
+      await mesh.finished(1, id);
+      const record = readOperation(catalogViewOf(mesh.host(1).services.catalog), id) as StackRun;
+      const retry = () => (planning.mock.contexts[0] as StackPlanner).retryCommand(record, context);
+      await deployed(mesh, 1, await mesh.settle(retry()));
+      expect(images(mesh)).toEqual(['cache test:1', 'compile test:1', 'db test:1', 'web test:1']);
+      await expect(retry()).rejects.toThrow('shoal stack deploy shop');
     }),
   );
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
 import { onEngines } from '../../framework/agent-scenario.ts';
 import { stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { onlyReplica } from '../volumes/scenario.ts';
@@ -53,8 +54,8 @@ it.for(['snapshot', 'command'] as const)(
       const id = await shop.begin(deploy);
       const step = () => {
         const operation = shop.via.platform.operation(id);
-        return operation && 'apps' in operation
-          ? operation.apps.find(({ releaseCommandOf }) => releaseCommandOf)
+        return operation && isSequential(operation)
+          ? operation.steps.find(({ name }) => name === 'release-command web')
           : undefined;
       };
       await mesh.until('the wait', () => step()?.detail?.startsWith('waiting to take a snapshot') === true);
@@ -64,7 +65,8 @@ it.for(['snapshot', 'command'] as const)(
       mesh.kill(steward.number);
       await mesh.restart(steward.number);
       expect(await shop.problemOf(id)).toBeUndefined();
-      expect(shop.list()).toMatchObject([{ id: step()?.snapshot, releaseCommandOf: 'web', revision: { number: 1 } }]);
+      expect(shop.list()).toMatchObject([{ releaseCommandOf: 'web', revision: { number: 1 } }]);
+      expect(step()?.detail).toContain(`after snapshot ${shop.list()[0]?.id}`);
       expect(releaseCommandRuns(shop)).toHaveLength(1);
     }),
 );

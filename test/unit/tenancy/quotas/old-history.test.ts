@@ -36,7 +36,7 @@ it('keeps the last hour, and whatever a running operation or a host still reads'
     operation('move', 8, { drainId: 'drain' }),
     record('idempotency/drain', 9, { result: { operationId: 'drain' } }),
     record('idempotency/old', 2, { result: { operationId: 'old' } }),
-    operation('stack', 5, { state: 'running', stack: 'blue', apps: [], createdAt }),
+    operation('stack', 5, { state: 'running', stack: 'blue', input: {}, createdAt }),
     operation('service', 4, { stack: 'blue' }),
     operation('preheat', 20, { kind: 'preheat' }),
     operation('restore', 20, { volumes: ['data'], problem: {} }),

@@ -37,9 +37,11 @@ const accountIn = ({ key, fields }: HistoryRecord): Account | undefined => accou
 export function classifyHistory(records: readonly HistoryRecord[]) {
   const running = records.filter(({ fields }) => fields.state === 'running');
   const ids = new Set(running.flatMap(({ fields }) => fields.id ?? []));
-  // A stack's operation reads the responses and operations of its steps until it ends.
-  const stacks = running.filter(({ fields }) => 'apps' in fields);
-  const sinceMs = new Map(stacks.map((each) => [accountIn(each), Date.parse(String(each.fields.createdAt)) - KEPT_MS]));
+  // A sequential operation reads the responses and operations of its steps until it ends.
+  const sequential = running.filter(({ fields }) => 'input' in fields);
+  const sinceMs = new Map(
+    sequential.map((each) => [accountIn(each), Date.parse(String(each.fields.createdAt)) - KEPT_MS]),
+  );
   const isNeeded = (record: HistoryRecord): boolean => {
     const { id, drainId, result } = record.fields;
     const isOfRunning = [id, drainId, (result as Fields | undefined)?.operationId].some((each) => ids.has(each ?? ''));

@@ -37,8 +37,8 @@ export function DeployRow({ stack, deploy, isLatest }: Props) {
   const user = push ? push.createdBy : (operation?.actor ?? revision?.createdBy);
   const problem = detailText(push ?? operation?.problem);
   const logs = push ? pushLink(name, push.id) : operation && linkTo(['operations', operation.id]);
-  const kind = t(`kind.${operation?.kind ?? 'stack-deploy'}`);
   const isRollback = operation?.kind === 'stack-rollback';
+  const kind = t(isRollback ? 'kind.stack-rollback' : 'kind.stack-deploy');
   const facts = [
     origin?.author,
     push && sourceText(`trigger.${push.trigger}`),

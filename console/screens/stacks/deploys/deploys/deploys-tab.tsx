@@ -5,7 +5,6 @@ import { useOperations } from '../../../../store/lists.ts';
 import { stackPageText as text } from '../../../../text/stack-page-text.ts';
 import { Empty, Panel } from '../../../../ui/panel.tsx';
 import { ResourceView } from '../../../../ui/resource-view.tsx';
-import { isStackOperation } from '../../../foundation/operations/subject.tsx';
 import { useGitStack } from '../git/repository-panels.tsx';
 import { DeployRow } from './deploy-row.tsx';
 import { historyOf } from './history-of.ts';
@@ -21,7 +20,7 @@ function useHistory(stack: Stack, pushes: readonly Push[]) {
   const rollbacks = useOperations({ ...query, kind: 'stack-rollback' });
   const operations = deploys.value && rollbacks.value && [...deploys.value, ...rollbacks.value];
   return {
-    value: operations && historyOf(stack, pushes, operations.filter(isStackOperation)),
+    value: operations && historyOf(stack, pushes, operations),
     problem: deploys.problem ?? rollbacks.problem,
   };
 }

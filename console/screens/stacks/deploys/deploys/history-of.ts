@@ -1,4 +1,4 @@
-import type { StackOperation } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { Operation } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import type { Stack } from '../../../../../protocol/schemas/stacks/stack.ts';
 
@@ -6,7 +6,7 @@ import type { Stack } from '../../../../../protocol/schemas/stacks/stack.ts';
 export interface Deploy {
   readonly key: string;
   readonly push: Push | undefined;
-  readonly operation: StackOperation | undefined;
+  readonly operation: Operation | undefined;
   readonly revision: Stack['revisions'][number] | undefined;
   /** The push that has the subject and the author of its commit. That of a rollback is an earlier one. */
   readonly origin: Push | undefined;
@@ -19,7 +19,7 @@ export interface Deploy {
 export function historyOf(
   { revisions, createdAt: since }: Pick<Stack, 'revisions' | 'createdAt'>,
   pushes: readonly Push[],
-  operations: readonly StackOperation[],
+  operations: readonly Operation[],
 ): Deploy[] {
   const keys = new Set<string>([
     ...pushes.map(({ id, operationId }) => operationId ?? id),
