@@ -4,7 +4,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Stored } from '../catalog/catalog.ts';
-import type { Write } from '../catalog/core/verdict.ts';
+import { timestamp, type Write } from '../catalog/core/verdict.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import { operationRecords } from '../catalog/records.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -199,6 +199,7 @@ export class Journal implements Disposable {
     this.#unsaved = undefined;
     this.#cancelTimer?.();
     this.#sizeBytes = sizeBytesOf(record);
-    return [operationWrite({ ...record, steps: fitSteps(record) }), ...writes];
+    const updatedAt = timestamp({ nowMs: this.#deps.clock.nowMs() });
+    return [operationWrite({ ...record, updatedAt, steps: fitSteps(record) }), ...writes];
   }
 }

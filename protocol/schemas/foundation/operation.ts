@@ -163,6 +163,8 @@ const common = {
   state: OperationState,
   createdAt: Timestamp,
   finishedAt: Type.Optional(Timestamp),
+  /** When it last made progress, if its kind records that. The revision of a running operation keeps the time of its creation. */
+  updatedAt: Type.Optional(Timestamp),
   actor: Type.String({ maxLength: 128 }),
   acceptedBy: HostIdSchema,
   cancelRequested: Type.Optional(Type.Boolean()),

@@ -6,12 +6,10 @@ import { isSequential } from '../../../../protocol/schemas/foundation/operation.
 import type { HostAlert } from '../../../../protocol/schemas/health/alert.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
-import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { isDown } from '../../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
-import { parseHlc } from '../../../foundation/mesh/core/records/hlc.ts';
 import type { OperationsServices } from '../../../foundation/operations/index.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import type { Incident } from '../core/incidents.ts';
@@ -79,9 +77,8 @@ export function findStuckMaintenance(sources: Sources): CodedIncident[] {
       const reason = fromDetail(operation.paused);
       return { ...incident, ...textOf(msg('alerts.upgrade-paused', { reason, operation: id })) };
     }
-    const changed = parseHlc(sources.catalog.get(operationRecords.key(id))?.revision ?? '');
-    if (changed === undefined || !isStoppingApps(operation)) return [];
-    if (elapsedMs(sources.clock, changed.ms) < MAINTENANCE_MS) return [];
+    const { updatedAt = operation.createdAt } = operation;
+    if (!isStoppingApps(operation) || elapsedMs(sources.clock, updatedAt) < MAINTENANCE_MS) return [];
     return {
       ...incident,
       ...textOf(msg('alerts.overdue', { operation: operationName(operation), id })),
