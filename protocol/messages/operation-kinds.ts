@@ -14,4 +14,10 @@ export const operationKinds = {
   'operation-kinds.stack-fork': 'creation of the fork {stack}',
   'operation-kinds.stack-remove': 'removal of stack {stack}',
   'operation-kinds.stack-rollback': 'rollback of stack {stack}',
+  'operation-kinds.volume-create': 'creation of volume {volume}',
+  'operation-kinds.volume-failover': 'failover of volume {volume}',
+  'operation-kinds.volume-move': 'move of volume {volume} from {from} to {to}',
+  'operation-kinds.volume-reset': 'reset of volume {volume}',
+  'operation-kinds.volume-restore': 'restore of volume {volume}',
+  'operation-kinds.volume-snapshot': 'snapshot of volume {volume}',
 } as const;

@@ -1,7 +1,6 @@
 /** English templates for standby volumes and failover. */
 export const standbys = {
   'standbys.ways-out': 'Start its apps on the standby on {host} (shoal volume failover {volume}).',
-  'standbys.operation-failover': 'failover of volume {volume}',
   'standbys.interval-too-short': 'The interval of a standby must be at least {seconds} s.',
   'standbys.not-local':
     'Only a volume on a host can have a standby. NFS shares, plugin volumes and the volumes of global apps cannot.',

@@ -17,7 +17,7 @@ export const divided = `
   runtime/executor:CREATES_AND_STARTS_MAX runtime/executor:STOPS_AND_REMOVALS_MAX runtime/health-checker:CHECKS_MAX
   snapshots/index:IMPORTS_MAX ssh/listen-ssh:CONNECTIONS_MAX ssh/port-forwards:CONNECTIONS_MAX ssh/port-forwards:RELAYS_MAX
   terminal/mesh-shells:CONNECTIONS_MAX terminal/shell-calls:CLOSING_MAX terminal/shell-calls:OPENING_MAX terminal/shell-calls:WAITING_MAX
-  terminal/tickets:TICKETS_MAX volumes/task-runner:AT_ONCE_MAX
+  terminal/tickets:TICKETS_MAX volumes/volume-slots:AT_ONCE_MAX
   metrics/app-endpoints:SCRAPES_MAX metrics/app-endpoints:WAITING_SCRAPES_MAX metrics/index:READS_MAX metrics/index:WAITING_READS_MAX
   audit/chain-writer:PENDING_MAX audit/segments:CHAIN_BYTES_MAX builds/build-logs:FOLDER_BYTES_MAX
   standbys/standby-sender:UPDATES_MAX standbys/standby-receiver:SESSIONS_MAX
@@ -130,5 +130,5 @@ export const notShared = {
     metrics/paths:ROUTE_PATHS_MAX metrics/ring-file:UNWRITTEN_POINTS_MAX metrics/ring-file:WAITING_MAX
     standbys/copy-writes:RETIRED_MAX
     volumes/worker-calls:WRITES_PER_MINUTE_MAX
-    volumes/move-source:LIVE_PASSES_MAX volumes/rsync-volume-files:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
+    volumes/move-source:LIVE_PASSES_MAX volumes/volume-steps:PERFORMERS_MAX volumes/rsync-volume-files:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
 };

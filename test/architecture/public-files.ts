@@ -74,7 +74,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'storage/standbys': 'core/sets',
   'tenancy/teams': 'core/acquire-name core/check-fork core/names',
   'storage/volumes': `core/database-owners plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
-    choose-host volume-calls core/cleanup-writes core/left-behind core/standby-copies core/start-operation
+    choose-host volume-calls core/cleanup-writes core/left-behind core/standby-copies core/start-operation core/operations volume-steps volume-tasks
     core/expired-copies rsync/host-programs data-host core/plugins core/worker-volumes
     workers/relayed-transfers workers/serve-steps workers/step-client workers/step-server workers/steps`,
 };

@@ -15,6 +15,7 @@ import { createUsersApi } from '../../agent/foundation/users/api.ts';
 import { mergeTraffic } from '../../agent/inspection/metrics/core/traffic-history.ts';
 import type { ShellPlatform } from '../../agent/inspection/terminal/api.ts';
 import { autoscalersOf } from '../../agent/stacks/autoscaling/core/writes.ts';
+import { showPart } from '../../agent/stacks/deploys/snapshots/core/show-part.ts';
 import { grantUses } from '../../agent/tenancy/teams/core/grant-uses.ts';
 import { listTeams } from '../../agent/tenancy/teams/core/list-teams.ts';
 import { pendingInvitations } from '../../agent/tenancy/teams/core/team-invitations.ts';
@@ -45,12 +46,10 @@ import {
   isBackupOperation,
   isSequential,
   isStackDataOperation,
-  isVolumeOperation,
+  isVolumePart,
   type Move,
   type Operation,
   type OperationRecord,
-  type VolumeOperation,
-  type VolumeOperationRecord,
 } from '../../protocol/schemas/foundation/operation.ts';
 import type { LogEntry } from '../../protocol/schemas/inspection/logs.ts';
 import type { Stack } from '../../protocol/schemas/stacks/stack.ts';
@@ -510,7 +509,7 @@ export class FakePlatform implements Platform {
       .map(({ item }): Operation => {
         if (isAppOperation(item))
           return composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) });
-        if (isVolumeOperation(item)) return this.#volumeOperation(item);
+        if (isVolumePart(item)) return showPart(item, this.host(item.hostId)?.name ?? item.hostId);
         const named = { title: toDetail(operationName(item)), steps: [], done: 0 };
         if (isStackDataOperation(item))
           return { ...item, ...named, subject: { type: 'stack' }, total: item.parts.length };
@@ -583,18 +582,6 @@ export class FakePlatform implements Platform {
 
   async metrics(): Promise<string> {
     return 'shoal_members 3\n';
-  }
-
-  #volumeOperation(record: VolumeOperationRecord): VolumeOperation {
-    const nameOf = (hostId: HostId) => this.host(hostId)?.name ?? hostId;
-    const target = record.toHostId === undefined ? {} : { toHostName: nameOf(record.toHostId) };
-    return {
-      ...record,
-      ...target,
-      hostName: nameOf(record.hostId),
-      done: Number(record.state === 'succeeded'),
-      total: 1,
-    };
   }
 
   #deploymentOf({ id, stack, app }: AppOperationRecord): Deployment | undefined {

@@ -102,12 +102,7 @@ async function leftoverOf(run: Run, before: readonly string[], refusals: readonl
   const container = (await world.containers()).find(({ host }) => !lost.has(host));
   if (container !== undefined) return { kind: 'container', detail: JSON.stringify(container) };
   const volume = (await world.volumes()).find(({ host }) => !lost.has(host));
-  if (volume !== undefined)
-    return {
-      kind:
-        volume.rows === '' && run.mesh.faultTimesMs.length > 0 ? 'empty Docker volume after a fault' : 'Docker volume',
-      detail: `${volume.name} on ${volume.host}`,
-    };
+  if (volume !== undefined) return { kind: 'Docker volume', detail: `${volume.name} on ${volume.host}` };
   // A removed host can join again, and then deletes its copies of volumes or offers them.
   const kept = [...KEPT_KINDS, ...(lost.size > 0 ? ['volumecopies'] : [])];
   const keys = world

@@ -126,7 +126,7 @@ export const generatedRoutes: readonly RouteName[] = [
 
 const OPERATION_KINDS =
   `deploy upgrade restart rollback scale delete-app undeploy preheat verify collect drain rebalance
-  volume-create volume-move volume-reset volume-snapshot volume-restore volume-failover stack-deploy stack-rollback stack-remove stack-fork
+  volume-create volume-move volume-reset volume-snapshot volume-restore volume-failover snapshot-part restore-part stack-deploy stack-rollback stack-remove stack-fork
   push reboot key-rotation database-import database-upgrade database-remove backup-run backup-prune backup-check snapshot-stack restore-stack`.split(
     /\s+/,
   );

@@ -11,11 +11,6 @@ export interface KnownFailure {
 const knownFailures: readonly KnownFailure[] = [
   {
     issue: 83,
-    signature: /^nothing is left: empty Docker volume after a fault$/,
-    description:
-      'A host that loses power after it has created a Docker volume, and before it has recorded it, never removes it.',
-  },
-  {
     issue: 85,
     signature: /^a push deploys: push failed .*(builds\.repository-denied|image-access\.write-denied)/,
     description: 'A stack and its image namespace are transferred separately, and then its builds cannot push.',

@@ -7,10 +7,11 @@ import { commandCheck, commandHandler } from '../../foundation/catalog/extension
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
+import { operationKind } from '../../foundation/operations/extension-points.ts';
 import { keptBlobs } from '../../images/blobs/extension-points.ts';
 import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { currentCopy } from '../volumes/core/copies.ts';
-import { volumeDetails, volumeTask } from '../volumes/extension-points.ts';
+import { volumeDetails } from '../volumes/extension-points.ts';
 import type { VolumesServices } from '../volumes/index.ts';
 import type { SnapshotsApi } from './api.ts';
 import { snapshotCommands } from './commands.ts';
@@ -22,7 +23,7 @@ import { snapshotRoutes } from './routes/snapshots.ts';
 import { runSchedules, type SchedulerDeps } from './run-schedules.ts';
 import { Seeds, type SeedsDeps } from './seeds.ts';
 import { SnapshotStore, type SnapshotStoreDeps } from './snapshot-store.ts';
-import { restoreTask, snapshotTask, type TaskDeps } from './tasks.ts';
+import { restoreVolume, snapshotVolume, type TaskDeps } from './tasks.ts';
 
 export const snapshotsModule = {
   records: [snapshotRecords, stackSnapshotRecords, scheduleRecords, tickRecords],
@@ -31,8 +32,8 @@ export const snapshotsModule = {
   adds: {
     authorizeExec: commandHandler('snapshot.create', 'snapshot.schedule'),
     hostIsUp: commandCheck('snapshot.create'),
-    takeSnapshot: volumeTask('volume-snapshot'),
-    restoreSnapshot: volumeTask('volume-restore'),
+    takeSnapshot: operationKind('volume-snapshot'),
+    restoreSnapshot: operationKind('volume-restore'),
     keptSnapshots: keptBlobs,
     lastSnapshot: volumeDetails,
     stackHasNoSnapshots: stackEmptyCheck,
@@ -70,8 +71,8 @@ export function createSnapshotsModule(deps: SnapshotsModuleDeps) {
       const count = snapshotsOf(records, stack).length;
       if (count > 0) throw new ShoalError('conflict', msg('snapshots.stack-not-empty', { stack, count }));
     },
-    takeSnapshot: (context) => snapshotTask({ ...deps, store }, context),
-    restoreSnapshot: (context) => restoreTask({ ...deps, store }, seeds, context),
+    takeSnapshot: snapshotVolume({ ...deps, store }),
+    restoreSnapshot: restoreVolume({ ...deps, store }, seeds),
     keptSnapshots: () => index().blobs,
     lastSnapshot: (stack, name) => {
       const lastSnapshotAt = index().latest.get(`${stack}/${name}`);

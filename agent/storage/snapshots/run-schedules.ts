@@ -2,7 +2,6 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { nextTick } from '../../../protocol/schedule.ts';
-import { isVolumeOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
@@ -14,6 +13,7 @@ import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
+import { isVolumeWork } from '../volumes/core/operations.ts';
 import { copyRecords, stewardKeyOf, volumeRecords } from '../volumes/records.ts';
 import { dropOrphans, dueSnapshot } from './core/schedules.ts';
 import { scheduleRecords, tickRecords } from './records.ts';
@@ -37,7 +37,7 @@ export function runSchedules(deps: SchedulerDeps): void {
     name: 'snapshot-schedules',
     watches: [
       watchRecords(catalog, [...kinds, copyRecords], (key) => schedulesOf(stackIn(key))),
-      runningOperations.watch(isVolumeOperation, ({ stack, state }) => (state === 'running' ? [] : schedulesOf(stack))),
+      runningOperations.watch(isVolumeWork, ({ stack, state }) => (state === 'running' ? [] : schedulesOf(stack))),
       watch(hostChanges.liveness),
     ],
     keys: () => catalog.keys(scheduleRecords.prefix()),

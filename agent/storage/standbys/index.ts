@@ -5,8 +5,9 @@ import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
+import { operationKind } from '../../foundation/operations/extension-points.ts';
 import { readVolume } from '../volumes/core/copies.ts';
-import { canStartOnCopy, volumeDetails, volumeTask } from '../volumes/extension-points.ts';
+import { canStartOnCopy, volumeDetails } from '../volumes/extension-points.ts';
 import { copyRecords } from '../volumes/records.ts';
 import type { StandbysApi } from './api.ts';
 import { AutoFailover } from './auto-failover.ts';
@@ -15,7 +16,7 @@ import { createContext, type StandbysContext, type StandbysModuleDeps } from './
 import { planFailover } from './core/failover.ts';
 import { keyOf, type StandbySet, standbyOf } from './core/sets.ts';
 import { statusOf } from './core/status.ts';
-import { failoverTask } from './failover-task.ts';
+import { failOverVolumes } from './fail-over.ts';
 import { Leases } from './leases.ts';
 import { standbyRoutes } from './routes.ts';
 import { StandbyReceiver } from './standby-receiver.ts';
@@ -29,7 +30,7 @@ export const standbysModule = {
   adds: {
     failoverIsPossible: commandCheck('volume.failover'),
     oldHostIsUp: commandCheck('volume-copy.convert'),
-    failOver: volumeTask('volume-failover'),
+    failOver: operationKind('volume-failover'),
     hasLease: canStartOnCopy,
     standbyStatus: volumeDetails,
   },
@@ -78,7 +79,7 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
       if (copy !== undefined && (stateOf(copy.hostId) === 'down' || !view.isHost(copy.hostId)))
         throw new ShoalError('conflict', msg('standbys.old-copy-unavailable', { host: copy.hostName }));
     },
-    failOver: failoverTask(context, receiver),
+    failOver: failOverVolumes(context, deps.volumeTasks, receiver),
     hasLease: (copy) => leases.mayStart(copy),
     standbyStatus: (stack, name) => {
       const set = setOf(stack, name);

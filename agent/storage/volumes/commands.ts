@@ -1,10 +1,9 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
-import { operationRecords } from '../../foundation/catalog/records.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { allowPlugin, disallowPlugin } from './core/plugins.ts';
-import { cancelOperation, createVolume, deleteVolume, moveVolume, resetVolume, updateVolume } from './core/volumes.ts';
+import { createVolume, deleteVolume, moveVolume, resetVolume, updateVolume } from './core/volumes.ts';
 import { pluginSettingsRecord, stewardKeyOf, volumeRecords } from './records.ts';
 
 interface OnVolume {
@@ -79,17 +78,6 @@ export const volumeCommands = [
     event: ({ stack, volume, toHostId }, hostName) => ({
       kind: 'volume.move',
       message: msg('volumes.event-move', { volume: `${stack}/${volume}`, host: hostName(toHostId) }),
-      stack,
-    }),
-  }),
-  defineCommand('volume-operation.cancel', {
-    ...onVolume,
-    action: 'volume-operation.cancel',
-    references: ({ operationId }) => [operationRecords.key(operationId)],
-    decide: cancelOperation,
-    event: ({ stack, operationId: id }) => ({
-      kind: 'operation.cancel',
-      message: msg('volumes.event-cancel', { id }),
       stack,
     }),
   }),

@@ -1,5 +1,4 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import { isVolumeOperation } from '../../../protocol/schemas/foundation/operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
@@ -10,15 +9,18 @@ import { memberRecords } from '../../foundation/hosts/records.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { pause } from '../../foundation/lib/pause.ts';
+import type { Store } from '../../foundation/mesh/store.ts';
 import { readMoveOperation } from '../../workloads/apps/core/drains.ts';
 import type { AppsModuleDeps, AppsServices } from '../../workloads/apps/index.ts';
 import type { RuntimeAdapters } from '../../workloads/runtime/index.ts';
 import type { HostState } from './core/locations.ts';
+import { volumeMove } from './core/operations.ts';
 import type { VolumeFiles } from './volume-files.ts';
 
 /** What the volumes module needs from the machine. */
 export interface VolumesAdapters extends Pick<RuntimeAdapters, 'engine' | 'prober' | 'name'> {
   readonly volumeFiles: VolumeFiles;
+  readonly store: Store;
 }
 
 export type VolumesModuleDeps = VolumesAdapters & AppsModuleDeps & AppsServices & { readonly briefPauses: BriefPauses };
@@ -31,7 +33,7 @@ export function createContext(deps: VolumesModuleDeps, stopped: AbortSignal) {
   const { catalog, view, clock, hostChanges, hostId: own, isWorkerHost } = deps;
   const records = catalogViewOf(catalog);
   const byDrain = new RecordIndex(catalog, operationRecords.prefix(), (op) =>
-    isVolumeOperation(op) && op.drainId ? [op.drainId] : [],
+    volumeMove.is(op) && op.input.drainId ? [op.input.drainId] : [],
   );
   /** Returns the member that performs the operations on a host's volumes: the host itself, or the steward of a worker. */
   const performerOf = (hostId: HostId): HostId =>
@@ -47,10 +49,10 @@ export function createContext(deps: VolumesModuleDeps, stopped: AbortSignal) {
     performsFor: (hostId: HostId | undefined) => !isWorkerHost && hostId !== undefined && performerOf(hostId) === own,
     /** They affect all keys whenever a worker may have got another performer. */
     performerWatches: [watch(hostChanges.liveness, ifWorkers), watch(hostChanges.members, ifWorkers)],
-    /** Stores what this host decides about its own copies and operations. That must also work while it is cut off. */
+    /** Stores what this host decides about its own copies. That must also work while it is cut off. */
     write: async (writes: readonly Write[]): Promise<void> => catalog.commit(catalog.draft(writes)),
     /** Lists the moves that a drain has started, oldest first. */
-    movesOfDrain: (id: string) => byDrain.get(id).flatMap(({ value }) => (isVolumeOperation(value) ? value : [])),
+    movesOfDrain: (id: string) => byDrain.get(id).flatMap(({ value }) => (volumeMove.is(value) ? value : [])),
     stateOf(hostId: HostId): HostState {
       const host = view.host(hostId);
       if (host === undefined) return 'gone';

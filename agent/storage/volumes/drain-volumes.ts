@@ -1,11 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { isPrimary } from '../../../protocol/held-roles.ts';
 import type { HostId } from '../../../protocol/ids.ts';
-import {
-  isMoveOperation,
-  isVolumeOperation,
-  type MoveOperationRecord,
-} from '../../../protocol/schemas/foundation/operation.ts';
+import { isMoveOperation, type MoveOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -16,6 +12,7 @@ import { firstFit, rankHosts } from './choose-host.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
 import { planDrain } from './core/drains.ts';
+import { isVolumeWork } from './core/operations.ts';
 import { copyRecords } from './records.ts';
 
 /** The pause before a failed move is tried again, so that the app is back and a lost target has been noticed. */
@@ -31,7 +28,7 @@ export function drainVolumes(context: VolumesContext): void {
     watches: [
       watchRecords(catalog, [hostIntentRecords, copyRecords], (key) => ifOwn(records.get(key as RecordKey<object>))),
       runningOperations.watch(isMoveOperation, (operation) => ifOwn(operation)),
-      runningOperations.watch(isVolumeOperation, (operation) => ifOwn(operation)),
+      runningOperations.watch(isVolumeWork, (operation) => ifOwn(operation)),
       ...context.performerWatches,
     ],
     keys: () => view.hostIds().filter(performsFor),
@@ -65,7 +62,7 @@ async function startNextMove(context: VolumesContext, drain: MoveOperationRecord
   const { next } = drainPlanOf(context, drain);
   if (next === undefined || elapsedMs(clock, next.attempts.at(-1)?.finishedAt ?? '') < RETRY_MS) return;
   const { stack, volume } = next.copy;
-  const failuresOn = (target: string) => next.attempts.filter(({ toHostId }) => toHostId === target).length;
+  const failuresOn = (target: string) => next.attempts.filter(({ input }) => input.toHostId === target).length;
   const others = targetsOf(context, next.copy);
   const candidates = others.toSorted((a, b) => failuresOn(a) - failuresOn(b));
   // If no host fits, the move to the best one fails before it copies anything, and its problem says why.

@@ -1,16 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import {
-  isVolumeOperation,
-  type VolumeOperation,
-  type VolumeOperationRecord,
-} from '../../../protocol/schemas/foundation/operation.ts';
 import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
 import { commandCheck, commandHandler, extraWrites } from '../../foundation/catalog/extension-points.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
-import { operationPresenter } from '../../foundation/operations/extension-points.ts';
+import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { VolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
 import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { versionRecords } from '../../workloads/apps/records.ts';
@@ -29,16 +24,19 @@ import { whyHeldBack } from './core/left-behind.ts';
 import { listVolumes, type PluginProblems } from './core/list-volumes.ts';
 import { problemOfCopy, versionVolumes } from './core/locations.ts';
 import { hasLocalData, pluginsOf } from './core/mounts.ts';
+import type { OnVolumes, VolumeOperationType } from './core/operations.ts';
+import { isVolumeWork } from './core/operations.ts';
 import { allowedPlugins } from './core/plugins.ts';
 import { checkSharing, writerCommands } from './core/sharing.ts';
-import { createTask } from './create-task.ts';
+import { createVolumeOnHost, resetVolumeOnHost } from './create-volume.ts';
 import { localDataHost } from './data-host.ts';
 import { drainPlanOf, drainVolumes } from './drain-volumes.ts';
-import { volumeDetails, volumeTask } from './extension-points.ts';
+import { volumeDetails } from './extension-points.ts';
 import { LocalCopies } from './local-copies.ts';
 import { LocalPointInTime } from './local-point-in-time.ts';
 import { MoveSource } from './move-source.ts';
 import { MoveTarget } from './move-target.ts';
+import { moveVolumes } from './move-volume.ts';
 import { resolveNfsServer } from './nfs-volumes.ts';
 import { encryptPlugin } from './plugin-options.ts';
 import { pluginRoutes } from './plugin-routes.ts';
@@ -47,8 +45,11 @@ import type { PointInTime } from './point-in-time.ts';
 import { copyRecords, databaseRecords, deletionRecords, pluginSettingsRecord, volumeRecords } from './records.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
-import { TaskRunner } from './task-runner.ts';
+import { UnrecordedCopies } from './unrecorded-copies.ts';
 import { VolumeMounter } from './volume-mounter.ts';
+import type { VolumeSequence } from './volume-steps.ts';
+import { defineVolumeOperation } from './volume-steps.ts';
+import { VolumeTasks } from './volume-tasks.ts';
 import { serveRelayedTransfers } from './workers/relayed-transfers.ts';
 import { serveSteps } from './workers/serve-steps.ts';
 import { createWorkerArrivals, createWorkerCopyRecorder, serveWorkerCalls } from './workers/worker-calls.ts';
@@ -64,10 +65,10 @@ export const volumesModule = {
     createVolume: commandHandler('volume.create'),
     sharingIsExplicit: commandCheck(...writerCommands),
     copyCanMove: commandCheck('volume.move'),
-    operationPresenter,
     acknowledgeDeletions: extraWrites,
-    createCopy: volumeTask('volume-create', 'volume-reset'),
-    moveCopy: volumeTask('volume-move'),
+    create: operationKind('volume-create'),
+    reset: operationKind('volume-reset'),
+    move: operationKind('volume-move'),
     containerVolumes,
     stackHasNoVolumes: stackEmptyCheck,
   },
@@ -79,7 +80,8 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const context = createContext(deps, stopped.signal);
   const { records, stateOf } = context;
   const copyRecorder = deps.isWorkerHost ? createWorkerCopyRecorder(context) : createCopyRecorder(context);
-  const copies = new LocalCopies(context, copyRecorder);
+  const copies: LocalCopies = new LocalCopies(context, copyRecorder, (copy) => unrecorded.add(copy));
+  const unrecorded = new UnrecordedCopies(context, copies);
   const reconciler = new CopyReconciler(context, copies, copyRecorder);
   const plugins = new PluginVolumes(context);
   const mounter = new VolumeMounter(context, copies, reconciler, plugins, copyRecorder);
@@ -88,7 +90,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const hostOf = (hostId: HostId) => (hostId === deps.hostId ? local : workerDataHost(context, copyRecorder, hostId));
   const source: MoveSource = new MoveSource(context, hostOf, () => target);
   const target: MoveTarget = new MoveTarget(context, local, (id) => source.switchOver(id));
-  const tasks = new TaskRunner(context, hostOf, target);
+  const tasks = new VolumeTasks(context, hostOf);
   restoreVolumeRecords(context);
   const guard = new StartGuard(context, copies, deps.isWorkerHost ? createWorkerArrivals(context) : target, plugins);
   const stepServer = deps.isWorkerHost ? serveSteps(context, copies, local) : undefined;
@@ -138,16 +140,20 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
           msg('volumes.stack-not-empty', { stack, count: names.length, volumes: names.slice(0, 5) }),
         );
     },
-    operationPresenter: (record) => (isVolumeOperation(record) ? present(context, record) : undefined),
     acknowledgeDeletions: (writes) => acknowledgeDeletions(records, writes),
-    createCopy: createTask(context),
-    moveCopy: (task) => source.run(task),
+    create: createVolumeOnHost(context, tasks),
+    reset: resetVolumeOnHost(context, tasks),
+    move: moveVolumes(context, tasks, source),
     containerVolumes: localVolumes,
   };
   return {
     services: {
       volumeLocations: placementOf(context),
       volumeTasks: tasks,
+      defineVolumeOperation: <Input extends OnVolumes>(
+        type: VolumeOperationType<Input>,
+        sequence: VolumeSequence<Input>,
+      ) => defineVolumeOperation(context, type, sequence),
       /** Gives access to the volumes of this host, and of the workers for which it performs operations. */
       dataHosts: { of: hostOf, performsFor: context.performsFor, watches: context.performerWatches },
       volumeHosts: { rank: rankHosts.bind(undefined, context), whyUnfit: whyCannotStart.bind(undefined, context) },
@@ -158,6 +164,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     },
     api,
     adds,
+    init: () => unrecorded.init(),
     stop: () => stopped.abort(new ShoalError('cancelled', msg('apps.cancelled'))),
   };
 }
@@ -169,7 +176,7 @@ function wakeApps({ catalog, records, wakeStack }: VolumesContext): void {
   catalog.onChange((keys) => {
     const stacks = keys.flatMap((key) => {
       const operation = operationRecords.owns(key) ? records.get(key) : undefined;
-      if (operation !== undefined && isVolumeOperation(operation)) return operation.stack;
+      if (isVolumeWork(operation)) return operation.stack;
       return volumeRecords.owns(key) || copyRecords.owns(key) ? key.split('/').slice(1, 2) : [];
     });
     for (const stack of new Set(stacks)) wakeStack(stack);
@@ -184,17 +191,8 @@ function placementOf(context: VolumesContext): VolumePlacement {
     whyHeldBack: (...args) => whyHeldBack(records, ...args),
     ofDrain: (drain) => drainPlanOf(context, drain),
     movesOf(drain) {
-      const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.stack}/${move.volumes[0]}`, move]));
-      return [...latest.values()].map((move) => present(context, move));
+      const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.stack}/${move.input.volumes[0]}`, move]));
+      return [...latest.values()];
     },
   };
 }
-
-const present = ({ view, performerOf }: VolumesContext, record: VolumeOperationRecord): VolumeOperation => ({
-  ...record,
-  steward: performerOf(record.hostId),
-  hostName: view.nameOf(record.hostId),
-  ...(record.toHostId && { toHostName: view.nameOf(record.toHostId) }),
-  done: record.state === 'succeeded' ? 1 : 0,
-  total: 1,
-});

@@ -25,6 +25,10 @@ const RESTART_MS = 2 * 60_000;
 /** A container that mounts a copy. `replica` is undefined if Shoal does not manage it. */
 type User = VolumeUser & { readonly replica: ContainerState | undefined };
 
+/** Returns the Docker name that a new copy gets if its own is taken. */
+export const suffixedNameOf = ({ id, dockerName }: VolumeCopy): string =>
+  `${dockerName}.${id.slice(-10).toLowerCase()}`;
+
 /** The Docker volumes that hold this host's copies, and the containers that use them. */
 export class LocalCopies {
   readonly #context: VolumesContext;
@@ -32,8 +36,11 @@ export class LocalCopies {
   readonly #queue = new KeyedQueue(4 * limits.containersPerHost);
   /** The copies on which no container may start, once for each reason. An agent restart ends their operations, so memory is enough. */
   readonly #held = new Set<{ readonly id: string }>();
+  readonly #beforeCreate: (copy: VolumeCopy) => Promise<void>;
 
-  constructor(context: VolumesContext, copyRecorder: CopyRecorder) {
+  /** @param beforeCreate gets each new copy before its Docker volume exists */
+  constructor(context: VolumesContext, copyRecorder: CopyRecorder, beforeCreate = async (_copy: VolumeCopy) => {}) {
+    this.#beforeCreate = beforeCreate;
     this.#context = context;
     this.#copyRecorder = copyRecorder;
   }
@@ -65,12 +72,10 @@ export class LocalCopies {
     const { engine, records } = this.#context;
     const copy = this.describe(stack, volume, `${stack}.${volume.replace('@', '.')}`.slice(0, 240));
     const labels = { ...stackLabels(records, stack), [COPY_LABEL]: copy.id };
+    await this.#beforeCreate(copy);
     const created = await engine.createVolume({ name: copy.dockerName, labels }, signal);
     if (created.labels[COPY_LABEL] === copy.id) return copy;
-    const { name } = await engine.createVolume(
-      { name: `${copy.dockerName}.${copy.id.slice(-10).toLowerCase()}`, labels },
-      signal,
-    );
+    const { name } = await engine.createVolume({ name: suffixedNameOf(copy), labels }, signal);
     return { ...copy, dockerName: name };
   }
 

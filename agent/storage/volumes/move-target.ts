@@ -4,12 +4,15 @@ import { imagesOf } from '../../../protocol/extra-containers.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Bytes, OperationIdSchema, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
-import type { VolumeOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { CopyId } from '../../../protocol/schemas/storage/volume.ts';
+import { operationRecords } from '../../foundation/catalog/records.ts';
 import { isLost } from '../../foundation/docker/engine.ts';
 import type { VolumesContext } from './context.ts';
-import { copiesMadeBy, expiry, hasTakenEffect, readVolumeOperation } from './core/copies.ts';
+import { copiesMadeBy, expiry, hasTakenEffect } from './core/copies.ts';
 import { usesOfAll } from './core/mounts.ts';
+import type { VolumeMove } from './core/operations.ts';
+import { readVolumeMove } from './core/operations.ts';
 import type { DataHost } from './data-host.ts';
 import { retryTimeouts, SLOW_HOST_MS } from './retry-timeouts.ts';
 import type { Arrivals } from './start-guard.ts';
@@ -28,11 +31,11 @@ export async function takeOver(
   { records, waitUntil }: VolumesContext,
   copies: readonly VolumeCopy[],
   signal: AbortSignal,
-  requestSwitch: (move: VolumeOperationRecord) => Promise<boolean>,
+  requestSwitch: (move: VolumeMove) => Promise<boolean>,
 ): Promise<void> {
   for (const { operationId } of copies.filter(({ generation }) => generation === 0)) {
     const isDecided = async () => {
-      const move = readVolumeOperation(records, operationId);
+      const move = readVolumeMove(records, operationId);
       return move?.state !== 'running' || hasTakenEffect(records, move) || requestSwitch(move);
     };
     await waitUntil(() => isDecided().catch(() => false), SLOW_HOST_MS, signal);
@@ -44,7 +47,7 @@ export class MoveTarget implements Arrivals {
   readonly #context: VolumesContext;
   readonly #incoming = new Map<OperationId, Incoming>();
   readonly #requestSwitch;
-  /** Asks a move's target to create a copy of one volume. Returns the ticket for sending to it. */
+  /** Asks a move's target to create a copy of one volume. Returns its id, and the ticket for sending to it. */
   readonly requestTicket;
   /** Asks a move's target whether it has the images of the replicas that will start there. */
   readonly hasImages;
@@ -52,18 +55,20 @@ export class MoveTarget implements Arrivals {
   /** @param onSwitch makes the target's copies current, for a move from this host */
   constructor(context: VolumesContext, local: DataHost, onSwitch: (id: OperationId) => Promise<void>) {
     this.#context = context;
+    context.catalog.onChange((keys) => this.#incoming.size > 0 && keys.some(operationRecords.owns) && this.#prune());
     const request = Type.Object({ id: OperationIdSchema, volume: VolumeName, sizeBytes: Bytes });
     this.requestTicket = serveWithRecords(
       context,
       'volumes.receive',
-      { request, response: Type.String({ maxLength: 8_192 }) },
+      { request, response: Type.Object({ copyId: CopyId, ticket: Type.String({ maxLength: 8_192 }) }) },
       async ({ id, volume, sizeBytes }, from) => {
         const move = this.#read(id, from);
         const signal = AbortSignal.any([this.#begin(move).ended.signal, context.stopped]);
-        const { dockerName } = await retryTimeouts(context, signal, () =>
+        const { id: copyId, dockerName } = await retryTimeouts(context, signal, () =>
           local.localCopies.stage(move.stack, volume, id, signal),
         );
-        return retryTimeouts(context, signal, () => local.receive(dockerName, sizeBytes, move.hostId, signal));
+        const receive = () => local.receive(dockerName, sizeBytes, move.hostId, signal);
+        return { copyId, ticket: await retryTimeouts(context, signal, receive) };
       },
       // The source must not repeat this call, because each one creates a copy.
       SLOW_HOST_MS,
@@ -87,9 +92,9 @@ export class MoveTarget implements Arrivals {
   }
 
   /** Stops receiving for the moves that have ended. */
-  prune(): void {
+  #prune(): void {
     for (const [id, { ended }] of this.#incoming) {
-      if (readVolumeOperation(this.#context.records, id)?.state === 'running') continue;
+      if (readVolumeMove(this.#context.records, id)?.state === 'running') continue;
       ended.abort(new ShoalError('cancelled', msg('apps.cancelled')));
       this.#incoming.delete(id);
     }
@@ -99,8 +104,11 @@ export class MoveTarget implements Arrivals {
     return takeOver(this.#context, copies, signal, (move) => this.requestSwitch(move, signal).then(() => true));
   }
 
-  async requestSwitch(move: VolumeOperationRecord, signal: AbortSignal): Promise<void> {
-    await this.#requestSwitch(this.#context.performerOf(move.hostId), move, move.id, signal);
+  async requestSwitch(move: VolumeMove, signal: AbortSignal): Promise<void> {
+    const { id, stack, hostId, steps, input } = move;
+    // The member that has begun the move of a worker's volume also finishes it.
+    const performer = steps[0]?.hostId ?? this.#context.performerOf(hostId);
+    await this.#requestSwitch(performer, { stack, volumes: input.volumes }, id, signal);
   }
 
   /** Starts a container. If Docker refuses the very first start after a move, nothing was written, so the source is current again. */
@@ -115,23 +123,23 @@ export class MoveTarget implements Arrivals {
     } catch (error) {
       if (!(error instanceof ShoalError) || isLost(error) || error.code === 'cancelled') throw error;
       incoming.starts -= 1;
-      const move = readVolumeOperation(records, id);
+      const move = readVolumeMove(records, id);
       if (incoming.starts === 0 && move?.state === 'running')
         await write(copiesMadeBy(records, move).map((copy) => expiry({ ...copy, generation: 0 }, clock.nowMs())));
       throw error;
     }
   }
 
-  #read(id: OperationId, from: HostId): VolumeOperationRecord {
+  #read(id: OperationId, from: HostId): VolumeMove {
     const { records, view, hostId } = this.#context;
-    const move = readVolumeOperation(records, id);
+    const move = readVolumeMove(records, id);
     const isSender = move !== undefined && (move.hostId === from || view.isWorker(move.hostId));
-    if (isSender && move.state === 'running' && move.toHostId === hostId) return move;
+    if (isSender && move.state === 'running' && move.input.toHostId === hostId) return move;
     throw new ShoalError('not-found', msg('operations.not-found', { id }));
   }
 
   /** Pulls the images while the data is copied, so that the pull does not add to the downtime. */
-  #begin({ id, stack, volumes }: VolumeOperationRecord): Incoming {
+  #begin({ id, stack, input: { volumes } }: VolumeMove): Incoming {
     const { records, fetchImage, stopped } = this.#context;
     const known = this.#incoming.get(id);
     if (known !== undefined) return known;

@@ -12,7 +12,15 @@ import { type ContainerIdentity, runsOnce } from '../../workloads/runtime/core/c
 import type { VolumesContext } from './context.ts';
 import type { CopyReconciler } from './copy-reconciler.ts';
 import type { CopyRecorder } from './copy-recorder.ts';
-import { copiesOf, copyKey, currentCopy, readVolume, runningOperationOf } from './core/copies.ts';
+import {
+  copiesOf,
+  copyKey,
+  currentCopy,
+  isArriving,
+  readVolume,
+  runningMoveOf,
+  runningOperationOf,
+} from './core/copies.ts';
 import { changesRemote, containerMounts, type Mount, volumeNameOf } from './core/mounts.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { createNfsVolume } from './nfs-volumes.ts';
@@ -121,9 +129,9 @@ export class VolumeMounter {
   /** Returns the copy that a move to this host has filled. A container can be created on it, but starts only after the switch. */
   #arriving(stack: string, name: string): VolumeCopy | undefined {
     const { records, hostId } = this.#context;
-    const move = runningOperationOf(records, readVolume(records, stack, name));
-    if (move?.toHostId !== hostId || move.phase !== 'starting') return undefined;
-    return copiesOf(records, stack, name).find(({ operationId }) => operationId === move.id);
+    const move = runningMoveOf(records, stack, name);
+    if (move?.input.toHostId !== hostId || !isArriving(records, move)) return undefined;
+    return copiesOf(records, stack, name).find(({ operationId, handover }) => operationId === move.id && handover);
   }
 
   /** Offers an empty copy until the steward accepts it or shows that the volume's data is elsewhere. */

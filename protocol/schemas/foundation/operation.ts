@@ -1,9 +1,8 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { BackupSource } from '../data/backup-source.ts';
 import { type BackupOperationKind, backupOperationFields } from '../data/offsite-backup.ts';
 import { DataNotices, RestoreTargets, StackSnapshotRecord, snapshotOptions } from '../stacks/stack-snapshot.ts';
-import { SnapshotTask, StackSnapshotId } from '../storage/snapshot.ts';
+import { StackSnapshotId } from '../storage/snapshot.ts';
 import { AwaitedPorts } from '../traffic/route-health.ts';
 import { Canary, CanaryTraffic, RolloutPolicy, RolloutView } from '../workloads/rollout.ts';
 import { RunId } from '../workloads/run.ts';
@@ -299,50 +298,24 @@ export const MoveOperationRecord = Type.Object({
 });
 export type MoveOperationRecord = Type.Static<typeof MoveOperationRecord>;
 
-const VolumeOperationKind = Type.Union([
-  Type.Literal('volume-create'),
-  Type.Literal('volume-move'),
-  Type.Literal('volume-reset'),
-  Type.Literal('volume-snapshot'),
-  Type.Literal('volume-restore'),
-  Type.Literal('volume-failover'),
-]);
+const VolumePartKind = Type.Union([Type.Literal('snapshot-part'), Type.Literal('restore-part')]);
 
-/** An operation on the data of volumes. One host performs it, and writes its progress to the record. */
-export const VolumeOperationRecord = Type.Object({
+/** One host's part of the snapshot or restore of a stack. That host performs it, and writes its progress to the record. */
+export const VolumePartRecord = Type.Object({
   ...common,
-  kind: VolumeOperationKind,
+  kind: VolumePartKind,
   stack: Name,
-  /** The requested volume. A move adds those that are mounted together with it. */
   volumes: Type.Array(VolumeName, { minItems: 1, maxItems: limits.volumesPerMove }),
-  /** The host that performs the operation. For a move, this is the source. */
   hostId: HostIdSchema,
-  toHostId: Type.Optional(HostIdSchema),
-  /** The drain that started this move. */
-  drainId: Type.Optional(OperationIdSchema),
-  /** The snapshot or restore of a stack that this is a part of. That operation names the snapshots and sources. */
-  parentId: Type.Optional(OperationIdSchema),
-  snapshot: Type.Optional(SnapshotTask),
-  /** The off-site backup that a restore reads, instead of a snapshot. */
-  backup: Type.Optional(BackupSource),
-  /** The Docker volume to adopt. */
-  adopt: Type.Optional(Type.String({ maxLength: 255 })),
-  /** A move is `copying` while the app runs and `finalizing` while it is stopped. Once it is `switched`, only the target is current. */
-  phase: Type.Union([
-    Type.Literal('pending'),
-    Type.Literal('copying'),
-    Type.Literal('stopping'),
-    Type.Literal('finalizing'),
-    Type.Literal('starting'),
-    Type.Literal('switched'),
-  ]),
+  /** The operation that names the snapshots and sources. */
+  parentId: OperationIdSchema,
+  /** A restore is `stopping` once its copies are filled, and `finalizing` while its apps are stopped. */
+  phase: Type.Enum(['pending', 'copying', 'stopping', 'finalizing', 'switched']),
   bytes: Bytes,
   /** An estimate, or 0 while unknown. */
   totalBytes: Bytes,
-  /** How long a snapshot has paused or stopped the app. */
-  pausedMs: Type.Optional(Type.Integer({ minimum: 0 })),
 });
-export type VolumeOperationRecord = Type.Static<typeof VolumeOperationRecord>;
+export type VolumePartRecord = Type.Static<typeof VolumePartRecord>;
 
 const StackDataOperationKind = Type.Union([Type.Literal('snapshot-stack'), Type.Literal('restore-stack')]);
 
@@ -355,7 +328,7 @@ export const StackDataOperationRecord = Type.Object({
   snapshot: Type.Optional(StackSnapshotId),
   /** A restore is `copying` while the apps run. Once it is `starting`, all volumes are switched and it cannot fail. */
   phase: Type.Union([Type.Literal('copying'), Type.Literal('stopping'), Type.Literal('starting')]),
-  /** One volume operation for each host and stack. */
+  /** One part for each host and stack. */
   parts: Type.Array(Type.Object({ id: OperationIdSchema, hostId: HostIdSchema }), {
     maxItems: limits.stackSnapshotVolumes,
   }),
@@ -375,7 +348,7 @@ export type BackupOperationRecord = Type.Static<typeof BackupOperationRecord>;
 export const OperationRecord = Type.Union([
   AppOperationRecord,
   MoveOperationRecord,
-  VolumeOperationRecord,
+  VolumePartRecord,
   SequentialRecord,
   BackupOperationRecord,
   StackDataOperationRecord,
@@ -390,12 +363,13 @@ export const isMoveOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: MoveKind }> => moveKinds.has(operation.kind);
 
-type VolumeKind = Type.Static<typeof VolumeOperationKind>;
+type PartKind = Type.Static<typeof VolumePartKind>;
 
-/** Checks whether an operation works on the data of volumes. */
-export const isVolumeOperation = <T extends Pick<OperationRecord, 'kind'>>(
+/** Checks whether an operation is one host's part of the snapshot or restore of a stack. */
+export const isVolumePart = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
-): operation is Extract<T, { kind: VolumeKind }> => operation.kind.startsWith('volume-');
+): operation is Extract<T, { kind: PartKind }> =>
+  operation.kind === 'snapshot-part' || operation.kind === 'restore-part';
 
 /** Checks whether an operation is a function of named steps, and not the work of a controller. */
 export const isSequential = <T extends Pick<OperationRecord, 'kind'>>(
@@ -423,11 +397,11 @@ export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
 ): operation is Exclude<
   T,
   {
-    kind: MoveKind | VolumeKind | StackDataKind | SequentialKind | BackupOperationKind;
+    kind: MoveKind | PartKind | StackDataKind | SequentialKind | BackupOperationKind;
   }
 > =>
   !isMoveOperation(operation) &&
-  !isVolumeOperation(operation) &&
+  !isVolumePart(operation) &&
   !isSequential(operation) &&
   !isBackupOperation(operation) &&
   !isStackDataOperation(operation);
@@ -464,16 +438,18 @@ export const AppOperation = Type.Object(
 );
 export type AppOperation = Type.Static<typeof AppOperation>;
 
-export const VolumeOperation = Type.Object(
+export const VolumePart = Type.Object(
   {
-    ...VolumeOperationRecord.properties,
+    ...VolumePartRecord.properties,
     ...apiFields,
+    title: detailOf(512),
+    subject: OperationSubject,
+    steps: Type.Array(Step),
     hostName: Type.String(),
-    toHostName: Type.Optional(Type.String()),
   },
-  { $id: 'VolumeOperation' },
+  { $id: 'VolumePart' },
 );
-export type VolumeOperation = Type.Static<typeof VolumeOperation>;
+export type VolumePart = Type.Static<typeof VolumePart>;
 
 export const MoveOperation = Type.Object(
   { ...MoveOperationRecord.properties, ...apiFields, ...progressFields },
@@ -503,7 +479,7 @@ export const Operation = Type.Union(
   [
     AppOperation,
     MoveOperation,
-    VolumeOperation,
+    VolumePart,
     SequentialOperation,
     BackupOperation,
     StackDataOperation,

@@ -65,6 +65,9 @@ const settings = {
   ),
 };
 
+/** What a user can change about a volume. */
+export const VolumeSettings = Type.Object(settings);
+
 /** A volume's settings, as stored in the catalog. Its location is in its copies. */
 export const VolumeRecord = Type.Object({
   stack: Name,
@@ -79,8 +82,6 @@ export const VolumeRecord = Type.Object({
   isAutomatic: Type.Optional(Type.Boolean()),
   /** Where the first copy should be created, so that apps that share several volumes end up on one host. */
   plannedHostId: Type.Optional(HostIdSchema),
-  /** The latest operation on the volume. Only one runs at a time. */
-  operationId: Type.Optional(OperationIdSchema),
   createdAt: Timestamp,
 });
 export type VolumeRecord = Type.Static<typeof VolumeRecord>;
@@ -98,6 +99,11 @@ export const VolumeCopy = Type.Object({
   generation: Type.Integer({ minimum: 0 }),
   /** The operation that created the copy. */
   operationId: Type.Optional(OperationIdSchema),
+  /**
+   * On the target of a move, until the switch: the source has `stopped` its containers, or they may be `starting` here. Only the
+   * source writes this. It has no effect once the copy has expired, or the move has ended.
+   */
+  handover: Type.Optional(Type.Enum(['stopped', 'starting'])),
   /** True while there is nothing to keep: the copy is empty, and is for an image's `VOLUME` or an app that has not started. */
   isDisposable: Type.Optional(Type.Boolean()),
   isAdopted: Type.Optional(Type.Boolean()),
@@ -172,7 +178,7 @@ export type StandbyStatus = Type.Static<typeof StandbyStatus>;
 /** A volume, as returned by the API. The host is absent for NFS and plugins, and until the volume is first used. */
 export const Volume = Type.Object(
   {
-    ...Type.Omit(VolumeRecord, ['isAutomatic', 'plannedHostId', 'operationId', 'plugin']).properties,
+    ...Type.Omit(VolumeRecord, ['isAutomatic', 'plannedHostId', 'plugin']).properties,
     plugin: Type.Optional(Type.Object({ driver: DriverName, hasOptions: Type.Boolean() })),
     ...Type.Partial(place).properties,
     status: Type.Union(
@@ -237,5 +243,4 @@ export const volumeCommands = [
   command('volume.delete', volume),
   command('volume.move', { ...volume, toHostId: HostIdSchema, drainId: Type.Optional(OperationIdSchema) }),
   command('volume.reset', { ...volume, toHostId: HostIdSchema }),
-  command('volume-operation.cancel', { stack: Name, operationId: OperationIdSchema }),
 ] as const;

@@ -5,7 +5,7 @@ import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import type { Api } from '../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
-import type { VolumeOperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { brokenRules, chooseAction, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 import { fillRows } from '../../framework/rows.ts';
@@ -31,7 +31,7 @@ let page: Page;
 let errors: string[];
 
 function reportProgress(bytes: number): void {
-  const value: VolumeOperationRecord = {
+  const value: SequentialRecord = {
     id: operationId,
     kind: 'volume-move',
     state: 'running',
@@ -39,12 +39,15 @@ function reportProgress(bytes: number): void {
     actor: 'admin',
     acceptedBy: mesh.hostId,
     stack: 'shop',
-    volumes: ['uploads'],
+    actorRole: 'admin',
+    title: { detail: 'move of volume shop/uploads from h001 to h003' },
+    subject: { type: 'volume', name: 'uploads' },
+    locks: ['volume uploads'],
     hostId: idOf('h001'),
-    toHostId: idOf('h003'),
-    phase: 'copying',
-    bytes,
-    totalBytes: 2 ** 32,
+    input: { volumes: ['uploads'], hostName: 'h001', toHostId: idOf('h003'), toHostName: 'h003' },
+    steps: [
+      { path: ['copy-live h003'], state: 'running', since: new Date().toISOString(), bytes, totalBytes: 2 ** 32 },
+    ],
   };
   mesh.world.apply([{ key: `operations/${operationId}`, value }]);
   mesh.change('operations');
@@ -87,9 +90,9 @@ it('lists a volume, moves it with progress in bytes, and offers to move it in a 
   await button('Move').click();
   await field('Host').selectOption('h003');
   expect(await submit('Move')).toMatchObject({ kind: 'volume.move', volume: 'uploads', toHostId: idOf('h003') });
-  await row.getByText('h001 → h003').waitFor();
+  await page.getByText('Copy the data to h003 while the apps run').waitFor();
   reportProgress(2 ** 30);
-  await row.getByText(/1.* GiB \/ 4.* GiB/).waitFor();
+  await page.getByText(/1.* GiB \/ 4.* GiB/).waitFor();
   await visit('hosts/h001');
   await button('Drain').click();
   await field('Move the volumes too: shop/uploads').check();

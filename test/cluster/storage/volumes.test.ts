@@ -102,7 +102,7 @@ describe('PostgreSQL under a stream of inserts', { tags: 'long' }, () => {
 
   it('loses no committed row when its host is drained', async () => {
     const { out } = await shoal('host drain h2 --move-volumes --wait');
-    expect(out).toMatch(/volume shop\/pg from h2 to h3 \w+ [\d.]+\/[\d.]+ MB/);
+    expect(out).toMatch(/Copy the data to h3 while the apps run: done/);
     await expectAllRowsOn('h3');
     expect((await volumeOf('pg')).oldCopies).toMatchObject([{ hostName: 'h2' }]);
     await shoal('host uncordon h2');

@@ -154,7 +154,6 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'volume-copy.delete', stack: 'shop', volume: 'data', copy: '0'.repeat(26) },
   { kind: 'volume-copy.convert', stack: 'shop', volume: 'data', copy: '0'.repeat(26), name: 'old' },
   { kind: 'volume.reset', stack: 'shop', volume: 'data', toHostId: hostId },
-  { kind: 'volume-operation.cancel', stack: 'shop', operationId },
   {
     kind: 'stack.deploy',
     stack: 'shop',

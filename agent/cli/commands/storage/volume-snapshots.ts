@@ -94,7 +94,8 @@ async function takeSnapshot(
   const [name] = positionals(args);
   const request = { params: parseVolumeName(name), body: { stop: flags.stop, live: flags.live, exec: flags.exec } };
   const response = await (await session.api()).send('createSnapshot', request);
-  if ('volumes' in response.body) session.info(`snapshot ${response.body.snapshot?.id}`);
+  const { snapshot } = ('input' in response.body ? response.body.input : {}) as { snapshot?: { id: string } };
+  if (snapshot !== undefined) session.info(`snapshot ${snapshot.id}`);
   await followOperation(session, flags, response, 'snapshot taken');
 }
 

@@ -4,7 +4,7 @@ import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import { commandHandler } from '../../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
-import { volumeTask } from '../../../storage/volumes/extension-points.ts';
+import { backupRestoreTask } from '../../../storage/snapshots/tasks.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { submitWithStack } from '../../../workloads/apps/submit-with-stack.ts';
@@ -43,7 +43,6 @@ export const offsiteRestoreModule = {
   routes: [offsiteRestoreRoutes],
   adds: {
     restoreVolume: commandHandler('volume.restore-backup'),
-    restoreTask: volumeTask('backup-restore'),
   },
 };
 
@@ -52,6 +51,7 @@ export function createOffsiteRestoreModule(base: OffsiteRestoreModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const backups = new VolumeBackups(deps);
   const volumes = new VolumeRestorer(deps);
+  deps.volumeTasks.serve(backupRestoreTask, (context) => restoreTask(deps, context));
   const offsiteRestore: OffsiteRestoreApi['offsiteRestore'] = {
     backupsOf: async (...args) =>
       (await backups.list(...args)).map(({ source, lostAfter }) => ({ ...source, ...(lostAfter && { lostAfter }) })),
@@ -71,7 +71,6 @@ export function createOffsiteRestoreModule(base: OffsiteRestoreModuleDeps) {
   };
   const adds: Implementations<typeof offsiteRestoreModule.adds> = {
     restoreVolume: (command, context) => submitWithStack(deps, command, context),
-    restoreTask: (context) => restoreTask(deps, context),
   };
   return { api: { offsiteRestore }, adds };
 }

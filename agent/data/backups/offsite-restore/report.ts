@@ -16,6 +16,7 @@ import { match } from '../../../foundation/hosts/core/constraints.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
 import { isCurrent, readVolume, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { isLeftBehind } from '../../../storage/volumes/core/left-behind.ts';
+import { amountsOf, volumeMove } from '../../../storage/volumes/core/operations.ts';
 import { consoleRecord } from '../../../traffic/certificates/records.ts';
 import { dnsZoneOf } from '../../../traffic/dns/core/zones.ts';
 import { displacingReplicas } from '../../../workloads/apps/core/deploy/displacing.ts';
@@ -93,8 +94,9 @@ async function unfinishedVolumes(
       const name = `${stack}/${volume}`;
       const operation = runningOperationOf(records, readVolume(records, stack, volume));
       if (operation !== undefined) {
-        const reason = msg('offsite-restore.copying', { host: view.nameOf(operation.toHostId ?? operation.hostId) });
-        const { bytes, totalBytes } = operation;
+        const hostId = volumeMove.is(operation) ? operation.input.toHostId : operation.hostId;
+        const reason = msg('offsite-restore.copying', { host: view.nameOf(hostId) });
+        const { bytes, totalBytes } = amountsOf(operation);
         items.push({ ...itemOf('volume', name, { state: 'working', reason }), bytes, totalBytes });
       } else if (!isCurrent(records, copy)) {
         if (step.kind === 'move') items.push(itemOf('volume', name, WORKING));

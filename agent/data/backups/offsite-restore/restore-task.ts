@@ -4,6 +4,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { BackupSource } from '../../../../protocol/schemas/data/backup-source.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { pause } from '../../../foundation/lib/pause.ts';
+import type { RestoreInput } from '../../../storage/volumes/core/operations.ts';
 import type { DataHost } from '../../../storage/volumes/data-host.ts';
 import type { TaskContext } from '../../../storage/volumes/volume-task.ts';
 import { runningPrune } from '../offsite/maintenance.ts';
@@ -16,8 +17,8 @@ const MEASURE_MS = 2_000;
 const MEASURE_SHARE = 10;
 
 /** Performs a `volume-restore` operation whose source is an off-site backup. */
-export async function restoreTask(deps: OffsiteRestoreDeps, context: TaskContext): Promise<void> {
-  const { backup } = context.operation;
+export async function restoreTask(deps: OffsiteRestoreDeps, context: TaskContext<RestoreInput>): Promise<void> {
+  const { backup } = context.operation.input;
   assert(backup !== undefined);
   context.report({ totalBytes: backup.sizeBytes });
   await context.replaceCopy((dockerName) =>

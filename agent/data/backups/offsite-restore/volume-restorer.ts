@@ -1,21 +1,17 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { BackupSource } from '../../../../protocol/schemas/data/backup-source.ts';
-import { isVolumeOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { type Result, watch } from '../../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
-import {
-  copyKey,
-  currentCopy,
-  isCurrent,
-  readVolume,
-  readVolumeOperation,
-} from '../../../storage/volumes/core/copies.ts';
+import { copyKey, currentCopy, isCurrent, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { isContainerOf, linkedVolumes, usesOfAll } from '../../../storage/volumes/core/mounts.ts';
+import { isVolumeWork, volumeRestore, volumesOf } from '../../../storage/volumes/core/operations.ts';
 import { copyRecords, stewardKeyOf } from '../../../storage/volumes/records.ts';
 import type { OffsiteRestoreDeps } from './deps.ts';
 
@@ -43,6 +39,8 @@ type Step =
 export class VolumeRestorer {
   readonly #deps: OffsiteRestoreDeps;
   readonly #byStack: RecordIndex<VolumeCopy>;
+  /** The operations on each volume, by `STACK/VOLUME`. */
+  readonly #operations: RecordIndex<OperationRecord>;
   /** The hosts on which this steward has started the restore of a volume, by the id of its placeholder. */
   readonly #attempts = new Map<string, { count: number; hostIds: HostId[] }>();
 
@@ -50,12 +48,15 @@ export class VolumeRestorer {
     this.#deps = deps;
     const { catalog, controllers, runningOperations, hostChanges } = deps;
     this.#byStack = new RecordIndex(catalog, copyRecords.prefix(), (copy) => (copy.awaited ? [copy.stack] : []));
+    this.#operations = new RecordIndex(catalog, operationRecords.prefix(), (operation) =>
+      isVolumeWork(operation) ? volumesOf(operation).map((name) => `${operation.stack}/${name}`) : [],
+    );
     const ifAwaiting = (stack = '') => (this.#byStack.get(stack).length > 0 ? [stack] : []);
     controllers.define({
       name: 'restored-volumes',
       watches: [
         watchRecords(catalog, [copyRecords], (key) => ifAwaiting(key.split('/')[1])),
-        runningOperations.watch(isVolumeOperation, ({ stack }) => ifAwaiting(stack)),
+        runningOperations.watch(isVolumeWork, ({ stack }) => ifAwaiting(stack)),
         watch(hostChanges.status, () => this.#byStack.terms()),
       ],
       keys: () => this.#byStack.terms(),
@@ -79,9 +80,7 @@ export class VolumeRestorer {
 
   async nextStep(unit: readonly VolumeCopy[], signal: AbortSignal): Promise<Step> {
     const { records, clock } = this.#deps;
-    const operations = unit.flatMap(
-      ({ stack, volume }) => readVolumeOperation(records, readVolume(records, stack, volume)?.operationId) ?? [],
-    );
+    const operations = unit.flatMap((copy) => this.#lastOperationOn(copy) ?? []);
     if (operations.some(({ state }) => state === 'running')) return { kind: 'busy' };
     const pending = unit.flatMap((copy) => (isCurrent(records, copy) && copy.awaited?.source) || []);
     const next = unit.find((copy) => isCurrent(records, copy) && copy.awaited?.source);
@@ -89,12 +88,10 @@ export class VolumeRestorer {
     if (source === undefined || next === undefined) return this.#afterRestore(unit, signal);
     const { count = 0, hostIds: tried = [] } = this.#attempts.get(next.id) ?? {};
     const failed = operations.find(
-      ({ backup, state }) => backup?.snapshotId === source.snapshotId && state !== 'succeeded',
+      (each) =>
+        volumeRestore.is(each) && each.input.backup?.snapshotId === source.snapshotId && each.state !== 'succeeded',
     );
-    const delayMs =
-      failed?.state === 'cancelled' && failed.cancelRequested
-        ? RETRY_MS.max
-        : RETRY_MS.first * 2 ** Math.max(0, count - 1);
+    const delayMs = failed?.problem?.code === 'cancelled' ? RETRY_MS.max : RETRY_MS.first * 2 ** Math.max(0, count - 1);
     const choice = await this.#chooseHost(next, tried, signal);
     const isNewHost = 'hostId' in choice && count > 0 && !tried.includes(choice.hostId) && failed?.state === 'failed';
     if (failed && !isNewHost && elapsedMs(clock, failed.finishedAt ?? '') < Math.min(delayMs, RETRY_MS.max)) {
@@ -104,6 +101,12 @@ export class VolumeRestorer {
     if ('reason' in choice) return { kind: 'blocked', ...choice };
     const neededBytes = pending.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     return { kind: 'restore', volume: next.volume, source: { ...source, neededBytes }, ...choice };
+  }
+
+  #lastOperationOn({ stack, volume: name }: VolumeCopy): OperationRecord | undefined {
+    return (
+      runningOperationOf(this.#deps.records, { stack, name }) ?? this.#operations.get(`${stack}/${name}`).at(-1)?.value
+    );
   }
 
   /** Other replicas may have filled the host while the data was restored. The data then moves to a host that has room. */
@@ -118,7 +121,7 @@ export class VolumeRestorer {
     );
     const hasStarted = uses.some((use) => view.containersOf(stack, use.app.name).some((c) => isContainerOf(use, c)));
     if (uses.length === 0 || hasStarted) return { kind: 'done' };
-    const last = readVolumeOperation(records, readVolume(records, stack, volume)?.operationId);
+    const last = this.#lastOperationOn(copy);
     if (last?.state !== 'succeeded' && elapsedMs(clock, last?.finishedAt ?? '') < MOVE_RETRY_MS)
       return { kind: 'busy' };
     if ((await volumeHosts.whyUnfit(stack, volume, copy.hostId, signal)) === undefined) return { kind: 'busy' };

@@ -4,6 +4,7 @@ import type { Liveness } from '../../../../protocol/schemas/foundation/host.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import type { KeyPrefix } from '../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { SecretCipher } from '../../../foundation/catalog/secret-cipher.ts';
 import { memberRecords } from '../../../foundation/hosts/records.ts';
 import { type UplinkCandidatesDeps, uplinkCandidates } from '../../../foundation/hosts/uplink-candidates.ts';
@@ -166,6 +167,10 @@ export class ViewSender {
         get: (key) => catalog.get(noted(key)),
         list: (prefix) => catalog.list(underPrefix(prefix)),
         keys: (prefix) => this.#deps.catalog.keys(underPrefix(prefix)),
+        runningOperations: () => {
+          underPrefix(operationRecords.prefix());
+          return this.#deps.catalog.runningOperations();
+        },
       },
       hosts: { hostIds: () => view.hostIds(), recordOf: (hostId) => view.recordOf(noted(hostId)) },
     };

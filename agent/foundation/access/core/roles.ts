@@ -32,7 +32,6 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'volume.delete',
     'volume.reset',
     'volume.move',
-    'volume-operation.cancel',
     'snapshot.create',
     'snapshot.add',
     'snapshot.restore',

@@ -64,7 +64,9 @@ function incidentOf({ catalog, view }: Sources, alert: HostAlert, hostId: HostId
 
 /** Returns the running operations that can overrun. */
 export const runningMaintenance = ({ runningOperations }: Sources): OperationRecord[] =>
-  runningOperations.list((each): each is OperationRecord => /^(volume-|database-upgrade|mesh-upgrade)/.test(each.kind));
+  runningOperations.list((each): each is OperationRecord =>
+    /^(volume-|restore-part|database-upgrade|mesh-upgrade)/.test(each.kind),
+  );
 
 /** Returns the maintenance that is stuck. A failed operation is reported by its event instead. */
 export function findStuckMaintenance(sources: Sources): CodedIncident[] {

@@ -68,12 +68,11 @@ function kindOf(operation: OperationRecord): string | undefined {
     state === 'failed' && hasBegun && operationIds;
   if (isStackOperation(operation) && operation.steps.some(hasFailedChild)) return undefined;
   if (operation.kind === 'push') return operation.steps.some(isReportedPart) ? undefined : 'deploy.failed';
-  if (operation.kind === 'snapshot-stack' || (operation.kind === 'volume-snapshot' && !operation.parentId))
-    return 'snapshot.failed';
+  if (operation.kind === 'snapshot-stack' || operation.kind === 'volume-snapshot') return 'snapshot.failed';
   if (
     ['drain', 'reboot', 'volume-move', 'volume-restore', 'restore-stack', 'database-upgrade'].includes(operation.kind)
   )
-    return 'parentId' in operation || 'drainId' in operation ? undefined : 'maintenance.failed';
+    return 'input' in operation && 'drainId' in operation.input ? undefined : 'maintenance.failed';
   return ['deploy', 'upgrade', 'restart', 'rollback', 'stack-deploy', 'stack-rollback'].includes(operation.kind)
     ? 'deploy.failed'
     : undefined;

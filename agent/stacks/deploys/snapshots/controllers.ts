@@ -4,9 +4,9 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import {
   isStackDataOperation,
-  isVolumeOperation,
+  isVolumePart,
   type StackDataOperationRecord,
-  type VolumeOperationRecord,
+  type VolumePartRecord,
 } from '../../../../protocol/schemas/foundation/operation.ts';
 import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
@@ -18,7 +18,7 @@ import { dropSnapshot, isBeingRestored } from '../../../storage/snapshots/core/s
 import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { stewardKeyOf } from '../../../storage/volumes/records.ts';
 import { mayPerform } from '../stack-controllers.ts';
-import { type MeshState, nextWrites, takenVolumeOf } from './core/next-writes.ts';
+import { lostPartWrites, type MeshState, nextWrites, takenVolumeOf } from './core/next-writes.ts';
 import { readStackDataOperation } from './core/start-operations.ts';
 import type { StackSnapshotsDeps } from './deps.ts';
 import { HostWork } from './host-work.ts';
@@ -47,23 +47,29 @@ export function coordinateOperations(deps: StackSnapshotsDeps): void {
     mayProceed: mayPerform(deps, operation),
     hasMajority: view.aliveIds().length * 2 > view.memberIds().length,
   });
+  const keyOfPart = ({ parentId }: VolumePartRecord) => keyOf(readStackDataOperation(records, parentId));
+  // Parts may outlast their operation.
+  const keys = () => [
+    ...runningOperations.list(isStackDataOperation).flatMap(keyOf),
+    ...runningOperations.list(isVolumePart).flatMap(keyOfPart),
+  ];
   controllers.define({
     name: 'stack-data-operations',
     watches: [
       runningOperations.watch(isStackDataOperation, (operation) => keyOf(operation)),
-      runningOperations.watch(isVolumeOperation, ({ parentId }) => keyOf(readStackDataOperation(records, parentId))),
+      runningOperations.watch(isVolumePart, keyOfPart),
     ],
-    keys: () => runningOperations.list(isStackDataOperation).flatMap(keyOf),
+    keys,
     stewardKey: stackOfKey,
     requires: ['synced', 'connected'],
     debounceMs: 10,
     async reconcile(key) {
-      const read = () => readStackDataOperation(records, idOfKey(key));
       await changeOperation(deps, stackOfKey(key), () => {
-        const operation = read();
-        return operation?.state === 'running' ? nextWrites(records, operation, meshFor(operation)) : [];
+        const operation = readStackDataOperation(records, idOfKey(key));
+        if (operation === undefined) return [];
+        return (operation.state === 'running' ? nextWrites : lostPartWrites)(records, operation, meshFor(operation));
       });
-      return read()?.state === 'running' ? POLL : undefined;
+      return keys().includes(key) ? POLL : undefined;
     },
   });
 }
@@ -71,14 +77,12 @@ export function coordinateOperations(deps: StackSnapshotsDeps): void {
 /** Performs the parts of this host, and of the workers that it acts for. The key is `PARENT/HOST`. */
 export function performParts(deps: StackSnapshotsDeps, fill: RestoreFiller): void {
   const { controllers, runningOperations, dataHosts } = deps;
-  const keyOf = (part: VolumeOperationRecord) =>
-    part.parentId !== undefined && dataHosts.performsFor(part.hostId) && part.state === 'running'
-      ? [`${part.parentId}/${part.hostId}`]
-      : [];
-  const keys = () => runningOperations.list(isVolumeOperation).flatMap(keyOf);
+  const keyOf = (part: VolumePartRecord) =>
+    dataHosts.performsFor(part.hostId) && part.state === 'running' ? [`${part.parentId}/${part.hostId}`] : [];
+  const keys = () => runningOperations.list(isVolumePart).flatMap(keyOf);
   controllers.define({
     name: 'stack-data-parts',
-    watches: [runningOperations.watch(isVolumeOperation, keyOf), ...dataHosts.watches],
+    watches: [runningOperations.watch(isVolumePart, keyOf), ...dataHosts.watches],
     keys,
     requires: ['synced'],
     // A part waits for other hosts, which must not hold up the parts that they wait for.

@@ -1,10 +1,8 @@
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { problemOfError } from '../../../../protocol/problem.ts';
-import type {
-  StackDataOperationRecord,
-  VolumeOperationRecord,
-} from '../../../../protocol/schemas/foundation/operation.ts';
+import type { StackDataOperationRecord, VolumePartRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { endOperation, operationWrite } from '../../../foundation/operations/core/lifecycle.ts';
 import { cleanupWrites } from '../../../storage/volumes/core/cleanup-writes.ts';
 import type { DataHost } from '../../../storage/volumes/data-host.ts';
@@ -14,7 +12,7 @@ import type { StackSnapshotsDeps } from './deps.ts';
 
 const PROGRESS_MS = 1_000;
 
-type Part = VolumeOperationRecord;
+type Part = VolumePartRecord;
 
 /** One host's parts of one operation. They go through their phases together. */
 export class HostWork {
@@ -92,8 +90,9 @@ export class HostWork {
 
   #update(change: Partial<Part>): Promise<void> {
     const running = this.parts.filter(({ state }) => state === 'running');
+    const updatedAt = timestamp({ nowMs: this.deps.clock.nowMs() });
     return this.deps.volumeHost.write(
-      running.map((part) => operationWrite({ ...this.#withProgress(part), ...change })),
+      running.map((part) => operationWrite({ ...this.#withProgress(part), ...change, updatedAt })),
     );
   }
 

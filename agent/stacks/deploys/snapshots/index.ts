@@ -2,14 +2,17 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { isStackDataOperation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isVolumePart } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { VolumePartRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RestoreTarget, StackRestoreRequest } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { counted } from '../../../foundation/lib/archive-file.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { operationKind } from '../../../foundation/operations/extension-points.ts';
+import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
-import { readVolume, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
+import { parentIdOf, readVolume } from '../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import { stackEmptyCheck } from '../../../workloads/apps/extension-points.ts';
@@ -18,6 +21,7 @@ import type { StackSnapshotsApi } from './api.ts';
 import { stackSnapshotCommands } from './commands.ts';
 import { coordinateOperations, deleteUnfinished, performParts } from './controllers.ts';
 import { planRestore, targetOfMember } from './core/plan-restore.ts';
+import { showPart } from './core/show-part.ts';
 import { fullNameOf, stackDataOf } from './core/stack-data.ts';
 import { isSameTeam, listStackSnapshots, stackSnapshotsOf } from './core/stack-snapshots.ts';
 import { toNotices } from './core/start-operations.ts';
@@ -35,6 +39,8 @@ export const stackSnapshotsModule = {
     stackHasNoSnapshots: stackEmptyCheck,
     databaseNotBusy: commandCheck('database.import', 'database.upgrade'),
     operations: operationKind('snapshot-stack', 'restore-stack'),
+    parts: operationKind('snapshot-part', 'restore-part'),
+    partIsNotCancelled: commandCheck('operation.cancel'),
     fillFromSnapshot: restoreSource('snapshot'),
   },
 };
@@ -84,10 +90,20 @@ export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
     },
     databaseNotBusy: ({ stack, database }) => {
       const record = readDatabase(records, stack, database);
-      const id = record && runningOperationOf(records, readVolume(records, stack, record.volume))?.parentId;
+      const id = record && parentIdOf(records, readVolume(records, stack, record.volume));
       if (id) throw new ShoalError('in-progress', msg('databases.busy', { database: `${stack}/${database}`, id }));
     },
     operations: stackDataOperationKind(deps),
+    parts: {
+      stewardKey: ({ stack }: VolumePartRecord) => stewardKeyOf(stack),
+      isReferenced: (view, { parentId }: VolumePartRecord) => readOperation(view, parentId) !== undefined,
+      present: (record: VolumePartRecord) => showPart(record, deps.view.nameOf(record.hostId)),
+    },
+    partIsNotCancelled: ({ operationId: id, stack }) => {
+      const part = readOperation(records, id);
+      if (part !== undefined && isVolumePart(part) && part.stack === stack)
+        throw new ShoalError('conflict', msg('stack-snapshots.is-part', { id, parent: part.parentId }));
+    },
     fillFromSnapshot: async ({ stack, id }, host, dockerName, onProgress, signal) => {
       const { archive } = await deps.snapshotStore.open(stack, id, signal);
       await host.volumeFiles.extract(dockerName, counted(archive, onProgress), signal);

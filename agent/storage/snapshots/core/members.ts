@@ -5,7 +5,7 @@ import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.t
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
-import { runningOperationOf } from '../../volumes/core/copies.ts';
+import { parentIdOf } from '../../volumes/core/copies.ts';
 import { stackSnapshotRecords } from '../records.ts';
 
 /** A stack snapshot has the ULID of the operation that takes it, so its members lead to both. */
@@ -24,7 +24,7 @@ export function stackSnapshotOf(view: CatalogView, { stack, partOf }: SnapshotRe
 
 /** Returns what the running restore of a stack puts into a volume. */
 export function restoreTargetOf(view: CatalogView, volume: VolumeRecord): RestoreTarget | undefined {
-  const parentId = runningOperationOf(view, volume)?.parentId;
+  const parentId = parentIdOf(view, volume);
   const parent = parentId && readOperation(view, parentId);
   const targets = parent?.kind === 'restore-stack' ? parent.targets : undefined;
   return targets?.find((target) => target.stack === volume.stack && target.volume === volume.name);

@@ -32,6 +32,9 @@ const volumesNamed = (view: CatalogView, stack: string, volume: string): readonl
     .map(({ value }) => value)
     .filter(({ name }) => name === volume || mountNameOf(name) === volume);
 
+const isBeingSaved = (view: CatalogView, volume: VolumeRecord): boolean =>
+  ['volume-snapshot', 'snapshot-part'].includes(runningOperationOf(view, volume)?.kind ?? '');
+
 export const refuseBothModes = ({ stop, live }: Pick<SnapshotSchedule, 'stop' | 'live'>): Refused | undefined =>
   stop && live ? refuse('invalid-request', msg('snapshots.stop-and-live')) : undefined;
 
@@ -80,7 +83,7 @@ export function dueSnapshot(
     const copy = currentCopy(view, stack, name);
     return copy && !copy.isMissing && alive.includes(copy.hostId) && scheduleOf(view, stack, name)?.volume === volume;
   });
-  if (volumes.some((each) => runningOperationOf(view, each)?.kind === 'volume-snapshot')) return undefined;
+  if (volumes.some((each) => isBeingSaved(view, each))) return undefined;
   const lastTickMs = ({ name }: VolumeRecord) =>
     Date.parse(view.get(tickRecords.key(stack, name))?.tickAt ?? updatedAt);
   const [due] = volumes
@@ -113,7 +116,7 @@ export function overdueVolumes(view: CatalogView, dueByMs: number): readonly Vol
     const volumes = volumesNamed(view, stack, volume).filter(
       ({ name }) => scheduleOf(view, stack, name)?.volume === volume,
     );
-    if (volumes.some((each) => runningOperationOf(view, each)?.kind === 'volume-snapshot')) return [];
+    if (volumes.some((each) => isBeingSaved(view, each))) return [];
     return volumes.filter(
       ({ name, createdAt }) =>
         createdAt < tickAt && currentCopy(view, stack, name) !== undefined && !hasStarted(view, stack, name, tickAt),

@@ -16,6 +16,7 @@ import {
 import { hideBlob } from '../../../images/blobs/records.ts';
 import { putStack, readStack } from '../../../workloads/apps/core/stacks.ts';
 import { currentCopy, dataSinceOf, readVolume, runningOperationOf } from '../../volumes/core/copies.ts';
+import { volumeRestore, volumeSnapshot } from '../../volumes/core/operations.ts';
 import { refuseRemote, refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
 import { volumeRecords } from '../../volumes/records.ts';
 import { snapshotRecords, tickRecords } from '../records.ts';
@@ -87,7 +88,8 @@ export function createSnapshot(
   if (copy === undefined || copy.isMissing) return refuse('conflict', msg('snapshots.no-data', names));
   const isScheduled = tickAt !== undefined;
   const snapshot = { id: newId('snapshot', context.nowMs, context.rng), isScheduled, ...preparation };
-  const started = startOperation([volume], { kind: 'volume-snapshot', hostId: copy.hostId, snapshot }, view, context);
+  const fields = { hostId: copy.hostId, title: msg('operation-kinds.volume-snapshot', names), input: { snapshot } };
+  const started = startOperation(volumeSnapshot, { volumes: [volume], ...fields }, view, context);
   if (!started.ok) return started;
   if (!isScheduled) return refuseFull(view, stack) ?? started;
   if (hasStarted(view, stack, name, tickAt)) return { ok: true, writes: [], body: {}, primaryKey: started.primaryKey };
@@ -142,9 +144,9 @@ export function expiredBy(
 export const isBeingRestored = (view: CatalogView, { stack, id, partOf }: SnapshotRecord): boolean =>
   view.list(partOf ? volumeRecords.prefix() : volumeRecords.prefix(stack)).some(({ value }) => {
     const operation = runningOperationOf(view, value);
-    if (operation?.kind !== 'volume-restore') return false;
+    if (volumeRestore.is(operation)) return operation.input.snapshot?.id === id;
     const source = restoreTargetOf(view, value)?.source;
-    return (source?.type === 'snapshot' ? source : operation.snapshot)?.id === id;
+    return source?.type === 'snapshot' && source.id === id;
   });
 
 export const dropSnapshot = ({ stack, id, digest }: SnapshotRecord): readonly Write[] => [
@@ -191,12 +193,9 @@ export function restoreSnapshot(
     name,
     createdAt: timestamp(context),
   };
-  return startOperation(
-    [volume],
-    { kind: 'volume-restore', hostId, snapshot: { id, ...(seed && { seed }) } },
-    view,
-    context,
-  );
+  const title = msg('operation-kinds.volume-restore', { volume: `${stack}/${name}` });
+  const input = { snapshot: { id, ...(seed && { seed }) } };
+  return startOperation(volumeRestore, { volumes: [volume], hostId, title, input }, view, context);
 }
 
 /** Returns the volume's new `dataSince` if this snapshot is from before a reset, so that the reset no longer counts as a loss. */

@@ -14,6 +14,7 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { copyKey, copyWrite, readVolume, volumeWrite } from '../../volumes/core/copies.ts';
 import { type HostStates, problemOfCopy } from '../../volumes/core/locations.ts';
+import { volumeFailover } from '../../volumes/core/operations.ts';
 import { isOldCopy } from '../../volumes/core/standby-copies.ts';
 import { refuseBusy, refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
 import { copyRecords, volumeRecords } from '../../volumes/records.ts';
@@ -45,11 +46,15 @@ export function failOver(command: CommandOf<'volume.failover'>, view: CatalogVie
   if (record === undefined) return refuseUnknown(stack, name);
   const set = standbySetsOf(view, stack).get(name);
   const standby = set && standbyOf(view, set, name);
-  if (standby === undefined) return refuse('conflict', msg('standbys.none', { volume: `${stack}/${name}` }));
+  if (set === undefined || standby === undefined)
+    return refuse('conflict', msg('standbys.none', { volume: `${stack}/${name}` }));
   const others = standby.copies.flatMap(({ volume }) =>
     volume === name ? [] : (readVolume(view, stack, volume) ?? []),
   );
-  return startOperation([record, ...others], { kind: 'volume-failover', hostId: standby.hostId }, view, context);
+  const volumes = [record, ...others] as const;
+  const title = msg('operation-kinds.volume-failover', { volume: volumes.map((each) => `${stack}/${each.name}`) });
+  const input = { isPartial: volumes.length < set.names.length };
+  return startOperation(volumeFailover, { volumes, hostId: standby.hostId, title, input }, view, context);
 }
 
 function findOldCopy(

@@ -1,10 +1,12 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
-import { isVolumeOperation, type VolumeOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isVolumePart } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
-import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
+import { lockHolderOf } from '../../../foundation/operations/core/locks.ts';
 import { copyRecords, volumeRecords } from '../records.ts';
+import type { VolumeMove, VolumeWork } from './operations.ts';
+import { isVolumeWork, volumeLockOf, volumeMove, volumesOf } from './operations.ts';
 
 export const readVolume = (view: CatalogView, stack: string, name: string): VolumeRecord | undefined =>
   view.get(volumeRecords.key(stack, name));
@@ -36,31 +38,48 @@ export const volumeWrite = (volume: VolumeRecord): Write => ({
   value: volume,
 });
 
-export function readVolumeOperation(view: CatalogView, id: OperationId | undefined): VolumeOperationRecord | undefined {
-  const operation = id && view.get(operationRecords.key(id));
-  return operation && isVolumeOperation(operation) ? operation : undefined;
-}
-
+/** Returns the operation that holds the lock of a volume. */
 export function runningOperationOf(
   view: CatalogView,
-  volume: VolumeRecord | undefined,
-): VolumeOperationRecord | undefined {
-  const operation = readVolumeOperation(view, volume?.operationId);
-  return operation?.state === 'running' ? operation : undefined;
+  volume: Pick<VolumeRecord, 'stack' | 'name'> | undefined,
+): VolumeWork | undefined {
+  const holder = volume && lockHolderOf(view, { stack: volume.stack, name: volumeLockOf(volume.name) });
+  return isVolumeWork(holder) ? holder : undefined;
+}
+
+export function runningMoveOf(view: CatalogView, stack: string, name: string): VolumeMove | undefined {
+  const operation = runningOperationOf(view, { stack, name });
+  return volumeMove.is(operation) ? operation : undefined;
+}
+
+/** Returns the running snapshot or restore of a stack that uses a volume. */
+export function parentIdOf(view: CatalogView, volume: VolumeRecord | undefined): OperationId | undefined {
+  const operation = runningOperationOf(view, volume);
+  return operation && isVolumePart(operation) ? operation.parentId : undefined;
 }
 
 /** Checks whether a volume's host has stopped its containers for the restore of a stack, and does not know yet which copy they get. */
 export function isAwaitingSwitch(view: CatalogView, stack: string, name: string): boolean {
-  const part = runningOperationOf(view, readVolume(view, stack, name));
-  return part?.parentId !== undefined && part.kind === 'volume-restore' && part.phase === 'finalizing';
+  const part = runningOperationOf(view, { stack, name });
+  return part?.kind === 'restore-part' && part.phase === 'finalizing';
+}
+
+/** Returns how far the source of a running move has got, or undefined while its containers may run. Records arrive in any order. */
+export function handoverOf(view: CatalogView, move: VolumeMove): 'stopped' | 'starting' | 'switched' | undefined {
+  if (hasTakenEffect(view, move)) return 'switched';
+  const copies = copiesMadeBy(view, move).filter(({ expiresAt }) => expiresAt === undefined);
+  return (['starting', 'stopped'] as const).find((stage) => copies.some(({ handover }) => handover === stage));
 }
 
 /** Checks whether a move may switch away from a copy at any moment. On a worker this stops all starts, because a member decides that. */
 export function isHandingOver(view: CatalogView, copy: VolumeCopy): boolean {
-  const move = runningOperationOf(view, readVolume(view, copy.stack, copy.volume));
-  const isLate = move?.kind === 'volume-move' && ['finalizing', 'starting', 'switched'].includes(move.phase);
-  return isLate && move.hostId === copy.hostId;
+  const move = runningMoveOf(view, copy.stack, copy.volume);
+  return move?.hostId === copy.hostId && handoverOf(view, move) !== undefined;
 }
+
+/** Checks whether the replicas of a running move belong on its target. */
+export const isArriving = (view: CatalogView, move: VolumeMove): boolean =>
+  (handoverOf(view, move) ?? 'stopped') !== 'stopped';
 
 export const isCurrent = (view: CatalogView, { stack, volume, id }: VolumeCopy): boolean =>
   currentCopy(view, stack, volume)?.id === id;
@@ -73,11 +92,13 @@ export const isUsable = (view: CatalogView, copy: VolumeCopy): boolean =>
     currentCopy(view, copy.stack, copy.volume)?.isDisposable === true);
 
 /** Lists the copies that an operation has created. */
-export const copiesMadeBy = (view: CatalogView, { id, stack, volumes }: VolumeOperationRecord): VolumeCopy[] =>
-  volumes.flatMap((name) => copiesOf(view, stack, name)).filter(({ operationId }) => operationId === id);
+export const copiesMadeBy = (view: CatalogView, work: VolumeWork): VolumeCopy[] =>
+  volumesOf(work)
+    .flatMap((name) => copiesOf(view, work.stack, name))
+    .filter(({ operationId }) => operationId === work.id);
 
 /** Checks whether an operation has made its copies current. */
-export const hasTakenEffect = (view: CatalogView, operation: VolumeOperationRecord): boolean =>
+export const hasTakenEffect = (view: CatalogView, operation: VolumeWork): boolean =>
   copiesMadeBy(view, operation).some(({ generation }) => generation > 0);
 
 /** Returns the write that makes a copy current. */

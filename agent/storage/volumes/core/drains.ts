@@ -1,19 +1,20 @@
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
-import type { MoveOperationRecord, VolumeOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { MoveOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { DrainVolumes } from '../../../workloads/apps/core/deploy/version-volumes.ts';
 import { copyRecords } from '../records.ts';
-import { isCurrent, readVolume } from './copies.ts';
+import { hasTakenEffect, isCurrent, readVolume } from './copies.ts';
 import { isContainerOf, usesOfAll } from './mounts.ts';
+import type { VolumeMove } from './operations.ts';
 
 const ATTEMPTS_MAX = 3;
 
 /** The next volume to move, with its earlier attempts. */
 interface NextMove {
   readonly copy: VolumeCopy;
-  readonly attempts: readonly VolumeOperationRecord[];
+  readonly attempts: readonly VolumeMove[];
 }
 
 /**
@@ -26,7 +27,7 @@ interface NextMove {
 export function planDrain(
   view: CatalogView,
   drain: MoveOperationRecord,
-  moves: readonly VolumeOperationRecord[],
+  moves: readonly VolumeMove[],
   hasTarget: (copy: VolumeCopy) => boolean,
   primaries: readonly ContainerState[] = [],
 ): DrainVolumes & { readonly next?: NextMove } {
@@ -47,7 +48,7 @@ export function planDrain(
     .sort((a, b) => Number(isOfPrimary(a)) - Number(isOfPrimary(b)))
     .map((copy) => ({
       copy,
-      attempts: moves.filter(({ stack, volumes }) => stack === copy.stack && volumes.includes(copy.volume)),
+      attempts: moves.filter(({ stack, input }) => stack === copy.stack && input.volumes.includes(copy.volume)),
     }));
   const next = left.find(
     ({ copy, attempts }) => hasTarget(copy) && attempts.length < ATTEMPTS_MAX && attempts.at(-1)?.state !== 'cancelled',
@@ -57,11 +58,11 @@ export function planDrain(
   if (volume !== undefined)
     return { state: 'failed', reason: msg('volumes.drain-no-target', { volume: `${stack}/${volume}` }) };
   const failed =
-    left[0]?.attempts.at(-1) ?? moves.find(({ state, phase }) => state === 'failed' && phase === 'switched');
+    left[0]?.attempts.at(-1) ?? moves.find((move) => move.state === 'failed' && hasTakenEffect(view, move));
   if (failed === undefined) return { state: empty.length > 0 ? 'settling' : 'done' };
   const reason = fromDetail(failed.problem ?? { detail: '' });
   return {
     state: 'failed',
-    reason: msg('volumes.drain-failed', { volume: `${failed.stack}/${failed.volumes[0]}`, reason }),
+    reason: msg('volumes.drain-failed', { volume: `${failed.stack}/${failed.input.volumes[0]}`, reason }),
   };
 }

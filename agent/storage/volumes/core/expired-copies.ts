@@ -1,8 +1,11 @@
 import { timeOfUlid } from '../../../../protocol/ids.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { currentCopy, KEEP_REPLACED_MS, readVolumeOperation } from './copies.ts';
+import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import { findStep } from '../../../foundation/operations/core/steps.ts';
+import { currentCopy, KEEP_REPLACED_MS } from './copies.ts';
 import { type HostStates, problemOfCopy } from './locations.ts';
+import { volumeMove } from './operations.ts';
 
 export interface ExpiryContext {
   /** Returns the time since a timestamp, or NaN if it is invalid. */
@@ -28,12 +31,15 @@ export function isExpiredCopy(view: CatalogView, copy: VolumeCopy, context: Expi
 
 /** The operation's host was lost, or it would have marked the copy as expired. It may still return with a switch that it had stored. */
 function isAbandoned(view: CatalogView, copy: VolumeCopy, { elapsedMs, isDiskShort }: ExpiryContext): boolean {
-  const operation = readVolumeOperation(view, copy.operationId);
+  const operation = readOperation(view, copy.operationId ?? '');
   // Only the records of ended operations expire.
   if (operation === undefined) return elapsedMs(timeOfUlid(copy.id)) >= KEEP_REPLACED_MS;
   if (operation.state === 'running') return false;
   // A move stops its app and copies once more before it switches.
   const isIncomplete =
-    operation.kind === 'volume-move' && operation.state !== 'succeeded' && operation.phase === 'copying';
+    volumeMove.is(operation) &&
+    operation.state !== 'succeeded' &&
+    copy.handover === undefined &&
+    findStep(operation.steps, `stop-and-hand-over ${operation.input.toHostName}`) === undefined;
   return (isDiskShort && isIncomplete) || elapsedMs(operation.finishedAt ?? '') >= KEEP_REPLACED_MS;
 }

@@ -29,7 +29,7 @@ export function listVolumes(
   return [...Map.groupBy(records, ({ value }) => value.stack)].flatMap(([stack, inStack]) => {
     const workloads = workloadsOf(view, stack);
     return inStack.map(({ value }): Volume => {
-      const { isAutomatic: _automatic, plannedHostId: _planned, operationId: _last, plugin, ...volume } = value;
+      const { isAutomatic: _automatic, plannedHostId: _planned, plugin, ...volume } = value;
       const copy = currentCopy(view, stack, volume.name);
       const operation = runningOperationOf(view, value);
       const uses = usesOf(workloads, volume.name);

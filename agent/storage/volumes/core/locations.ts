@@ -12,7 +12,7 @@ import {
   type ReplicaVolumes,
   type VersionVolumes,
 } from '../../../workloads/apps/core/deploy/version-volumes.ts';
-import { currentCopy, readVolume, runningOperationOf } from './copies.ts';
+import { currentCopy, isArriving, readVolume, runningOperationOf } from './copies.ts';
 import {
   changesRemote,
   isExclusive,
@@ -22,6 +22,7 @@ import {
   usesOfAll,
   volumeNameOf,
 } from './mounts.ts';
+import { volumeMove } from './operations.ts';
 import { finishedStandbys } from './standby-copies.ts';
 
 /** `drained`: the host is up, but must run no containers. `gone`: it is no longer a member. */
@@ -62,9 +63,8 @@ function locate(
 ): { readonly hostId: HostId; readonly copy?: VolumeCopy } | undefined {
   const volume = readVolume(view, stack, name);
   const operation = runningOperationOf(view, volume);
-  const isArriving = operation?.phase === 'starting' || operation?.phase === 'switched';
   const copy = currentCopy(view, stack, name);
-  if (isArriving && operation.toHostId !== undefined) return { hostId: operation.toHostId };
+  if (volumeMove.is(operation) && isArriving(view, operation)) return { hostId: operation.input.toHostId };
   if (copy === undefined) return operation && { hostId: operation.hostId };
   return copy.isDisposable === true && volume?.image !== undefined ? undefined : { hostId: copy.hostId, copy };
 }

@@ -3,7 +3,7 @@ import { standbyIntervalsMs, type VolumeCopy, type VolumeRecord } from '../../..
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { fullMembersOf } from '../../../foundation/hosts/core/worker-rules.ts';
-import { copiesOf, currentCopy, isCurrent, readVolume, runningOperationOf } from './copies.ts';
+import { copiesOf, currentCopy, isCurrent, readVolume, runningMoveOf } from './copies.ts';
 import { baseName, usesOfAll } from './mounts.ts';
 
 /** With fewer members, the loss of one leaves no majority. */
@@ -82,7 +82,7 @@ export function isOnReplacedCopy(
 ): boolean {
   if (container.hostId !== hostId || (currentCopy(view, stack, volume)?.hostId ?? hostId) === hostId) return false;
   // A move back to this host creates its containers before it switches.
-  if (runningOperationOf(view, readVolume(view, stack, volume))?.toHostId === hostId) return false;
+  if (runningMoveOf(view, stack, volume)?.input.toHostId === hostId) return false;
   return usesOfAll(view, stack, [volume]).some(
     ({ app, cluster, numbers }) =>
       app.name === container.app && cluster === container.cluster && numbers.includes(container.replica),

@@ -1,6 +1,8 @@
+import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { VolumeOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { Message } from '../../../../protocol/messages/template.ts';
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import { memberRecords } from '../../../foundation/access/records.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -8,11 +10,10 @@ import {
   refuse,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { beginOperation, operationWrite } from '../../../foundation/operations/core/lifecycle.ts';
 import { volumeRecords } from '../records.ts';
 import { runningOperationOf, volumeWrite } from './copies.ts';
-
-type Generated = keyof ReturnType<typeof beginOperation> | 'stack' | 'volumes' | 'phase' | 'bytes' | 'totalBytes';
+import type { OnVolumes, VolumeOperationType } from './operations.ts';
+import { volumeLockOf } from './operations.ts';
 
 export const refuseUnknown = (stack: string, name: string): Refused =>
   refuse('not-found', msg('volumes.not-found', { volume: `${stack}/${name}` }));
@@ -31,28 +32,34 @@ export function refuseRemote({ stack, name, nfs, plugin }: VolumeRecord): Refuse
   return nfs && refuse('conflict', msg('volumes.is-nfs', { volume }));
 }
 
+/** Refuses work on the data of volumes, unless all of them are local and idle. */
+export const refuseWork = (view: CatalogView, volumes: readonly VolumeRecord[]): Refused | undefined =>
+  volumes.flatMap((volume) => refuseRemote(volume) ?? refuseBusy(view, volume) ?? [])[0];
+
+export const hostNameOf = (view: CatalogView, hostId: HostId): string =>
+  view.get(memberRecords.key(hostId))?.name ?? hostId;
+
+interface Start<Input> {
+  readonly volumes: readonly [VolumeRecord, ...VolumeRecord[]];
+  /** The host that does the work. */
+  readonly hostId: HostId;
+  readonly title: Message;
+  readonly input: Omit<Input, keyof OnVolumes>;
+}
+
 /** Starts an operation on local volumes of one stack, unless one of them is busy. It writes the volumes, which may be new. */
-export function startOperation(
-  volumes: readonly [VolumeRecord, ...VolumeRecord[]],
-  fields: Omit<VolumeOperationRecord, Generated>,
+export function startOperation<Input extends OnVolumes>(
+  type: VolumeOperationType<Input>,
+  { volumes, hostId, title, ...own }: Start<NoInfer<Input>>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
   const [{ stack, name }] = volumes;
-  const [refused] = volumes.flatMap((volume) => refuseRemote(volume) ?? refuseBusy(view, volume) ?? []);
-  if (refused !== undefined) return refused;
-  const operation: VolumeOperationRecord = {
-    ...fields,
-    ...beginOperation(context),
-    stack,
-    volumes: volumes.map((volume) => volume.name),
-    phase: 'pending',
-    bytes: 0,
-    totalBytes: 0,
-  };
-  const writes = [
-    ...volumes.map((volume) => volumeWrite({ ...volume, operationId: operation.id })),
-    operationWrite(operation),
-  ];
-  return { ok: true, writes, body: operation, primaryKey: volumeRecords.key(stack, name), operation };
+  const names = volumes.map((volume) => volume.name);
+  const input = { ...own.input, volumes: names, hostName: hostNameOf(view, hostId) } as Input;
+  const fields = { stack, subject: { type: 'volume', name }, hostId, title, input } as const;
+  const started =
+    refuseWork(view, volumes) ??
+    type.start({ ...fields, locks: names.map(volumeLockOf) }, view, context, ...volumes.map(volumeWrite));
+  return started.ok ? { ...started, primaryKey: volumeRecords.key(stack, name) } : started;
 }

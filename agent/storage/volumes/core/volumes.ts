@@ -11,16 +11,16 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { requestCancel } from '../../../foundation/operations/core/lifecycle.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { deletionRecords, volumeRecords } from '../records.ts';
-import { copiesOf, copyWrite, currentCopy, readVolume, readVolumeOperation, volumeWrite } from './copies.ts';
+import { copiesOf, copyWrite, currentCopy, readVolume, volumeWrite } from './copies.ts';
 import { isLeftBehind } from './left-behind.ts';
 import { baseName, linkedVolumes, usesOfAll } from './mounts.ts';
 import { isAllowedOption } from './nfs.ts';
+import { volumeCreation, volumeMove, volumeReset } from './operations.ts';
 import { whyNotAllowed } from './plugins.ts';
 import { refuseStandby } from './standby-copies.ts';
-import { refuseBusy, refuseRemote, refuseUnknown, startOperation } from './start-operation.ts';
+import { hostNameOf, refuseBusy, refuseRemote, refuseUnknown, startOperation } from './start-operation.ts';
 
 const invalid = (pointer: string, detail: Message): Refused => refuse('invalid-request', detail, [{ pointer, detail }]);
 
@@ -59,7 +59,10 @@ export function createVolume(command: CommandOf<'volume.create'>, view: CatalogV
   const refused = refuseStandby(view, volume, settings);
   if (refused !== undefined) return refused;
   if (hostId === undefined) return stored(volume);
-  return startOperation([volume], { kind: 'volume-create', hostId, ...(adopt && { adopt }) }, view, context);
+  const title = msg('operation-kinds.volume-create', { volume: `${stack}/${name}` });
+  const { plannedHostId: _planned, ...chosen } = settings;
+  const input = { ...(adopt && { adopt }), settings: chosen };
+  return startOperation(volumeCreation, { volumes: [volume], hostId, title, input }, view, context);
 }
 
 export function updateVolume(
@@ -125,12 +128,14 @@ export function moveVolume(
     .flatMap((other) => readVolume(view, stack, other) ?? []);
   if (others.length >= limits.volumesPerMove)
     return refuse('conflict', msg('volumes.too-many-linked', { max: limits.volumesPerMove }));
-  return startOperation(
-    [record, ...others],
-    { kind: 'volume-move', hostId, toHostId, ...(drainId && { drainId }) },
-    view,
-    context,
-  );
+  const volumes = [record, ...others] as const;
+  const input = { toHostId, toHostName: hostNameOf(view, toHostId), ...(drainId && { drainId }) };
+  const title = msg('operation-kinds.volume-move', {
+    volume: volumes.map((each) => `${stack}/${each.name}`),
+    from: copy.hostName,
+    to: input.toHostName,
+  });
+  return startOperation(volumeMove, { volumes, hostId, title, input }, view, context);
 }
 
 export function resetVolume(
@@ -140,15 +145,6 @@ export function resetVolume(
 ): Verdict {
   const volume = readVolume(view, stack, name);
   if (volume === undefined) return refuseUnknown(stack, name);
-  return startOperation([volume], { kind: 'volume-reset', hostId: toHostId }, view, context);
-}
-
-export function cancelOperation(
-  { stack, operationId: id }: CommandOf<'volume-operation.cancel'>,
-  view: CatalogView,
-): Verdict {
-  const before = readVolumeOperation(view, id);
-  if (before?.stack !== stack) return refuse('not-found', msg('operations.not-found', { id }));
-  if (before.parentId) return refuse('conflict', msg('stack-snapshots.is-part', { id, parent: before.parentId }));
-  return requestCancel(before);
+  const title = msg('operation-kinds.volume-reset', { volume: `${stack}/${name}` });
+  return startOperation(volumeReset, { volumes: [volume], hostId: toHostId, title, input: {} }, view, context);
 }

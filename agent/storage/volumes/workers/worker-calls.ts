@@ -9,7 +9,8 @@ import { assignmentRecords } from '../../../foundation/hosts/records.ts';
 import { defineCall, type RequestOf } from '../../../foundation/mesh/define-call.ts';
 import type { VolumesContext } from '../context.ts';
 import type { CopyRecorder } from '../copy-recorder.ts';
-import { copyKey, isCurrent, readVolumeOperation } from '../core/copies.ts';
+import { copyKey, isCurrent } from '../core/copies.ts';
+import { readVolumeMove } from '../core/operations.ts';
 import { mayReclaim, trustedOffer } from '../core/worker-volumes.ts';
 import { type MoveTarget, takeOver } from '../move-target.ts';
 import { copyRecords } from '../records.ts';
@@ -150,10 +151,10 @@ export function serveWorkerCalls(context: VolumesContext, copyRecorder: CopyReco
   calls.serve(
     takeOverCall,
     async (moveId, { signal }) => {
-      const move = readVolumeOperation(records, moveId);
+      const move = readVolumeMove(records, moveId);
       if (move !== undefined) await target.requestSwitch(move, signal);
       return null;
     },
-    { allowWorker: (moveId, from) => readVolumeOperation(records, moveId)?.toHostId === from },
+    { allowWorker: (moveId, from) => readVolumeMove(records, moveId)?.input.toHostId === from },
   );
 }

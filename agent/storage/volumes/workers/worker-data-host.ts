@@ -49,7 +49,7 @@ class WorkerCopies extends LocalCopies {
   ): Promise<T> {
     using stop = await this.#client.open(steps.stop, { copies: [...copies], mode }, signal);
     const result = await work();
-    // `all` precedes a switch to other copies. The operation's record then keeps the containers stopped, even if the step has broken off.
+    // `all` precedes a switch to other copies. The records then keep the containers stopped, even if the step has broken off.
     if (mode !== 'all') await stop.finish();
     return result;
   }

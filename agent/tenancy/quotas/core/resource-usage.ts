@@ -5,6 +5,7 @@ import { restoreTargetOf } from '../../../storage/snapshots/core/members.ts';
 import { snapshotRecords } from '../../../storage/snapshots/records.ts';
 import { currentCopy, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { baseName, volumeNameOf, workloadsOf } from '../../../storage/volumes/core/mounts.ts';
+import { volumeRestore } from '../../../storage/volumes/core/operations.ts';
 import { standbyBytes } from '../../../storage/volumes/core/standby-copies.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { appRecords, runRecords } from '../../../workloads/apps/records.ts';
@@ -30,7 +31,7 @@ function volumeCount(view: CatalogView, stack: string): number {
 function sizeOfVolume(view: CatalogView, volume: VolumeRecord): number {
   const { stack, name, nfs } = volume;
   const operation = runningOperationOf(view, volume);
-  const id = operation?.kind === 'volume-restore' && nfs === undefined ? operation.snapshot?.id : undefined;
+  const id = volumeRestore.is(operation) && nfs === undefined ? operation.input.snapshot?.id : undefined;
   const restored = id === undefined ? undefined : view.get(snapshotRecords.key(stack, id));
   const sizeBytes =
     currentCopy(view, stack, name)?.sizeBytes ?? (restored ?? restoreTargetOf(view, volume))?.sizeBytes ?? 0;

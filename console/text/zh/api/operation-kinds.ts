@@ -15,4 +15,10 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.stack-fork': '创建分叉 {stack}',
   'operation-kinds.stack-remove': '移除堆栈 {stack}',
   'operation-kinds.stack-rollback': '回滚堆栈 {stack}',
+  'operation-kinds.volume-create': '创建卷 {volume}',
+  'operation-kinds.volume-failover': '卷 {volume} 的故障转移',
+  'operation-kinds.volume-move': '将卷 {volume} 从 {from} 迁移到 {to}',
+  'operation-kinds.volume-reset': '重置卷 {volume}',
+  'operation-kinds.volume-restore': '恢复卷 {volume}',
+  'operation-kinds.volume-snapshot': '为卷 {volume} 创建快照',
 };

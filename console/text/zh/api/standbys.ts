@@ -2,7 +2,6 @@ import type { standbys as english } from '../../../../protocol/messages/standbys
 
 export const standbys: Record<keyof typeof english, string> = {
   'standbys.ways-out': '请在 {host} 上的备用副本上启动其应用（shoal volume failover {volume}）。',
-  'standbys.operation-failover': '卷 {volume} 的故障转移',
   'standbys.interval-too-short': '备用副本的更新间隔至少为 {seconds} 秒。',
   'standbys.not-local': '只有位于主机上的卷才能有备用副本。NFS 共享、插件卷和全局应用的卷不支持。',
   'standbys.auto-needs-standby': '自动故障转移需要备用副本。请同时设置更新间隔，例如 1m。',

@@ -64,7 +64,9 @@ describe('a copy of a volume', () => {
   const move = fc.option(
     fc.record({
       state: fc.constantFrom('running', 'failed', 'cancelled', 'succeeded'),
-      phase: fc.constantFrom('copying', 'finalizing', 'starting', 'switched'),
+      step: fc.constantFrom('copy-live h2', 'stop-and-hand-over h2'),
+      /** The steward that has ended it may not have known this. */
+      handover: fc.constantFrom(undefined, 'stopped', 'starting'),
       endedHours: fc.nat(48),
     }),
     { nil: undefined },
@@ -89,13 +91,15 @@ describe('a copy of a volume', () => {
         dockerName: `copy${index}`,
         generation,
         ...(isOfMove && { operationId }),
+        ...(move?.handover && { handover: move.handover }),
         ...(isStandby && { standby: { sequence: 1 } }),
         ...(expiredHoursAgo !== undefined && { expiresAt: ago(expiredHoursAgo) }),
       }),
     );
     for (const copy of copies) view.records.set(copyKey(copy), copy);
     const end = move && move.state !== 'running' && { finishedAt: ago(move.endedHours) };
-    if (move) view.records.set(operationRecords.key(operationId), { ...move, ...end, kind: 'volume-move' });
+    const fields = { kind: 'volume-move', input: { toHostName: 'h2' }, steps: [{ path: [move?.step] }] };
+    if (move) view.records.set(operationRecords.key(operationId), { state: move.state, ...end, ...fields });
     const elapsedMs = (start: string | number) => nowMs - new Date(start).getTime();
     const context = { elapsedMs, stateOf: () => hostState, isDiskShort };
     const expired = copies.filter((copy) => isExpiredCopy(view, copy, context));
@@ -122,7 +126,7 @@ describe('a copy of a volume', () => {
         if (copy.expiresAt !== undefined) continue;
         const isUnfinished = copy.generation === 0 && copy.operationId !== undefined && copy.standby === undefined;
         const isOld = (move?.endedHours ?? stories[index]?.ageHours ?? 0) >= 24;
-        const isEarly = isDiskShort && move?.phase === 'copying' && move.state !== 'succeeded';
+        const isEarly = isDiskShort && move?.step === 'copy-live h2' && !move.handover && move.state !== 'succeeded';
         expect(expired.includes(copy)).toBe(isUnfinished && move?.state !== 'running' && (isOld || isEarly));
       }
     });

@@ -20,7 +20,7 @@ import { Databases } from '../../data/databases/scenario.ts';
 import { begin, deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
 import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { boot, cutPower, hasStandby, isolate, volumeOn } from '../../storage/standbys/scenario.ts';
-import { data, db, insertRows, onData, onlyReplica, replicasOf } from '../../storage/volumes/scenario.ts';
+import { data, db, insertRows, onData, onlyReplica, replicasOf, stageOf } from '../../storage/volumes/scenario.ts';
 
 const { signal } = new AbortController();
 const admin = { id: 'admin', role: 'admin' } as const;
@@ -212,8 +212,7 @@ it.each(['performer', 'worker'] as const)(
       const [via = performer, target = performer] = mesh.hosts.filter((host) => host !== performer);
       const checkRows = insertRows(mesh);
       const id = await begin(mesh, via.number, moveTo(target));
-      const phaseOf = () => Object(performer.platform.operation(id)).phase;
-      while (phaseOf() !== 'starting') await mesh.advance(2);
+      while (stageOf(performer, id) !== 'starting') await mesh.advance(2);
       if (lost === 'performer') mesh.kill(performer.number);
       else {
         isolate(mesh, worker);

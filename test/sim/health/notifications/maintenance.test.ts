@@ -5,7 +5,7 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployOf, drain, onMesh } from '../../framework/agent-scenario.ts';
 import { onHost } from '../../inspection/jobs/job-scenario.ts';
 import { withStandby } from '../../storage/standbys/scenario.ts';
-import { data, onData, onlyReplica, otherThan, powerOff } from '../../storage/volumes/scenario.ts';
+import { data, onData, onlyReplica, otherThan, powerOff, stageOf } from '../../storage/volumes/scenario.ts';
 import { alertsAre, kindsOn, MINUTE_MS, notifiedKinds } from './alert-scenario.ts';
 
 const health = { tcp: { port: 8_080 }, intervalMs: 5_000, startPeriodMs: 2 * MINUTE_MS };
@@ -130,8 +130,7 @@ it('reports a move that keeps its app stopped', () =>
     const { host } = onlyReplica(mesh);
     host.volumeFiles.passMs = 5_000;
     const id = await begin(mesh, 1, { kind: 'volume.move', ...onData, toHostId: otherThan(mesh, host).id });
-    const phase = () => Object(mesh.host(1).platform.operation(id)).phase;
-    await mesh.until('the last pass', () => phase() === 'finalizing');
+    await mesh.until('the last pass', () => stageOf(host, id) === 'stopped');
     host.volumeFiles.passMs = 60 * MINUTE_MS;
     await mesh.advance(9 * MINUTE_MS);
     expect([...notified]).toEqual([]);

@@ -211,7 +211,10 @@ it('a schedule keeps the last snapshot from before a reset, until that data is b
 it('a snapshot pauses the app, and needs --stop or --live if the temporary copy does not fit', () =>
   withSnapshot(async (mesh, host) => {
     host.volumeFiles.cloneMs.final = 300;
-    expect(await mesh.finished(1, await begin(mesh, 1, take))).toMatchObject({ state: 'succeeded', pausedMs: 300 });
+    expect(await mesh.finished(1, await begin(mesh, 1, take))).toMatchObject({
+      state: 'succeeded',
+      steps: [{}, { detail: 'paused for 0.30 s' }],
+    });
     host.volumeFiles.freeBytes = 0;
     expect(await problemOf(mesh, take)).toMatch(/No space.*--stop.*--live/);
     await deployed(mesh, 1, { ...take, live: true });

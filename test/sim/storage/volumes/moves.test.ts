@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import type { OperationId } from '../../../../protocol/ids.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -14,6 +13,7 @@ import {
   otherThan,
   powerOff,
   replicasOf,
+  stageOf,
   three,
   volumesOf,
 } from './scenario.ts';
@@ -35,8 +35,7 @@ async function database(mesh: MemoryMesh) {
 
 async function reach(mesh: MemoryMesh, host: MemoryHost, id: string, phase: string): Promise<void> {
   for (let step = 0; step < 5_000; step++) {
-    const operation = host.platform.operation(id);
-    if (operation !== undefined && 'phase' in operation && operation.phase === phase) return;
+    if (stageOf(host, id) === phase) return;
     await mesh.advance(2);
   }
   throw new Error(`the move never reached the phase ${phase}`);
@@ -137,7 +136,7 @@ describe('moving a volume', () => {
     });
   });
 
-  const phases = ['copying', 'stopping', 'finalizing', 'starting', 'switched'];
+  const phases = ['copying', 'stopping', 'stopped', 'starting', 'switched'];
   it.each(
     (['source', 'target'] as const).flatMap((side) => ['requested', ...phases].map((phase) => [side, phase] as const)),
   )('waits for Docker on the %s, which freezes when the move is %s', async (side, phase) => {
@@ -239,11 +238,11 @@ describe('moving a volume', () => {
       await onMesh(three, async (mesh) => {
         const { source, target, checkRows, move } = await database(mesh);
         const id = await move();
-        await reach(mesh, source, id, 'finalizing');
+        await reach(mesh, source, id, 'stopped');
         if (fault === 'a full disk') target.volumeFiles.freeBytes = 0;
         else if (fault === 'a refused start')
           target.engine.start = () => Promise.reject(new ShoalError('create-failed', verbatim('no such device')));
-        else await mesh.run(1, { kind: 'volume-operation.cancel', stack: 'team', operationId: id as OperationId });
+        else await mesh.cancel(1, id);
         const code = { 'a full disk': 'disk-full', 'a refused start': 'create-failed', 'a cancellation': 'cancelled' }[
           fault
         ];
@@ -254,6 +253,25 @@ describe('moving a volume', () => {
         checkRows();
       });
     },
+  );
+
+  it.each(['copying', 'stopping'])('goes on without more downtime if its steward dies while it is %s', (phase) =>
+    onMesh({ hosts: 4, latencyMs: 2 }, async (mesh) => {
+      const stewards = ['volumes/team/', 'apps/team/db'].map((key) => mesh.host(mesh.stewardOf(key)));
+      const [steward = expect.unreachable()] = stewards;
+      const source = otherThan(mesh, ...stewards);
+      const target = otherThan(mesh, source, steward);
+      await deployed(mesh, 1, { kind: 'volume.create', ...onData, hostId: source.id });
+      const { checkRows } = await database(mesh);
+      const id = await begin(mesh, source.number, { kind: 'volume.move', ...onData, toHostId: target.id });
+      await reach(mesh, source, id, phase);
+      await mesh.advance(20);
+      mesh.kill(steward.number);
+      if (phase === 'stopping' && stewards[1] !== steward)
+        await mesh.until('the replica on the target', () => replicasOf(mesh)[0]?.host === target, 3_000);
+      expect(await mesh.finished(source.number, id, 60_000)).toMatchObject({ state: 'succeeded' });
+      checkRows();
+    }),
   );
 
   it('does not let a replaced copy come back with a host that joins again', async () => {

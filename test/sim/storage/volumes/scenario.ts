@@ -1,5 +1,9 @@
 import { expect } from 'vitest';
+import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
+import { copiesMadeBy, handoverOf } from '../../../../agent/storage/volumes/core/copies.ts';
+import { readVolumeMove } from '../../../../agent/storage/volumes/core/operations.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
+import type { OperationId } from '../../../../protocol/ids.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 
@@ -56,4 +60,13 @@ export function insertRows(mesh: MemoryMesh): () => void {
     expect([...faults]).toEqual([]);
     expect(onlyReplica(mesh).files.get('rows')).toBe(String(rows));
   };
+}
+
+/** Returns how far a running move is, as a host sees it. */
+export function stageOf({ services }: MemoryHost, id: string) {
+  const records = catalogViewOf(services.catalog);
+  const move = readVolumeMove(records, id as OperationId);
+  if (move?.state !== 'running') return undefined;
+  const isOnlyCopying = move.steps.every(({ path }) => !path[0]?.startsWith('stop'));
+  return handoverOf(records, move) ?? (isOnlyCopying ? copiesMadeBy(records, move)[0] && 'copying' : 'stopping');
 }

@@ -33,13 +33,13 @@ it('keeps the last hour, and whatever a running operation or a host still reads'
     operation('new', 0.9),
     operation('old', 1.1),
     operation('drain', 9, { state: 'running' }),
-    operation('move', 8, { drainId: 'drain' }),
+    operation('move', 8, { input: { drainId: 'drain' } }),
     record('idempotency/drain', 9, { result: { operationId: 'drain' } }),
     record('idempotency/old', 2, { result: { operationId: 'old' } }),
     operation('stack', 5, { state: 'running', stack: 'blue', input: {}, createdAt }),
     operation('service', 4, { stack: 'blue' }),
     operation('preheat', 20, { kind: 'preheat' }),
-    operation('restore', 20, { volumes: ['data'], problem: {} }),
+    operation('restore', 20, { kind: 'volume-restore', problem: {} }),
   ]);
   expect(overCount(view, old, limits.requestHistoryRecords)).toEqual([]);
   expect(overCount(view, old, limits.requestHistoryRecords + 1).sort()).toEqual(['idempotency/old', 'operations/old']);

@@ -108,7 +108,7 @@ interface Unpinning extends Pick<RestoreInput, 'hash' | 'member'> {
 
 /** Returns the fields that free a record from the old hosts. */
 function changesOf(key: string, json: string, { hash, member, globals, unpinned }: Unpinning): object | undefined {
-  if (volumeRecords.owns(key)) return { plannedHostId: undefined, operationId: undefined };
+  if (volumeRecords.owns(key)) return { plannedHostId: undefined };
   if (backupScheduleRecord.owns(key)) return { hostPaths: [] };
   if (stackRecords.owns(key)) {
     const { deploys }: StackRecord = JSON.parse(json);

@@ -12,6 +12,7 @@ import {
   type Verdict,
 } from '../../../../foundation/catalog/core/verdict.ts';
 import { currentCopy, readVolume } from '../../../../storage/volumes/core/copies.ts';
+import { volumeRestore } from '../../../../storage/volumes/core/operations.ts';
 import { startOperation } from '../../../../storage/volumes/core/start-operation.ts';
 import { volumeRecords } from '../../../../storage/volumes/records.ts';
 import { noSuchStack, readStack } from '../../../../workloads/apps/core/stacks.ts';
@@ -43,5 +44,6 @@ export function restoreVolume(command: Restore, view: CatalogView, context: Deci
     name,
     createdAt: timestamp(context),
   };
-  return startOperation([volume], { kind: 'volume-restore', hostId, backup: source }, view, context);
+  const title = msg('operation-kinds.volume-restore', { volume: `${stack}/${name}` });
+  return startOperation(volumeRestore, { volumes: [volume], hostId, title, input: { backup: source } }, view, context);
 }

@@ -1,8 +1,5 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
-import {
-  isStackDataOperation,
-  type VolumeOperationRecord,
-} from '../../../../../protocol/schemas/foundation/operation.ts';
+import { isStackDataOperation, isVolumePart } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
 import { taskRecords } from '../../../../data/backups/offsite/records.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
@@ -14,6 +11,8 @@ import { fullMembersOf } from '../../../../foundation/hosts/core/worker-rules.ts
 import { evictionRecords, memberRecords, outsidePauseRecord } from '../../../../foundation/hosts/records.ts';
 import { type StandbySet, standbySetsOf } from '../../../../storage/standbys/core/sets.ts';
 import { copiesOf, copyKey, readVolume, runningOperationOf } from '../../../../storage/volumes/core/copies.ts';
+import type { VolumeWork } from '../../../../storage/volumes/core/operations.ts';
+import { volumeMove } from '../../../../storage/volumes/core/operations.ts';
 import { optionsPurposeOf } from '../../../../storage/volumes/core/plugins.ts';
 import { assignedMounts, mayReclaim } from '../../../../storage/volumes/core/worker-volumes.ts';
 import { copyRecords, pluginSettingsRecord, volumeRecords } from '../../../../storage/volumes/records.ts';
@@ -96,7 +95,7 @@ const hostsOf = (catalog: CatalogView, hostIds: readonly HostId[]): ViewRecord[]
 
 function stateOf(catalog: CatalogView, stack: string, name: string): ViewRecord[] {
   const operation = runningOperationOf(catalog, readVolume(catalog, stack, name));
-  const parent = operation?.parentId && catalog.get(operationRecords.key(operation.parentId));
+  const parent = operation && isVolumePart(operation) && catalog.get(operationRecords.key(operation.parentId));
   const parts = parent && isStackDataOperation(parent) ? parent.parts : [];
   const copies = copiesOf(catalog, stack, name);
   return [
@@ -109,6 +108,11 @@ function stateOf(catalog: CatalogView, stack: string, name: string): ViewRecord[
   ];
 }
 
-/** A worker needs only to know which operation runs, and how far it is. */
-const redacted = ({ snapshot: _snapshot, backup: _backup, ...operation }: VolumeOperationRecord) =>
-  ({ ...operation, actor: '', bytes: 0, totalBytes: 0 }) satisfies VolumeOperationRecord;
+/** A worker needs only to know which operation runs, on which volumes and hosts, and how far the restore of a stack is. */
+function redacted(operation: VolumeWork): VolumeWork {
+  const { updatedAt: _updatedAt, problem: _problem, ...rest } = operation;
+  if (!('input' in rest)) return { ...rest, actor: '', bytes: 0, totalBytes: 0 };
+  const { volumes, hostName } = rest.input;
+  const input = volumeMove.is(operation) ? operation.input : { volumes, hostName };
+  return { ...rest, actor: '', input, steps: [], notes: [] };
+}

@@ -1,7 +1,7 @@
 import type { HostRecord, Liveness } from '../../../../../protocol/schemas/foundation/host.ts';
 import {
   isSequential,
-  isVolumeOperation,
+  isVolumePart,
   type OperationRecord,
 } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
@@ -62,7 +62,7 @@ export function isPlannedOutage(
 
 /** Checks whether an operation keeps apps stopped now. Their replicas then look as if a user had stopped them. */
 export function isStoppingApps(operation: OperationRecord): boolean {
-  if (isVolumeOperation(operation))
-    return operation.snapshot?.stop === true || !['pending', 'copying'].includes(operation.phase);
-  return isSequential(operation) && operation.steps.some(({ path }) => path.at(-1)?.startsWith('stop '));
+  if (isVolumePart(operation)) return !['pending', 'copying'].includes(operation.phase);
+  const isDowntime = (step = '') => /^(stop |stop-and-|wait-for-apps )/.test(step);
+  return isSequential(operation) && operation.steps.some(({ path }) => isDowntime(path.at(-1)));
 }

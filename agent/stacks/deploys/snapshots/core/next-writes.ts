@@ -5,10 +5,11 @@ import { problemOf } from '../../../../../protocol/problem.ts';
 import type { Problem } from '../../../../../protocol/schemas/foundation/common.ts';
 import type {
   StackDataOperationRecord,
-  VolumeOperationRecord,
+  VolumePartRecord,
 } from '../../../../../protocol/schemas/foundation/operation.ts';
+import { isVolumePart } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
-import { endOperation, operationWrite } from '../../../../foundation/operations/core/lifecycle.ts';
+import { endOperation, operationWrite, readOperation } from '../../../../foundation/operations/core/lifecycle.ts';
 import { dataSinceAfterRestore } from '../../../../storage/snapshots/core/snapshots.ts';
 import { stackSnapshotRecords } from '../../../../storage/snapshots/records.ts';
 import {
@@ -18,15 +19,14 @@ import {
   expiry,
   hasTakenEffect,
   KEEP_REPLACED_MS,
-  readVolume,
-  readVolumeOperation,
+  runningOperationOf,
 } from '../../../../storage/volumes/core/copies.ts';
 import type { HostStates } from '../../../../storage/volumes/core/locations.ts';
 import { fullNameOf } from './stack-data.ts';
 import { dropStackSnapshot, expiredByReleaseCommand, isSameTeam, snapshotsIn } from './stack-snapshots.ts';
 
 type Parent = StackDataOperationRecord;
-type Part = VolumeOperationRecord;
+type Part = VolumePartRecord;
 
 /** What the steward sees of the mesh. */
 export interface MeshState {
@@ -42,11 +42,11 @@ export interface MeshState {
 
 /** Lists the parts of an operation whose records have arrived. */
 export const partsOf = (view: CatalogView, { parts }: Parent): Part[] =>
-  parts.flatMap(({ id }) => readVolumeOperation(view, id) ?? []);
+  parts.flatMap(({ id }) => readOperation(view, id) ?? []).filter(isVolumePart);
 
 /** Checks whether a host has stopped its containers for a restore. From then on, only the steward decides which data they get. */
 export const hasStopped = ({ kind, phase }: Part): boolean =>
-  kind === 'volume-restore' && (phase === 'finalizing' || phase === 'switched');
+  kind === 'restore-part' && (phase === 'finalizing' || phase === 'switched');
 
 /** Returns the steward's next writes for a running operation, or none if it must wait. */
 export function nextWrites(view: CatalogView, parent: Parent, mesh: MeshState): Write[] {
@@ -71,6 +71,16 @@ export function nextWrites(view: CatalogView, parent: Parent, mesh: MeshState): 
     return areAll(({ state }) => state === 'succeeded') ? recordWrites(view, parent, mesh.nowMs) : [];
   const areFilled = areAll((part) => part.phase === 'stopping' || hasStopped(part));
   return areFilled ? [operationWrite({ ...parent, phase: 'stopping' })] : [];
+}
+
+/** Ends the parts that a lost host has left of an ended operation. It touches no copy: the host may only be cut off. */
+export function lostPartWrites(view: CatalogView, parent: Parent, { isLost, nameOf, nowMs }: MeshState): Write[] {
+  const lost = partsOf(view, parent).filter(({ state, hostId }) => state === 'running' && isLost(hostId));
+  return lost.map((part) => {
+    const reason = msg('volumes.host-unavailable', { host: nameOf(part.hostId) });
+    const problem = hasTakenEffect(view, part) ? undefined : problemOf('host-unreachable', reason, part.id);
+    return operationWrite(endOperation(part, problem, nowMs));
+  });
 }
 
 function failureOf(
@@ -133,10 +143,10 @@ function recordWrites(view: CatalogView, parent: Parent, nowMs: number): Write[]
   ];
 }
 
-/** Returns a volume that no longer refers to its part, because two stewards have started operations on it at once. */
+/** Returns a volume whose lock its part does not hold, because two stewards have started operations on it at once. */
 export const takenVolumeOf = (view: CatalogView, parts: readonly Part[]): string | undefined =>
   parts.flatMap(({ id, stack, volumes }) =>
     volumes.flatMap((volume) =>
-      readVolume(view, stack, volume)?.operationId === id ? [] : fullNameOf({ stack, volume }),
+      runningOperationOf(view, { stack, name: volume })?.id === id ? [] : fullNameOf({ stack, volume }),
     ),
   )[0];

@@ -5,7 +5,7 @@ import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import {
   isStackDataOperation,
   type StackDataOperationRecord,
-  type VolumeOperationRecord,
+  type VolumePartRecord,
 } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { RestoreTarget, StackSnapshotRecord } from '../../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
@@ -23,15 +23,16 @@ import { mayUseHost } from '../../../../foundation/hosts/core/hosts.ts';
 import { beginOperation, operationWrite, readOperation } from '../../../../foundation/operations/core/lifecycle.ts';
 import { stackSnapshotIdOf } from '../../../../storage/snapshots/core/members.ts';
 import { snapshotRecords } from '../../../../storage/snapshots/records.ts';
-import { readVolume } from '../../../../storage/volumes/core/copies.ts';
+import { readVolume, volumeWrite } from '../../../../storage/volumes/core/copies.ts';
 import { databaseOperationOf } from '../../../../storage/volumes/core/database-owners.ts';
-import { startOperation } from '../../../../storage/volumes/core/start-operation.ts';
+import { volumeLockOf } from '../../../../storage/volumes/core/operations.ts';
+import { refuseWork } from '../../../../storage/volumes/core/start-operation.ts';
 import { databaseRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
 import { deployStateOf, noDeploysOf, noSuchStack, readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { describeLeftOut, fullNameOf, stackDataOf } from './stack-data.ts';
 import { isSameTeam, stackSnapshotsOf } from './stack-snapshots.ts';
 
-type Placed = { readonly volume: VolumeRecord } & Pick<VolumeOperationRecord, 'hostId'>;
+type Placed = { readonly volume: VolumeRecord } & Pick<VolumePartRecord, 'hostId'>;
 
 export const toNotices = (messages: readonly Message[]) => messages.map((message) => toDetail(message, 1_024));
 
@@ -43,14 +44,14 @@ export function readStackDataOperation(
   return operation && isStackDataOperation(operation) ? operation : undefined;
 }
 
-/** Starts an operation with one part for each host and stack. The parts are volume operations, so they lock their volumes. */
+/** Starts an operation with one part for each host and stack. The parts lock their volumes. */
 function startWithParts(
   fields: Omit<StackDataOperationRecord, 'parts' | 'phase'>,
   volumes: readonly Placed[],
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const kind = fields.kind === 'snapshot-stack' ? 'volume-snapshot' : 'volume-restore';
+  const kind = fields.kind === 'snapshot-stack' ? 'snapshot-part' : 'restore-part';
   const byPart = [...Map.groupBy(volumes, ({ hostId, volume }) => `${hostId} ${volume.stack}`).values()];
   if (volumes.length > limits.stackSnapshotVolumes || byPart.some(({ length }) => length > limits.volumesPerMove)) {
     const params = { max: limits.stackSnapshotVolumes, perHost: limits.volumesPerMove };
@@ -62,12 +63,23 @@ function startWithParts(
     if (first === undefined) continue;
     const { hostId } = first;
     const records = [first.volume, ...rest.map(({ volume }) => volume)] as const;
-    const part =
-      refuseBusyDatabase(view, records) ??
-      startOperation(records, { kind, hostId, parentId: fields.id }, view, context);
-    if (!part.ok) return part;
-    writes.push(...part.writes);
-    if (part.operation) parts.push({ id: part.operation.id, hostId });
+    const refused = refuseBusyDatabase(view, records) ?? refuseWork(view, records);
+    if (refused !== undefined) return refused;
+    const names = records.map(({ name }) => name);
+    const part: VolumePartRecord = {
+      ...beginOperation(context),
+      kind,
+      stack: first.volume.stack,
+      volumes: names,
+      locks: names.map(volumeLockOf),
+      hostId,
+      parentId: fields.id,
+      phase: 'pending',
+      bytes: 0,
+      totalBytes: 0,
+    };
+    writes.push(...records.map(volumeWrite), operationWrite(part));
+    parts.push({ id: part.id, hostId });
   }
   const operation: StackDataOperationRecord = { ...fields, parts, phase: 'copying' };
   const write = operationWrite(operation);

@@ -43,7 +43,8 @@ export function classifyHistory(records: readonly HistoryRecord[]) {
     sequential.map((each) => [accountIn(each), Date.parse(String(each.fields.createdAt)) - KEPT_MS]),
   );
   const isNeeded = (record: HistoryRecord): boolean => {
-    const { id, drainId, result } = record.fields;
+    const { id, input, result } = record.fields;
+    const drainId = (input as Fields | undefined)?.drainId;
     const isOfRunning = [id, drainId, (result as Fields | undefined)?.operationId].some((each) => ids.has(each ?? ''));
     return isOfRunning || record.writtenAtMs > (sinceMs.get(accountIn(record)) ?? Infinity);
   };
@@ -55,7 +56,8 @@ export function classifyHistory(records: readonly HistoryRecord[]) {
 export function overCount(view: CatalogView, old: readonly HistoryRecord[], count: number): string[] {
   if (count <= limits.requestHistoryRecords) return [];
   const isReferenced = ({ fields, ageMs }: HistoryRecord) =>
-    ageMs < REFERENCED_MS && (fields.kind === 'preheat' || ('volumes' in fields && 'problem' in fields));
+    ageMs < REFERENCED_MS &&
+    (fields.kind === 'preheat' || (/^(volume-|restore-part)/.test(String(fields.kind)) && 'problem' in fields));
   const byHolder = Map.groupBy(
     old.filter((record) => !isReferenced(record)),
     (record) => {

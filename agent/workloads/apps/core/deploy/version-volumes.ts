@@ -3,7 +3,7 @@ import type { Message } from '../../../../../protocol/messages/message.ts';
 import type {
   MoveOperationRecord,
   Refusal,
-  VolumeOperation,
+  SequentialRecord,
 } from '../../../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
@@ -53,7 +53,7 @@ export interface VolumePlacement {
   /** Returns why the replica of a global app must not start on a host yet. */
   whyHeldBack(app: App, cluster: string, version: Version, hostName: string): Message | undefined;
   ofDrain(drain: MoveOperationRecord): DrainVolumes;
-  movesOf(drain: MoveOperationRecord): VolumeOperation[];
+  movesOf(drain: MoveOperationRecord): SequentialRecord[];
 }
 
 /** The volumes module is created later, so `volumePlacement` is not called before the agent starts. */

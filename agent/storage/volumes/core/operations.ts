@@ -1,0 +1,103 @@
+import Type from 'typebox';
+import type { HostId, OperationId } from '../../../../protocol/ids.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { BackupSource } from '../../../../protocol/schemas/data/backup-source.ts';
+import { HostIdSchema, OperationIdSchema, VolumeName } from '../../../../protocol/schemas/foundation/common.ts';
+import {
+  isVolumePart,
+  type OperationRecord,
+  type SequentialRecord,
+  type VolumePartRecord,
+} from '../../../../protocol/schemas/foundation/operation.ts';
+import { SnapshotTask } from '../../../../protocol/schemas/storage/snapshot.ts';
+import { VolumeSettings } from '../../../../protocol/schemas/storage/volume.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import type { OperationType } from '../../../foundation/operations/core/operation-type.ts';
+import { operationType } from '../../../foundation/operations/core/operation-type.ts';
+
+const onVolumes = {
+  /** The requested volume. A move and a failover add those that are mounted together with it. */
+  volumes: Type.Array(VolumeName, { minItems: 1, maxItems: limits.volumesPerMove }),
+  /** The name of the operation's host. For a move, this is the source. */
+  hostName: Type.String(),
+};
+const OnVolumes = Type.Object(onVolumes);
+export type OnVolumes = Type.Static<typeof OnVolumes>;
+
+/** A sequential operation on the data of volumes. It has a stack, and a host that does the work. */
+export type VolumeOperation<Input extends OnVolumes = OnVolumes> = SequentialRecord & {
+  readonly stack: string;
+  readonly hostId: HostId;
+  readonly input: Input;
+};
+
+export interface VolumeOperationType<Input extends OnVolumes> extends OperationType<Input> {
+  is(operation: OperationRecord | undefined): operation is VolumeOperation<Input>;
+}
+
+/** `startOperation` gives each of them its stack and its host. */
+const onHost = <Input extends OnVolumes>(type: OperationType<Input>) => type as VolumeOperationType<Input>;
+
+const CreateInput = Type.Object({
+  ...onVolumes,
+  /** The Docker volume to adopt. */
+  adopt: Type.Optional(Type.String()),
+  /** A retry needs them, because a failure deletes the volume. */
+  settings: VolumeSettings,
+});
+const MoveInput = Type.Object({
+  ...onVolumes,
+  toHostId: HostIdSchema,
+  toHostName: Type.String(),
+  /** The drain that started this move. */
+  drainId: Type.Optional(OperationIdSchema),
+});
+const FailoverInput = Type.Object({
+  ...onVolumes,
+  /** True if a volume of the set has no standby yet. */
+  isPartial: Type.Boolean(),
+});
+const SnapshotInput = Type.Object({ ...onVolumes, snapshot: SnapshotTask });
+/** It reads either a snapshot or an off-site backup. */
+const RestoreInput = Type.Object({
+  ...onVolumes,
+  snapshot: Type.Optional(SnapshotTask),
+  backup: Type.Optional(BackupSource),
+});
+export type CreateInput = Type.Static<typeof CreateInput>;
+export type MoveInput = Type.Static<typeof MoveInput>;
+export type SnapshotInput = Type.Static<typeof SnapshotInput>;
+export type RestoreInput = Type.Static<typeof RestoreInput>;
+export type VolumeMove = VolumeOperation<MoveInput>;
+
+export const volumeCreation = onHost(operationType('volume-create', CreateInput));
+export const volumeMove = onHost(operationType('volume-move', MoveInput));
+export const volumeReset = onHost(operationType('volume-reset', OnVolumes));
+export const volumeFailover = onHost(operationType('volume-failover', FailoverInput));
+export const volumeSnapshot = onHost(operationType('volume-snapshot', SnapshotInput));
+export const volumeRestore = onHost(operationType('volume-restore', RestoreInput));
+
+export const isVolumeOperation = (operation: OperationRecord | undefined): operation is VolumeOperation =>
+  operation?.kind.startsWith('volume-') === true;
+
+/** What can hold the lock of a volume. */
+export type VolumeWork = VolumeOperation | VolumePartRecord;
+
+export const isVolumeWork = (operation: OperationRecord | undefined): operation is VolumeWork =>
+  operation !== undefined && (isVolumePart(operation) || isVolumeOperation(operation));
+
+export const volumeLockOf = (name: string): string => `volume ${name}`;
+
+export const volumesOf = (work: VolumeWork): string[] => ('input' in work ? work.input.volumes : work.volumes);
+
+export function readVolumeMove(view: CatalogView, id: OperationId | undefined): VolumeMove | undefined {
+  const operation = id && readOperation(view, id);
+  return volumeMove.is(operation) ? operation : undefined;
+}
+
+/** Returns how much an operation has copied, and an estimate of the total. Both are 0 while unknown. */
+export function amountsOf(work: VolumeWork): { readonly bytes: number; readonly totalBytes: number } {
+  const counted = 'steps' in work ? work.steps.find((step) => step.totalBytes !== undefined) : work;
+  return { bytes: counted?.bytes ?? 0, totalBytes: counted?.totalBytes ?? 0 };
+}

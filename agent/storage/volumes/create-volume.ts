@@ -1,0 +1,67 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
+import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
+import type { VolumesContext } from './context.ts';
+import { activation, copyKey, isCurrent } from './core/copies.ts';
+import type { CreateInput } from './core/operations.ts';
+import { volumeCreation, volumeReset } from './core/operations.ts';
+import { copyRecords } from './records.ts';
+import { defineVolumeOperation } from './volume-steps.ts';
+import type { TaskContext } from './volume-task.ts';
+import { defineVolumeTask } from './volume-task.ts';
+import type { VolumeTasks } from './volume-tasks.ts';
+
+const createTask = defineVolumeTask('volumes.create', volumeCreation);
+const resetTask = defineVolumeTask('volumes.reset', volumeReset);
+
+const creationStepOf = ({ volumes, adopt }: CreateInput): StepName =>
+  adopt === undefined ? `create-volume ${volumes[0]}` : `adopt-volume ${adopt}`;
+
+/** Gives a new volume an empty copy on a host, or adopts a Docker volume as its copy. */
+export function createVolumeOnHost(context: VolumesContext, tasks: VolumeTasks): OperationKind {
+  tasks.serve(createTask, (task) => {
+    const { adopt } = task.operation.input;
+    return adopt === undefined ? task.replaceCopy(async () => {}) : adoptVolume(context, task, adopt);
+  });
+  return defineVolumeOperation(context, volumeCreation, {
+    plan: (input) => [creationStepOf(input)],
+    retry: ({ hostId, input: { adopt, settings } }, volume) => ({
+      kind: 'volume.create',
+      ...volume,
+      ...settings,
+      hostId,
+      ...(adopt && { adopt }),
+    }),
+    run: ({ op, onHost }) => onHost(creationStepOf(op.input), createTask),
+  });
+}
+
+/** Replaces the current copy of a volume with an empty one. */
+export function resetVolumeOnHost(context: VolumesContext, tasks: VolumeTasks): OperationKind {
+  tasks.serve(resetTask, ({ operation, replaceCopy }) => replaceCopy(async () => {}, operation.createdAt));
+  return defineVolumeOperation(context, volumeReset, {
+    plan: ({ volumes }) => [`reset-volume ${volumes[0]}`],
+    retry: ({ hostId }, volume) => ({ kind: 'volume.reset', ...volume, toHostId: hostId }),
+    run: ({ op, onHost }) => onHost(`reset-volume ${op.input.volumes[0]}`, resetTask),
+  });
+}
+
+async function adoptVolume({ records, write }: VolumesContext, task: TaskContext, name: string): Promise<void> {
+  const { id, stack } = task.operation;
+  const { hostId, name: host, localCopies: copies, isPlain } = task.host;
+  const found = await isPlain(name, task.signal);
+  if (found === undefined) throw new ShoalError('not-found', msg('volumes.adopt-not-found', { name, host }));
+  if (!found) throw new ShoalError('conflict', msg('volumes.adopt-not-local', { name }));
+  const known = records
+    .list(copyRecords.prefix())
+    .flatMap(({ value }) => (value.hostId === hostId && value.dockerName === name ? value : []));
+  // An old copy of the same stack can be adopted, to get its data back. It then no longer expires.
+  const owner = known.find((copy) => copy.stack !== stack || copy.generation === 0 || isCurrent(records, copy));
+  if (owner !== undefined)
+    throw new ShoalError('conflict', msg('volumes.adopt-taken', { name, volume: `${owner.stack}/${owner.volume}` }));
+  await write([
+    ...known.map((copy) => ({ key: copyKey(copy), value: undefined })),
+    activation(records, { ...copies.describe(stack, task.volume, name), operationId: id, isAdopted: true }),
+  ]);
+}

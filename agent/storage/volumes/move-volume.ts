@@ -1,0 +1,65 @@
+import { msg } from '../../../protocol/messages/message.ts';
+import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
+import type { VolumesContext } from './context.ts';
+import { copiesMadeBy, copiesOf, expiry, hasTakenEffect, KEEP_REPLACED_MS } from './core/copies.ts';
+import type { VolumeMove } from './core/operations.ts';
+import { volumeMove } from './core/operations.ts';
+import { type MoveSource, notStarted } from './move-source.ts';
+import { defineVolumeOperation, failureOn, waitForApps } from './volume-steps.ts';
+import { defineVolumeTask } from './volume-task.ts';
+import type { VolumeTasks } from './volume-tasks.ts';
+
+const checkTask = defineVolumeTask('volumes.check-move', volumeMove);
+const copyTask = defineVolumeTask('volumes.copy-live', volumeMove);
+const handOverTask = defineVolumeTask('volumes.hand-over', volumeMove);
+
+/** Moves volumes to another host. The whole hand-over is one task, so the apps are never stopped while they wait for the steward. */
+export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source: MoveSource): OperationKind {
+  const { records, clock } = context;
+  tasks.serve(checkTask, (task) => source.check(task));
+  tasks.serve(copyTask, (task) => source.copy(task));
+  tasks.serve(handOverTask, (task) => source.handOver(task));
+  return defineVolumeOperation(context, volumeMove, {
+    plan: ({ hostName, toHostName }) => [
+      `check-target ${toHostName}`,
+      `copy-live ${toHostName}`,
+      `stop-and-hand-over ${toHostName}`,
+      `wait-for-apps ${toHostName}`,
+      `expire-copy ${hostName}`,
+    ],
+    retry: ({ input: { toHostId } }, volume) => ({ kind: 'volume.move', ...volume, toHostId }),
+    async run(steps) {
+      const { op, operation: move, onHost } = steps;
+      const { hostName, toHostId, toHostName } = op.input;
+      await onHost(`check-target ${toHostName}`, checkTask);
+      await onHost(`copy-live ${toHostName}`, copyTask);
+      await onHost(`stop-and-hand-over ${toHostName}`, handOverTask);
+      await waitForApps(context, steps, {
+        hostId: toHostId,
+        hostName: toHostName,
+        hasSwitched: () => hasSwitched(context, move),
+        notHealthy: (reason) => msg('volumes.not-healthy', { host: toHostName, reason }),
+      });
+      await op.commit();
+      await op.step(`expire-copy ${hostName}`, async (step) => {
+        await step.wait(msg('catalog.not-synced'), () => hasSwitched(context, move));
+        await step.write(() => replacedBy(records, move).map((copy) => expiry(copy, clock.nowMs() + KEEP_REPLACED_MS)));
+      });
+    },
+  });
+}
+
+/** A new steward may not know of the switch yet. @throws ShoalError create-failed if the target has given its copies back */
+function hasSwitched(context: VolumesContext, move: VolumeMove): boolean {
+  const { records } = context;
+  if (hasTakenEffect(records, move)) return true;
+  if (copiesMadeBy(records, move).some(({ expiresAt }) => expiresAt === undefined)) return false;
+  throw notStarted(move, failureOn(context, move, move.input.toHostId) ?? msg('volumes.start-refused'));
+}
+
+const replacedBy = (view: CatalogView, move: VolumeMove): VolumeCopy[] =>
+  copiesMadeBy(view, move).flatMap(({ stack, volume, generation }) =>
+    copiesOf(view, stack, volume).filter((copy) => copy.hostId === move.hostId && copy.generation === generation - 1),
+  );
