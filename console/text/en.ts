@@ -733,6 +733,7 @@ export const en = {
   'kind.delete-app': 'Delete',
   'kind.deploy': 'Deploy',
   'kind.drain': 'Drain',
+  'kind.key-rotation': 'Rotate mesh key',
   'kind.preheat': 'Pre-pull image',
   'kind.reboot': 'Rolling reboot',
   'kind.push': 'Deploy commit',

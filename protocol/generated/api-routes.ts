@@ -1256,7 +1256,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'volume-create' | 'volume-move' | 'volume-reset' | 'volume-snapshot' | 'volume-restore' | 'volume-failover' | 'stack-deploy' | 'stack-rollback' | 'stack-remove' | 'stack-fork' | 'mesh-upgrade' | 'reboot' | 'collect' | 'database-import' | 'database-upgrade' | 'database-remove' | 'preheat' | 'verify' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'snapshot-part' | 'restore-part' | 'collect' | 'database-import' | 'database-upgrade' | 'database-remove' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'stack-deploy' | 'stack-fork' | 'stack-remove' | 'stack-rollback' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-restore' | 'volume-snapshot' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };

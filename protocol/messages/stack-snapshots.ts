@@ -52,8 +52,6 @@ export const stackSnapshots = {
   'stack-snapshots.before-first-revision':
     'The data is from before the first successful deploy, and may not match the code that runs now.',
   'stack-snapshots.step-part': 'volume {volumes}',
-  'stack-snapshots.paused-for': 'paused for {seconds} s',
-  'stack-snapshots.stopped-for': 'stopped for {seconds} s',
   'stack-snapshots.operation-snapshot': 'snapshot of stack {stack}',
   'stack-snapshots.operation-restore': 'restore of stack {stack}',
   'stack-snapshots.event-requested': 'Snapshot of stack {stack} requested',

@@ -15,7 +15,6 @@ import { createUsersApi } from '../../agent/foundation/users/api.ts';
 import { mergeTraffic } from '../../agent/inspection/metrics/core/traffic-history.ts';
 import type { ShellPlatform } from '../../agent/inspection/terminal/api.ts';
 import { autoscalersOf } from '../../agent/stacks/autoscaling/core/writes.ts';
-import { showPart } from '../../agent/stacks/deploys/snapshots/core/show-part.ts';
 import { grantUses } from '../../agent/tenancy/teams/core/grant-uses.ts';
 import { listTeams } from '../../agent/tenancy/teams/core/list-teams.ts';
 import { pendingInvitations } from '../../agent/tenancy/teams/core/team-invitations.ts';
@@ -509,10 +508,9 @@ export class FakePlatform implements Platform {
       .map(({ item }): Operation => {
         if (isAppOperation(item))
           return composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) });
-        if (isVolumePart(item)) return showPart(item, this.host(item.hostId)?.name ?? item.hostId);
         const named = { title: toDetail(operationName(item)), steps: [], done: 0 };
-        if (isStackDataOperation(item))
-          return { ...item, ...named, subject: { type: 'stack' }, total: item.parts.length };
+        if (isStackDataOperation(item) || isVolumePart(item))
+          return { ...item, ...named, subject: { type: 'stack' }, total: 1 };
         if (isBackupOperation(item))
           return { ...item, ...named, subject: { type: 'backup-target', name: item.target } };
         if (isSequential(item))

@@ -10,7 +10,6 @@ export interface KnownFailure {
 /** A run counts these and goes on. The list must be empty at a release. */
 const knownFailures: readonly KnownFailure[] = [
   {
-    issue: 83,
     issue: 85,
     signature: /^a push deploys: push failed .*(builds\.repository-denied|image-access\.write-denied)/,
     description: 'A stack and its image namespace are transferred separately, and then its builds cannot push.',

@@ -1,94 +1,48 @@
-import type { Message } from '../../../protocol/messages/message.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
-import type { CatalogView } from '../catalog/core/verdict.ts';
-import { operationRecords } from '../catalog/records.ts';
-import type { Steward } from '../catalog/steward.ts';
-import type { Clock } from '../lib/clock.ts';
-import type { Controllers } from '../lib/controllers/controller.ts';
 import { readOperation, supersedeOperation } from './core/lifecycle.ts';
-import { rivalOf } from './core/locks.ts';
 import type { OperationsDeps } from './run-operations.ts';
-import type { RunningOperations } from './running-operations.ts';
+import { isOrphan, stewardKeyOfOperation } from './run-operations.ts';
 
 /** How long an operation must have been an orphan. The record that refers to it may still be on its way to this member. */
 const GRACE_MS = 60_000;
 
-interface OrphanDeps {
-  readonly controllers: Controllers;
-  readonly runningOperations: RunningOperations;
-  readonly catalog: Catalog;
-  readonly steward: Pick<Steward, 'change'>;
-  readonly clock: Clock;
-}
-
-interface OrphanRule<T extends OperationRecord> {
-  /** The name of the controller. */
-  readonly name: string;
-  readonly isOfKind: (operation: OperationRecord) => operation is T;
-  /** Returns the key of the record that the operation changes, whose steward performs it. */
-  readonly subjectKey: (operation: T) => string;
-  /** Checks whether a record still refers to the operation, so that its controller will find and end it. */
-  readonly isReferenced: (view: CatalogView, operation: T) => boolean;
-  readonly reason: Message;
-}
+const isAny = (_operation: OperationRecord): _operation is OperationRecord => true;
 
 /**
- * Defines a controller that cancels *orphans*: running operations to which nothing refers. An operation and its subject are separate
- * records, so after a partition each of them may come from another side.
+ * Cancels *orphans*: running operations that nothing will run, because their subject or one of their locks belongs to another one.
+ * An operation and its subject are separate records, so after a partition each of them may come from another side.
  */
-export function endOrphanedOperations<T extends OperationRecord>(deps: OrphanDeps, rule: OrphanRule<T>): void {
-  const { controllers, runningOperations, steward, clock } = deps;
-  const { name, isOfKind, subjectKey, isReferenced, reason } = rule;
-  const view = catalogViewOf(deps.catalog);
+export function endOrphanedOperations(deps: OperationsDeps): void {
+  const { controllers, runningOperations, records, steward, clock } = deps;
   /** When each orphan was first seen, on the monotonic clock. */
-  const orphans = new Map<string, number>();
-  const running = (id: string): T | undefined => {
-    const operation = readOperation(view, id);
-    return operation?.state === 'running' && isOfKind(operation) ? operation : undefined;
+  const seenMs = new Map<string, number>();
+  const orphanOf = (id: string): OperationRecord | undefined => {
+    const operation = readOperation(records, id);
+    return operation?.state === 'running' && isOrphan(deps, operation) ? operation : undefined;
   };
   controllers.define({
-    name,
-    watches: [runningOperations.watch(isOfKind)],
-    keys: () => runningOperations.list(isOfKind).map(({ id }) => id),
-    stewardKey(id) {
-      const operation = running(id);
-      return operation === undefined ? `${operationRecords.prefix()}${id}` : subjectKey(operation);
-    },
+    name: 'orphaned-operations',
+    watches: [runningOperations.watch(isAny)],
+    keys: () => runningOperations.list(isAny).map(({ id }) => id),
+    stewardKey: (id) => stewardKeyOfOperation(deps, id),
     requires: ['synced', 'majority'],
     async reconcile(id) {
-      const operation = running(id);
-      if (operation === undefined || isReferenced(view, operation)) {
-        orphans.delete(id);
-        return { requeueAfterMs: operation && GRACE_MS };
+      if (orphanOf(id) === undefined) {
+        seenMs.delete(id);
+        return { requeueAfterMs: readOperation(records, id)?.state === 'running' ? GRACE_MS : undefined };
       }
-      const sinceMs = orphans.get(id) ?? clock.monotonicMs();
-      orphans.set(id, sinceMs);
+      const sinceMs = seenMs.get(id) ?? clock.monotonicMs();
+      seenMs.set(id, sinceMs);
       const leftMs = sinceMs + GRACE_MS - clock.monotonicMs();
       if (leftMs > 0) return { requeueAfterMs: leftMs };
-      await steward.change(subjectKey(operation), () => {
-        const current = running(id);
-        return current === undefined || isReferenced(view, current)
-          ? []
-          : [supersedeOperation(current, reason, clock.nowMs())];
+      await steward.change(stewardKeyOfOperation(deps, id), () => {
+        const orphan = orphanOf(id);
+        return orphan ? [supersedeOperation(orphan, msg('apps.superseded-by-other-side'), clock.nowMs())] : [];
       });
-      orphans.delete(id);
+      seenMs.delete(id);
       return { requeueAfterMs: GRACE_MS };
     },
-    forget: (id) => void orphans.delete(id),
-  });
-}
-
-/** Ends the operations that nothing will run, because their subject or one of their locks belongs to another one. */
-export function endSuperseded(deps: OperationsDeps): void {
-  const { kindOf } = deps;
-  endOrphanedOperations(deps, {
-    name: 'orphaned-operations',
-    isOfKind: (operation): operation is OperationRecord => kindOf(operation) !== undefined,
-    subjectKey: (operation) => kindOf(operation)?.stewardKey(operation) ?? operation.id,
-    isReferenced: (view, operation) =>
-      rivalOf(view, operation, kindOf) === undefined && kindOf(operation)?.isReferenced?.(view, operation) !== false,
-    reason: msg('apps.superseded-by-other-side'),
+    forget: (id) => void seenMs.delete(id),
   });
 }

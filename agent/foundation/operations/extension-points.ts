@@ -1,5 +1,5 @@
 import type { Message } from '../../../protocol/messages/message.ts';
-import type { Operation, OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { definePoint } from '../lib/extensions.ts';
 import type { OperationKind } from './operation-kind.ts';
 
@@ -10,12 +10,6 @@ export const operationKind = (...keys: readonly OperationRecord['kind'][]) =>
     keys,
     isExclusive: true,
   });
-
-export const operationPresenter = definePoint<(record: OperationRecord, hasSteps: boolean) => Operation | undefined>({
-  name: 'operations.operationPresenter',
-  description:
-    "Combines an operation's record with live progress, or returns undefined for an operation of another module",
-});
 
 export const operationWarnings = definePoint<(record: OperationRecord) => readonly Message[]>({
   name: 'operations.operationWarnings',

@@ -2,7 +2,7 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { WithExtensions } from '../lib/extensions.ts';
 import { operationCommands } from './commands.ts';
-import { endSuperseded } from './end-orphaned-operations.ts';
+import { endOrphanedOperations } from './end-orphaned-operations.ts';
 import { operationKind } from './extension-points.ts';
 import { HostTasks } from './host-tasks.ts';
 import { createOperationsApi } from './operations-api.ts';
@@ -13,7 +13,11 @@ import type { OperationsDeps } from './run-operations.ts';
 import { runOperations } from './run-operations.ts';
 import { RunningOperations } from './running-operations.ts';
 
-export const operationsModule = { records: [cancellationRecords], commands: operationCommands, routes: [operationRoutes] };
+export const operationsModule = {
+  records: [cancellationRecords],
+  commands: operationCommands,
+  routes: [operationRoutes],
+};
 
 /** Creates the engine that runs sequential operations, and the API for operations of all kinds. */
 export function createOperationsModule(
@@ -29,7 +33,7 @@ export function createOperationsModule(
     kindOf: ({ kind }) => extensions.all(operationKind(kind))[0],
   };
   runOperations(deps);
-  endSuperseded(deps);
+  endOrphanedOperations(deps);
   restoreCancellations(deps);
   return {
     services: {

@@ -9,7 +9,7 @@ import { CHILD_DEPTH_MAX, childIdsOf } from './core/children.ts';
 import { canCancel, readOperation } from './core/lifecycle.ts';
 import { stackOf } from './core/locks.ts';
 import { isActive } from './core/steps.ts';
-import { operationPresenter, operationWarnings } from './extension-points.ts';
+import { operationWarnings } from './extension-points.ts';
 import { presentSequential } from './present-sequential.ts';
 import type { OperationsDeps } from './run-operations.ts';
 
@@ -19,16 +19,14 @@ export function createOperationsApi(deps: OperationsDeps, extensions: WithExtens
 
   function presentOwn(record: OperationRecord, hasSteps: boolean): Operation {
     if (isSequential(record)) return presentSequential(deps, record);
-    const operation =
-      kindOf(record)?.present?.(record, hasSteps) ??
-      extensions.all(operationPresenter).flatMap((presenter) => presenter(record, hasSteps) ?? [])[0];
+    const operation = kindOf(record)?.present?.(record, hasSteps);
     if (operation === undefined) throw new Error(`no module presents operations of kind ${record.kind}`);
     return operation;
   }
 
   /** What a child waits for is closer to the cause than a step that waits its turn. A child in another stack is left out. */
   function waitingOf(operation: Operation, stack: string | undefined, depth = 0): Operation['waiting'] {
-    const { steps = [] } = operation;
+    const { steps } = operation;
     if (holdOf(operation, steps) !== undefined || depth >= CHILD_DEPTH_MAX) return operation.waiting;
     for (const id of childIdsOf(steps.filter(isActive))) {
       const child = readOperation(records, id);

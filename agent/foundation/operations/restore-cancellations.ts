@@ -4,6 +4,7 @@ import { watchRecords } from '../catalog/watch-records.ts';
 import { operationWrite, readOperation } from './core/lifecycle.ts';
 import { cancellationRecords } from './records.ts';
 import type { OperationsDeps } from './run-operations.ts';
+import { stewardKeyOfOperation } from './run-operations.ts';
 
 /** Checks whether a request to cancel the operation has lost against progress that was written at the same time. */
 function hasLostCancellation(view: CatalogView, operation: OperationRecord): boolean {
@@ -18,12 +19,9 @@ function hasLostCancellation(view: CatalogView, operation: OperationRecord): boo
  * have to be undone, and whether the point of no return has passed.
  */
 export function restoreCancellations(deps: OperationsDeps): void {
-  const { controllers, catalog, records, runningOperations, steward, kindOf } = deps;
+  const { controllers, catalog, records, runningOperations, steward } = deps;
   const isLost = (operation: OperationRecord): operation is OperationRecord => hasLostCancellation(records, operation);
-  const stewardKeyOf = (id: string): string => {
-    const operation = readOperation(records, id);
-    return (operation && kindOf(operation)?.stewardKey(operation)) ?? id;
-  };
+  const stewardKeyOf = (id: string) => stewardKeyOfOperation(deps, id);
   const lostIds = () => runningOperations.list(isLost).map(({ id }) => id);
   controllers.define({
     name: 'lost-cancellations',

@@ -1,7 +1,11 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { isSequential, type SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import {
+  isSequential,
+  type OperationRecord,
+  type SequentialRecord,
+} from '../../../protocol/schemas/foundation/operation.ts';
 import { ownerOf } from '../access/core/access.ts';
 import type { Stored } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
@@ -51,6 +55,15 @@ export function hasQuorum({ view, kindOf }: OperationsDeps, record: SequentialRe
   );
 }
 
+export function stewardKeyOfOperation({ records, kindOf }: OperationsDeps, id: string): string {
+  const record = readOperation(records, id);
+  return (record && kindOf(record)?.stewardKey(record)) ?? id;
+}
+
+/** Checks whether an operation's subject, or one of its locks, belongs to another operation. */
+export const isOrphan = ({ records, kindOf }: OperationsDeps, record: OperationRecord): boolean =>
+  rivalOf(records, record, kindOf) !== undefined || kindOf(record)?.isReferenced?.(records, record) === false;
+
 /** A user who leaves must not strand an operation halfway. */
 function defaultActor(view: CatalogView, { actor: id, actorRole, stack }: SequentialRecord): Actor {
   if (actorRole === 'admin') return { id, role: 'admin' };
@@ -60,12 +73,9 @@ function defaultActor(view: CatalogView, { actor: id, actorRole, stack }: Sequen
 
 /** Runs each sequential operation on its steward. The key is its id. */
 export function runOperations(deps: OperationsDeps): void {
-  const { controllers, runningOperations, catalog, records, hostChanges, mesh, kindOf } = deps;
+  const { controllers, runningOperations, catalog, hostChanges, mesh, kindOf } = deps;
   const journals = new Map<string, Journal>();
-  const stewardKeyOf = (id: string): string => {
-    const record = readOperation(records, id);
-    return (record && kindOf(record)?.stewardKey(record)) ?? id;
-  };
+  const stewardKeyOf = (id: string) => stewardKeyOfOperation(deps, id);
   hostChanges.liveness.on(() => {
     for (const journal of journals.values()) journal.check();
   });
@@ -85,11 +95,7 @@ export function runOperations(deps: OperationsDeps): void {
       const sequence = kind?.sequence;
       if (sequence === undefined) throw new Error(`no module runs operations of kind ${record.kind}`);
       if (!mesh.hasEveryRecord()) return { requeueAfterMs: RECHECK_MS / 10 };
-      const isOwn = () =>
-        deps.isReady() &&
-        hasQuorum(deps, record) &&
-        rivalOf(records, record, kindOf) === undefined &&
-        kind?.isReferenced?.(records, record) !== false;
+      const isOwn = () => deps.isReady() && hasQuorum(deps, record) && !isOrphan(deps, record);
       using journal = new Journal(deps, stored, stewardKeyOf(id), isOwn);
       signal.addEventListener('abort', () => journal.interrupt());
       journals.set(id, journal);

@@ -195,6 +195,8 @@ export class StepScope extends Steps implements Disposable {
       const failure =
         child.state === 'running' ? kindOf(child)?.failureOf?.(child) : child.problem && errorOf(child.problem);
       if (failure !== undefined) throw failure;
+      // A restore of the mesh cancels operations without a problem.
+      if (child.state === 'cancelled') throw new ShoalError('cancelled', msg('apps.cancelled'));
       if (child.state === 'running') check?.();
       return child.state !== 'running';
     };

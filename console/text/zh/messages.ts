@@ -720,6 +720,7 @@ export const zh: Messages = {
   'kind.delete-app': '删除',
   'kind.deploy': '部署',
   'kind.drain': '排空',
+  'kind.key-rotation': '轮换集群密钥',
   'kind.preheat': '预热镜像',
   'kind.reboot': '滚动重启',
   'kind.push': '部署提交',

@@ -442,10 +442,7 @@ export const VolumePart = Type.Object(
   {
     ...VolumePartRecord.properties,
     ...apiFields,
-    title: detailOf(512),
-    subject: OperationSubject,
-    steps: Type.Array(Step),
-    hostName: Type.String(),
+    ...progressFields,
   },
   { $id: 'VolumePart' },
 );
@@ -476,14 +473,7 @@ export const BackupOperation = Type.Object(
 export type BackupOperation = Type.Static<typeof BackupOperation>;
 
 export const Operation = Type.Union(
-  [
-    AppOperation,
-    MoveOperation,
-    VolumePart,
-    SequentialOperation,
-    BackupOperation,
-    StackDataOperation,
-  ],
+  [AppOperation, MoveOperation, VolumePart, SequentialOperation, BackupOperation, StackDataOperation],
   {
     $id: 'Operation',
   },

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { operationRecords } from '../../../agent/foundation/catalog/records.ts';
-import { isActive } from '../../../protocol/run-state.ts';
+import { isActive } from '../../../agent/foundation/operations/core/steps.ts';
 import type { Operation, SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { isSequential } from '../../../protocol/schemas/foundation/operation.ts';
 import type { SequentialKind, StepRecord } from '../../../protocol/schemas/foundation/operation-step.ts';

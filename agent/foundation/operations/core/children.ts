@@ -49,7 +49,7 @@ function shortened<T extends Partial<Detail>>(item: T): T {
 export function decisionsUnder(operation: Operation, read: ReadChild): OperationDecision[] {
   const found = new Map([[operation.id, operation]]);
   // The iteration also visits what it adds.
-  for (const { steps = [] } of found.values()) {
+  for (const { steps } of found.values()) {
     for (const id of childIdsOf(steps)) {
       const child = found.has(id) ? undefined : read(id);
       if (child !== undefined) found.set(id, child);

@@ -37,7 +37,7 @@ export const lockHolderOf = (view: CatalogView, { stack, name }: Lock, kindOf?: 
     .sort((a, b) => Number(hasBegun(b)) - Number(hasBegun(a)) || compareText(b.id, a.id))[0];
 
 /** Returns another operation that holds one of an operation's locks. An orphan does not count, because it never runs again. */
-export const rivalOf = (view: CatalogView, operation: OperationRecord, kindOf: KindOf): OperationRecord | undefined =>
+export const rivalOf = (view: CatalogView, operation: OperationRecord, kindOf?: KindOf): OperationRecord | undefined =>
   operation.locks
     ?.map((name) => lockHolderOf(view, { stack: stackOf(operation), name }, kindOf))
     .find((holder) => holder !== undefined && holder.id !== operation.id);

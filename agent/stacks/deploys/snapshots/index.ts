@@ -1,16 +1,14 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { isStackDataOperation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { isVolumePart } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { VolumePartRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { isStackDataOperation, isVolumePart } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RestoreTarget, StackRestoreRequest } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { counted } from '../../../foundation/lib/archive-file.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
-import { operationKind } from '../../../foundation/operations/extension-points.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import { operationKind } from '../../../foundation/operations/extension-points.ts';
 import { stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
 import { parentIdOf, readVolume } from '../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
@@ -21,14 +19,13 @@ import type { StackSnapshotsApi } from './api.ts';
 import { stackSnapshotCommands } from './commands.ts';
 import { coordinateOperations, deleteUnfinished, performParts } from './controllers.ts';
 import { planRestore, targetOfMember } from './core/plan-restore.ts';
-import { showPart } from './core/show-part.ts';
 import { fullNameOf, stackDataOf } from './core/stack-data.ts';
 import { isSameTeam, listStackSnapshots, stackSnapshotsOf } from './core/stack-snapshots.ts';
 import { toNotices } from './core/start-operations.ts';
 import type { StackSnapshotsDeps, StackSnapshotsModuleDeps } from './deps.ts';
 import { placeTargets } from './place-targets.ts';
 import { stackSnapshotRoutes } from './routes.ts';
-import { stackDataOperationKind } from './stack-data-operation-kind.ts';
+import { partOperationKind, stackDataOperationKind } from './stack-data-operation-kind.ts';
 
 export const stackSnapshotsModule = {
   commands: stackSnapshotCommands,
@@ -94,11 +91,7 @@ export function createStackSnapshotsModule(base: StackSnapshotsModuleDeps) {
       if (id) throw new ShoalError('in-progress', msg('databases.busy', { database: `${stack}/${database}`, id }));
     },
     operations: stackDataOperationKind(deps),
-    parts: {
-      stewardKey: ({ stack }: VolumePartRecord) => stewardKeyOf(stack),
-      isReferenced: (view, { parentId }: VolumePartRecord) => readOperation(view, parentId) !== undefined,
-      present: (record: VolumePartRecord) => showPart(record, deps.view.nameOf(record.hostId)),
-    },
+    parts: partOperationKind(deps),
     partIsNotCancelled: ({ operationId: id, stack }) => {
       const part = readOperation(records, id);
       if (part !== undefined && isVolumePart(part) && part.stack === stack)

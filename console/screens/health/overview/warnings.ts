@@ -113,7 +113,7 @@ function operationWarnings({ operations = [], nowMs = Date.now() }: MeshState, d
     return [
       {
         key,
-        name: name ?? { key: `kind.${latest.kind}` },
+        name: name ?? detailText(latest.title),
         href: linkTo(['operations', latest.id]),
         shown: { tone: 'bad', label: isDeploy ? 'overview.deployFailed' : 'operation.failed' },
         detail: detailText(latest.problem),

@@ -2,7 +2,7 @@ import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useOperation } from '../../../store/lists.ts';
-import { language, t } from '../../../text/text.ts';
+import { detailText, language, t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { Facts, PageHead, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
@@ -57,7 +57,7 @@ function OperationPanel({ id }: { readonly id: string }) {
   if (operation === undefined) return null;
   return (
     <Panel
-      title={t(`kind.${operation.kind}`)}
+      title={detailText(operation.title)}
       isFlush
       actions={<a href={linkTo(['operations', id])}>{t('column.detail')}</a>}
     >

@@ -43,8 +43,6 @@ export const stackSnapshots = {
   'stack-snapshots.revision-gone': '数据来自修订版本 {revision}，堆栈已不再保留该版本。请部署与之匹配的代码。',
   'stack-snapshots.before-first-revision': '数据来自首次成功部署之前，可能与当前运行的代码不一致。',
   'stack-snapshots.step-part': '卷 {volumes}',
-  'stack-snapshots.paused-for': '暂停了 {seconds} 秒',
-  'stack-snapshots.stopped-for': '停止了 {seconds} 秒',
   'stack-snapshots.operation-snapshot': '创建堆栈 {stack} 的快照',
   'stack-snapshots.operation-restore': '恢复堆栈 {stack}',
   'stack-snapshots.event-requested': '已请求创建堆栈 {stack} 的快照',

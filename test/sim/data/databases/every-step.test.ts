@@ -1,8 +1,7 @@
 import { expect } from 'vitest';
 import type { Replacement } from '../../../../agent/storage/volumes/core/database-owners.ts';
-import type { Trial } from '../../../unit/workloads/placement/trial.ts';
 import { begin, deployed } from '../../framework/agent-scenario.ts';
-import type { EveryStepScenario } from '../../framework/every-step.ts';
+import type { EveryStepScenario, Trial } from '../../framework/every-step.ts';
 import { atEveryStep } from '../../framework/every-step.ts';
 import { context, type Databases, gzipped, onDb, withDatabase } from './scenario.ts';
 

@@ -192,13 +192,11 @@ describe('after a partition', () => {
       await mesh.until('the deploy', () => catalog.get(operationRecords.key(first)) !== undefined);
       // The removal ends the deploy that it knows, so the other side needs another one.
       const id = `${first.slice(0, -1)}${first.endsWith('0') ? 1 : 0}` as OperationId;
-      const [key, value] = [operationRecords.key(id), { ...catalog.get(operationRecords.key(first))?.value, id }];
+      const value = { ...catalog.get(operationRecords.key(first))?.value, id };
       await deployed(mesh, 1, remove());
-      // An operation that has ended cannot run again, so this stands for one that only the other side knows.
-      const other = `${id.slice(0, -4)}ZZZZ` as OperationId;
-      const write = { key: operationRecords.key(other), value: { ...value, id: other } };
+      const write = { key: operationRecords.key(id), value };
       await mesh.settle(catalog.commit(catalog.draft([write])));
-      expect(await mesh.finished(1, other, 90_000)).toMatchObject({
+      expect(await mesh.finished(1, id, 90_000)).toMatchObject({
         state: 'cancelled',
         problem: { code: 'superseded' },
       });
