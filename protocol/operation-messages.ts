@@ -1,7 +1,5 @@
-import { fromDetail } from './messages/message.ts';
 import type { Message } from './messages/message.ts';
-import { msg } from './messages/message.ts';
-import { verbatim } from './messages/message.ts';
+import { fromDetail, msg } from './messages/message.ts';
 import {
   type AppOperationRecord,
   type BackupOperationRecord,

@@ -14,7 +14,7 @@ type AtEnd = (record: SequentialRecord) => readonly Write[];
 
 /** What the function of an operation can do. See `Sequence.run`. */
 export class Op<Input> extends Steps {
-  #undos: (readonly [name: StepName, work: Work<unknown>, options: StepOptions])[] = [];
+  readonly #undos: (readonly [name: StepName, work: Work<unknown>, options: StepOptions])[] = [];
   readonly #atEnd: AtEnd[] = [];
 
   constructor(context: RunContext) {
@@ -39,6 +39,7 @@ export class Op<Input> extends Steps {
    * ended, it counts as that step, and does not run.
    */
   undo(name: StepName, work: Work<unknown>, options: StepOptions = {}): void {
+    this.reserve(name);
     this.#undos.push([name, work, options]);
   }
 
@@ -51,7 +52,7 @@ export class Op<Input> extends Steps {
         this.signal.throwIfAborted();
         return { record: { ...record, isCommitted: true } };
       });
-    this.#undos = [];
+    for (const [name] of this.#undos.splice(0)) this.names.delete(name);
   }
 
   /** Adds writes to the one that ends the operation, so that both happen or neither does. */
@@ -83,8 +84,9 @@ export class Op<Input> extends Steps {
   async #undoAll(): Promise<void> {
     const { journal } = this.context;
     for (const [name, work, options] of this.#undos.toReversed()) {
+      const before = findStep(this.record.steps, name);
       // A cancellation that a new steward finds is meant for a later step.
-      if (findStep(this.record.steps, name)?.state === 'done') continue;
+      if (before?.state === 'done') continue;
       const place = { path: [], key: this.record.id, signal: stopSignalOf(journal), isUndo: true };
       const failure = await failureOf(new Steps(this.context, place).step(name, work, options));
       if (failure !== undefined)

@@ -1,9 +1,7 @@
 import type Type from 'typebox';
 import type { ShoalError } from '../../../protocol/errors.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
-import type { OperationRecord } from '../../../protocol/schemas/foundation/operation.ts';
-import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Operation, OperationRecord, SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { CommandContext } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';

@@ -28,7 +28,11 @@ function waitingOf(deps: OperationsDeps, record: SequentialRecord): SequentialOp
 }
 
 /** Returns a sequential operation as the API shows it: without the results of its steps, and without secrets. */
-export function presentSequential(deps: OperationsDeps, record: SequentialRecord): SequentialOperation {
+export function presentSequential(
+  deps: OperationsDeps,
+  record: SequentialRecord,
+  hasSteps = true,
+): SequentialOperation {
   const { view, kindOf } = deps;
   const { notes, ...fields } = record;
   const kind = kindOf(record);
@@ -39,7 +43,7 @@ export function presentSequential(deps: OperationsDeps, record: SequentialRecord
     ...fields,
     ...(kind && stewardField(view, kind.stewardKey(record))),
     input: withoutSecrets(record.input),
-    steps,
+    steps: hasSteps ? steps : [],
     done: counted.filter(({ state, since }) => state === 'done' || (state === 'skipped' && since)).length,
     total: counted.length,
     ...(waiting && { waiting }),

@@ -153,9 +153,10 @@ export class StepScope extends Steps implements Disposable {
     const idempotencyKey = createHash('sha256').update(`${this.place.key} ${key}`).digest('hex');
     senders.set(command, this.record);
     await journal.save();
+    let { signal } = this;
     for (let tries = 1; ; tries++) {
       await journal.confirm();
-      this.signal.throwIfAborted();
+      signal.throwIfAborted();
       const { actor = this.actor } = options;
       try {
         // A cancellation must not cut the command short, or the undo steps could overtake it.
@@ -173,8 +174,10 @@ export class StepScope extends Steps implements Disposable {
         if (error.code === 'not-found' && /\.(delete|undeploy|unschedule)$/.test(command.kind)) return undefined;
         if (isTransient(error)) this.#showWait(msg('operations.retrying', { reason: error.codedMessage }));
         else if (mayBeRefused || tries >= SEND_TRIES || !lagCodes.includes(error.code)) throw error;
+        // A command with an unknown outcome may still take effect, so a cancellation waits a few tries for it.
+        signal = error.code === 'not-replicated' && tries < SEND_TRIES ? journal.signal : this.signal;
       }
-      await pause(clock, backoffMs(tries, 100, 5_000), this.signal);
+      await pause(clock, backoffMs(tries, 100, 5_000), signal);
     }
   }
 

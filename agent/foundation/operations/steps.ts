@@ -73,7 +73,7 @@ export class Steps {
   readonly signal: AbortSignal;
   protected readonly context: RunContext;
   protected readonly place: Place;
-  readonly #names = new Set<StepName>();
+  protected readonly names = new Set<StepName>();
 
   constructor(context: RunContext, place: Place) {
     this.context = context;
@@ -124,6 +124,12 @@ export class Steps {
       this.context.journal.change({ notes: [...notes, note].slice(0, 32) }, 'state');
   }
 
+  /** A second step with the same name would be skipped. */
+  protected reserve(name: StepName): void {
+    if (this.names.has(name)) throw new Error(`two steps are named "${name}"`);
+    this.names.add(name);
+  }
+
   /** Runs work that has a time limit of its own. */
   protected untimed<T>(work: () => Promise<T>): Promise<T> {
     return work();
@@ -131,8 +137,7 @@ export class Steps {
 
   async #start<T>(name: StepName, work: Work<T>, options: StepOptions, signal: AbortSignal): Promise<T> {
     const { journal, cipher } = this.context;
-    if (this.#names.has(name)) throw new Error(`two steps are named "${name}"`);
-    this.#names.add(name);
+    this.reserve(name);
     const path = [...this.place.path, name];
     const { id, steps, problem } = this.record;
     const purpose = `${id} ${path.join('/')}`;

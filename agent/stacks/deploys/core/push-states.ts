@@ -1,19 +1,14 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
 import type { Detail } from '../../../../protocol/messages/message.ts';
-import { fromDetail } from '../../../../protocol/messages/message.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
-import { toDetail } from '../../../../protocol/messages/message.ts';
-import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { StepName } from '../../../../protocol/schemas/foundation/operation-step.ts';
-import type { StepRecord } from '../../../../protocol/schemas/foundation/operation-step.ts';
+import { fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { OperationRecord, SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { StepName, StepRecord } from '../../../../protocol/schemas/foundation/operation-step.ts';
 import type { GitAuth } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { type CatalogView, type Refused, refuse, type Write } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { type GitStackRecord, gitStackRecords, type PushState, pushStateWrite, readPushState } from '../git-records.ts';
-import type { StackRun } from './operation-types.ts';
 
 const DETAIL_LENGTH = 2_048;
 
