@@ -67,7 +67,6 @@ export const steps = {
   'steps.stop-release-commands': 'Stop the release commands',
   'steps.stop-and-hand-over': 'Stop the apps and hand over to {name}',
   'steps.stop-and-snapshot': 'Take a snapshot of volume {name} with its apps stopped',
-  'steps.stop-and-switch': 'Stop the apps on {name} and switch to the restored data',
   'steps.take-snapshot': 'Take a snapshot of volume {name}',
   'steps.wait-for-apps': 'Wait until the apps are healthy on {name}',
 } as const;

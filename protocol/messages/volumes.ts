@@ -127,7 +127,6 @@ export const volumes = {
   'volumes.event-deleted': 'volume {volume} was deleted',
   'volumes.event-reset': 'an empty volume was requested in place of {volume}',
   'volumes.event-move': 'a move of volume {volume} to {host} was requested',
-  'volumes.event-cancel': 'cancellation of operation {id} was requested',
   'volumes.event-found': 'a copy of volume {volume} was found on {host}, which has joined again',
   'volumes.event-from-image': 'the image declares {path} as a VOLUME, so its data is kept in volume {volume}',
   'volumes.nfs-moved': 'The address of the NFS server {server} has changed. Restart the app to replace this container.',

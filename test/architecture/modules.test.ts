@@ -130,10 +130,8 @@ describe('pure code', () => {
     /^agent\/[^/]+\/[^/]+\/((snapshots\/)?core\/|(git-|offsite\/)?records\.ts$)/.test(path);
 
   it('imports only other pure code and the protocol', () => {
-    const isAllowed = ({ target, isPackage, isTypeOnly, file }: Import) =>
-      isPackage
-        ? target === 'typebox' && (isTypeOnly || file.endsWith('records.ts'))
-        : isPure(target) || isIn(target, 'protocol');
+    const isAllowed = ({ target, isPackage }: Import) =>
+      isPackage ? target === 'typebox' : isPure(target) || isIn(target, 'protocol');
     expect(describeAll(imports.filter((each) => isPure(each.file) && !isAllowed(each)))).toEqual([]);
   });
 

@@ -4,12 +4,13 @@ import type { OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
+import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../../foundation/mesh/byte-streams.ts';
+import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { drain } from './byte-streams.ts';
-import type { DatabasesDeps } from './deps.ts';
 
 /** Concurrent uploads through one member. */
 const UPLOADS_MAX = 16;
@@ -18,6 +19,11 @@ const uploadStream = defineStream('databases.upload', {
   request: Type.Object({ operationId: OperationIdSchema }),
   timeoutMs: 30_000,
 });
+
+interface UploadsDeps {
+  readonly calls: Calls;
+  readonly view: Pick<MeshView, 'stewardOf'>;
+}
 
 /** The place of one import's file. */
 export interface Slot {
@@ -28,11 +34,11 @@ export interface Slot {
 
 /** Passes an uploaded file from the member that receives it to the steward that performs the import. */
 export class Uploads {
-  readonly #deps: Pick<DatabasesDeps, 'calls' | 'view'>;
+  readonly #deps: UploadsDeps;
   readonly #limit = new SharedLimit('database-dumps', UPLOADS_MAX);
   readonly #slots = new Map<string, (file: Bytes) => Promise<void>>();
 
-  constructor(deps: Pick<DatabasesDeps, 'calls' | 'view'>) {
+  constructor(deps: UploadsDeps) {
     this.#deps = deps;
     deps.calls.serveStream(uploadStream, ({ operationId }) => (stream) => {
       const answer = async function* (uploads: Uploads) {

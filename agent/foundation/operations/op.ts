@@ -6,8 +6,10 @@ import type { Write } from '../catalog/core/verdict.ts';
 import { endOperation, errorOf } from './core/lifecycle.ts';
 import { findStep, stepTitle } from './core/steps.ts';
 import type { Journal } from './journal.ts';
-import type { RunContext, StepOptions, Work } from './steps.ts';
-import { failureOf, Steps } from './steps.ts';
+import type { Work } from './step-scope.ts';
+import { Steps } from './step-scope.ts';
+import type { RunContext, StepOptions } from './steps.ts';
+import { failureOf } from './steps.ts';
 
 /** Returns the writes that go with the end of an operation. The record has a problem unless it has succeeded. */
 type AtEnd = (record: SequentialRecord) => readonly Write[];

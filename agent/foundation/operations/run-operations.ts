@@ -26,7 +26,6 @@ import { Journal } from './journal.ts';
 import { Op } from './op.ts';
 import type { OperationKind } from './operation-kind.ts';
 import type { RunningOperations } from './running-operations.ts';
-import { StepScope } from './step-scope.ts';
 import type { RunContext } from './steps.ts';
 
 const RECHECK_MS = 1_000;
@@ -35,7 +34,8 @@ export type OperationsDeps = CatalogServices &
   MeshServices &
   EventsServices &
   Pick<HostsServices, 'controllers' | 'view' | 'hostChanges'> &
-  Pick<RunContext, 'records' | 'clock' | 'hostTasks' | 'senders' | 'kindOf'> & {
+  Pick<RunContext, 'records' | 'clock' | 'hostTasks' | 'senders'> & {
+    readonly kindOf: (record: OperationRecord) => OperationKind | undefined;
     readonly hostId: HostId;
     readonly log: Log;
     readonly runningOperations: RunningOperations;
@@ -117,7 +117,6 @@ async function execute(deps: OperationsDeps, journal: Journal, sequence: NonNull
   const context: RunContext = {
     ...deps,
     journal,
-    scopeOf: (place, timeoutMs) => new StepScope(context, place, timeoutMs),
     actor: () => sequence.actor?.(journal.record) ?? defaultActor(records, journal.record),
     explain(error) {
       if (error instanceof ShoalError) return error;

@@ -5,7 +5,7 @@ import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Message } from '../../../protocol/messages/template.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import type { StepRecord } from '../../../protocol/schemas/foundation/operation-step.ts';
+import type { StepName, StepRecord } from '../../../protocol/schemas/foundation/operation-step.ts';
 import { formatDuration } from '../../../protocol/units.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { Write } from '../catalog/core/verdict.ts';
@@ -18,7 +18,7 @@ import { childrenChange, detailChange, findStep, isActive, stepTitle, withStep }
 import type { HostTask, Progress } from './host-tasks.ts';
 import { isTransient } from './journal.ts';
 import type { Place, RunContext } from './steps.ts';
-import { Steps, TIMEOUT_MS } from './steps.ts';
+import { StepRunner, TIMEOUT_MS } from './steps.ts';
 
 const POLL_MS = { first: 50, max: 1_000 };
 /** A command's steward may not have learned yet what the previous step has done. */
@@ -38,6 +38,20 @@ export interface SendOptions {
   readonly actor?: Actor | undefined;
   /** Set it if a refusal is normal, so that the command is not tried again. */
   readonly mayBeRefused?: boolean;
+}
+
+export type Work<T> = (step: StepScope) => T | Promise<T>;
+
+/** Starts steps: those of an operation, or the inner ones of a step. */
+export class Steps extends StepRunner<StepScope> {
+  /** Runs a step that sends one command, and waits for its operation. */
+  command(name: StepName, command: Command): Promise<void> {
+    return this.step(name, (step) => step.run(command));
+  }
+
+  protected scopeOf(place: Place, timeoutMs: number): StepScope {
+    return new StepScope(this.context, place, timeoutMs);
+  }
 }
 
 /** What the work of a step can do. */

@@ -16,8 +16,6 @@ import type { StepChange, StepPath } from './core/steps.ts';
 import { detailChange, findStep, isActive, stepTitle, withoutInnerSteps, withStep } from './core/steps.ts';
 import type { HostTasks } from './host-tasks.ts';
 import type { Journal } from './journal.ts';
-import type { OperationKind } from './operation-kind.ts';
-import type { StepScope } from './step-scope.ts';
 /** A step fails when it has made no progress for this long, or has waited this long for one thing. */
 export const TIMEOUT_MS = 15 * 60_000;
 
@@ -37,14 +35,19 @@ export interface RunContext extends Pick<CatalogServices, 'runner' | 'cipher'> {
   /** The operation that has sent each command. */
   readonly senders: WeakMap<Command, SequentialRecord>;
   actor(): Actor;
-  scopeOf(place: Place, timeoutMs: number): StepScope;
-  kindOf(record: OperationRecord): OperationKind | undefined;
+  kindOf(record: OperationRecord): { failureOf?(record: OperationRecord): ShoalError | undefined } | undefined;
   /** Turns a bug into an error for users, and logs it. */
   explain(error: unknown): ShoalError;
 }
 
 /** The work of a step. It must be safe to repeat, and must stop when `step.signal` aborts. Its result is stored, so keep that small. */
-export type Work<T> = (step: StepScope) => T | Promise<T>;
+type WorkOn<Scope, T> = (step: Scope) => T | Promise<T>;
+
+/** One attempt of a step. */
+interface Attempt extends Disposable {
+  readonly signal: AbortSignal;
+  readonly summary: { readonly message: Message; readonly isSkipped?: boolean } | undefined;
+}
 
 export interface StepOptions {
   /** How long it may go without progress. Its waits and inner steps have their own limits. Default: 15 minutes. */
@@ -68,8 +71,8 @@ export interface Place {
   readonly isUndo?: boolean;
 }
 
-/** Starts steps: those of an operation, or the inner ones of a step. */
-export class Steps {
+/** Starts, records and replays steps. `Scope` is what their work gets. */
+export abstract class StepRunner<Scope extends Attempt> {
   readonly signal: AbortSignal;
   protected readonly context: RunContext;
   protected readonly place: Place;
@@ -87,18 +90,13 @@ export class Steps {
   }
 
   /** Runs a step, unless it has ended before. @throws ShoalError its failure, or the cancellation of the operation */
-  step<T>(name: StepName, work: Work<T>, options: StepOptions = {}): Promise<T> {
+  step<T>(name: StepName, work: WorkOn<Scope, T>, options: StepOptions = {}): Promise<T> {
     return this.#start(name, work, options, this.signal);
-  }
-
-  /** Runs a step that sends one command, and waits for its operation. */
-  command(name: StepName, command: Command): Promise<void> {
-    return this.step(name, (step) => step.run(command));
   }
 
   /** Runs steps side by side, and returns when all have ended. The first failure stops the others, unless `keepsGoing` is set. */
   async all(
-    steps: readonly (readonly [name: StepName, work: Work<unknown>, options?: StepOptions])[],
+    steps: readonly (readonly [name: StepName, work: WorkOn<Scope, unknown>, options?: StepOptions])[],
     { keepsGoing = false } = {},
   ): Promise<void> {
     const stop = new AbortController();
@@ -124,6 +122,8 @@ export class Steps {
       this.context.journal.change({ notes: [...notes, note].slice(0, 32) }, 'state');
   }
 
+  protected abstract scopeOf(place: Place, timeoutMs: number): Scope;
+
   /** A second step with the same name would be skipped. */
   protected reserve(name: StepName): void {
     if (this.names.has(name)) throw new Error(`two steps are named "${name}"`);
@@ -135,7 +135,7 @@ export class Steps {
     return work();
   }
 
-  async #start<T>(name: StepName, work: Work<T>, options: StepOptions, signal: AbortSignal): Promise<T> {
+  async #start<T>(name: StepName, work: WorkOn<Scope, T>, options: StepOptions, signal: AbortSignal): Promise<T> {
     const { journal, cipher } = this.context;
     this.reserve(name);
     const path = [...this.place.path, name];
@@ -173,7 +173,7 @@ export class Steps {
     }
   }
 
-  async #attempts<T>(path: StepPath, work: Work<T>, options: StepOptions, outer: AbortSignal) {
+  async #attempts<T>(path: StepPath, work: WorkOn<Scope, T>, options: StepOptions, outer: AbortSignal) {
     const { journal, clock } = this.context;
     const { isUndo = false } = this.place;
     const signal = options.isUninterruptible ? journal.signal : outer;
@@ -183,7 +183,7 @@ export class Steps {
       await journal.save();
       const key = `${this.place.key}/${path.at(-1)}#${attempt}`;
       const place = { path, key, signal, isUndo };
-      using step = this.context.scopeOf(place, options.timeoutMs ?? TIMEOUT_MS);
+      using step = this.scopeOf(place, options.timeoutMs ?? TIMEOUT_MS);
       try {
         return { value: await work(step), summary: step.summary };
       } catch (thrown) {

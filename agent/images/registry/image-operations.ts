@@ -8,8 +8,8 @@ import type { OperationType, RecordOf } from '../../foundation/operations/core/o
 import { findStep } from '../../foundation/operations/core/steps.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
-import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { failureOf, type Steps } from '../../foundation/operations/steps.ts';
+import type { StepScope, Steps } from '../../foundation/operations/step-scope.ts';
+import { failureOf } from '../../foundation/operations/steps.ts';
 import { BUCKETS_KEY } from './core/buckets.ts';
 import { batchSummary, combinedError, type Failures, failuresOf, type HostResult } from './core/host-results.ts';
 import { imageCollection, imagePreheat, imageVerification, type Target } from './core/image-operations.ts';

@@ -15,7 +15,7 @@ import type { StacksDeps } from './deps.ts';
 import { NO_TIMEOUT, onStack, type StackStep } from './stack-step.ts';
 
 /** Further apps share one step, so that the record of a removal stays small enough to store. */
-export const DELETE_STEPS_MAX = 2 * limits.stackApps;
+export const APPS_WITH_OWN_STEP = 2 * limits.stackApps;
 
 /** Runs tasks in order, also after one has failed. @throws ShoalError the first failure */
 export async function inTurn(...tasks: readonly (() => Promise<unknown> | undefined)[]): Promise<void> {
@@ -42,7 +42,7 @@ export async function deleteApps(
   names: readonly string[],
   declared: readonly PinnedApp[] = [],
 ): Promise<void> {
-  const [first, others] = [names.slice(0, DELETE_STEPS_MAX), names.slice(DELETE_STEPS_MAX)];
+  const [first, others] = [names.slice(0, APPS_WITH_OWN_STEP), names.slice(APPS_WITH_OWN_STEP)];
   const deletionOf = (app: string): Command => ({ kind: 'app.delete', stack: op.stack, app });
   const deleteApp = (name: string) => async (step: StackStep) => {
     const dependents = declared.filter(({ dependsOn = [] }) => dependsOn.some(({ app }) => app === name));

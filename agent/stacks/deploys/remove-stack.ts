@@ -14,9 +14,9 @@ import type { StackRun } from './core/operation-types.ts';
 import { asStackRun } from './core/operation-types.ts';
 import { EPOCH, finishWrites } from './core/stacks.ts';
 import {
+  APPS_WITH_OWN_STEP,
   blamingApp,
   cleanUp,
-  DELETE_STEPS_MAX,
   deleteApps,
   deleteUnused,
   inTurn,
@@ -30,7 +30,7 @@ import { NO_TIMEOUT, onStack, type StackStep } from './stack-step.ts';
 import { readChanges } from './stored-changes.ts';
 
 export function planRemoval({ apps, removesFork, removesOthers }: StackInput): StepName[] {
-  const ofApps = apps.slice(0, DELETE_STEPS_MAX).map(({ name }): StepName => `delete-app ${name}`);
+  const ofApps = apps.slice(0, APPS_WITH_OWN_STEP).map(({ name }): StepName => `delete-app ${name}`);
   const ofDatabases = (removesOthers?.databases ?? []).map((name): StepName => `delete-database ${name}`);
   return [...ofApps, ...(removesFork ? (['delete-fork'] as const) : ofDatabases)];
 }

@@ -109,10 +109,8 @@ describe('stack rm', () => {
 
   test('says why the stack stays', async () => {
     expect((await run('stack rm shop --yes')).stderr).not.toContain('still exists');
-    api.json('GET /v1/operations/op_1', {
-      ...removed,
-      warnings: [{ detail: 'The stack still exists. It has 1 volume.' }],
-    });
+    const kept = { ...removed, warnings: [{ detail: 'The stack still exists. It has 1 volume.' }] };
+    api.json('GET /v1/operations/op_1', kept).operation('op_1', [kept]);
     const { stderr } = await run('stack rm shop --yes');
     expect(stderr).toContain('The stack still exists. It has 1 volume.');
     expect(stderr).toContain('shoal stack rm shop --volumes');

@@ -59,7 +59,7 @@ test.each([false, true])('up prints the plan, the progress and the URLs (termina
   const { exitCode, stdout } = await compose('up --prune --no-rollback --auto-ports --ttl 8h', isTty);
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(
-    /web +create +2 +nginx.*Deploy web: running.*Deploy web: done, created.*web +http:\/\/10.0.0.1\//s,
+    /web +create +2 +nginx.*Deploy web\W+running.*Deploy web\W+done\W+created.*web +http:\/\/10.0.0.1\//s,
   );
   expect(bodies(DEPLOY)).toMatchObject([{ prune: true, rollback: false, autoPorts: true, ttlMs: 28_800_000 }]);
 });

@@ -7,6 +7,13 @@ import { supersedeOperation } from '../../../foundation/operations/core/lifecycl
 import { runningOperationsOf } from '../../../foundation/operations/core/locks.ts';
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';
 
+const titles = {
+  'stack-deploy': 'operation-kinds.stack-deploy',
+  'stack-rollback': 'operation-kinds.stack-rollback',
+  'stack-fork': 'operation-kinds.stack-fork',
+  'stack-remove': 'operation-kinds.stack-remove',
+} as const;
+
 export type StackKind = 'stack-deploy' | 'stack-rollback' | 'stack-fork' | 'stack-remove';
 
 /** The record of an operation on a stack. */
@@ -39,7 +46,7 @@ export function startOnStack(
     .filter(isStackOperation)
     .flatMap((running) => (running.stack === stack ? superseding(running, context.nowMs) : []));
   const fields = {
-    title: msg(`operation-kinds.${kind}`, { stack }),
+    title: msg(titles[kind], { stack }),
     stack,
     subject: { type: 'stack' as const },
     locks: ['stack'],

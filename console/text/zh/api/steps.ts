@@ -65,7 +65,6 @@ export const steps: Record<keyof typeof english, string> = {
   'steps.stop-release-commands': '停止发布命令',
   'steps.stop-and-hand-over': '停止应用并移交给 {name}',
   'steps.stop-and-snapshot': '停止应用并为卷 {name} 创建快照',
-  'steps.stop-and-switch': '停止 {name} 上的应用并切换到恢复的数据',
   'steps.take-snapshot': '为卷 {name} 创建快照',
   'steps.wait-for-apps': '等待应用在 {name} 上恢复健康',
 };

@@ -105,7 +105,6 @@ export const volumes = {
   'volumes.event-deleted': '已删除卷 {volume}',
   'volumes.event-reset': '已请求用空卷取代 {volume}',
   'volumes.event-move': '已请求将卷 {volume} 迁移到 {host}',
-  'volumes.event-cancel': '已请求取消操作 {id}',
   'volumes.event-found': '在重新加入的主机 {host} 上找到了卷 {volume} 的副本',
   'volumes.event-from-image': '镜像将 {path} 声明为 VOLUME，其数据保存在卷 {volume} 中',
   'volumes.nfs-moved': 'NFS 服务器 {server} 的地址已更改。请重启应用以替换此容器。',

@@ -168,7 +168,7 @@ export class EngineFixture {
       senders: new WeakMap(),
       kindOf: () => this.#kind,
       isReady: () => true,
-      mesh: { hasEveryRecord: () => true },
+      mesh: { hasEveryRecord: () => true, whenCaughtUp: async () => {} },
       hostChanges: { liveness: { on() {} } },
       events: { record() {} },
       log: { error() {} },
