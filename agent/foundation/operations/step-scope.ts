@@ -165,6 +165,7 @@ export class StepScope extends Steps implements Disposable {
     if (canonicalJson(this.#sent.get(key) ?? command) !== canonicalJson(command))
       throw new Error(`two commands of one step have the key "${key}"`);
     const idempotencyKey = createHash('sha256').update(`${this.place.key} ${key}`).digest('hex');
+    if (this.#stored.unneeded?.includes(idempotencyKey.slice(0, 8))) return undefined;
     senders.set(command, this.record);
     await journal.save();
     let { signal } = this;
@@ -185,7 +186,8 @@ export class StepScope extends Steps implements Disposable {
         // An actor who has lost access gets `not-found` for things that still exist.
         if (actor.teams?.length === 0 && !isTransient(error))
           throw new ShoalError('forbidden', msg('teams.access-lost', { actor: actor.id }));
-        if (error.code === 'not-found' && /\.(delete|undeploy|unschedule)$/.test(command.kind)) return undefined;
+        if (error.code === 'not-found' && /\.(delete|undeploy|unschedule)$/.test(command.kind))
+          return this.#markUnneeded(idempotencyKey.slice(0, 8));
         if (isTransient(error)) this.#showWait(msg('operations.retrying', { reason: error.codedMessage }));
         else if (mayBeRefused || tries >= SEND_TRIES || !lagCodes.includes(error.code)) throw error;
         // A command with an unknown outcome may still take effect, so a cancellation waits a few tries for it.
@@ -275,6 +277,12 @@ export class StepScope extends Steps implements Disposable {
 
   get #title(): Message {
     return stepTitle(this.place.path.at(-1) ?? '');
+  }
+
+  /** A refusal is not stored like a response. A repeated step would otherwise remove what it has created since. */
+  #markUnneeded(key: string): undefined {
+    const unneeded = [...(this.#stored.unneeded ?? []), key];
+    this.context.journal.change({ steps: withStep(this.record.steps, this.place.path, { unneeded }) }, 'state');
   }
 
   /** A wait that a new steward continues keeps its start. */

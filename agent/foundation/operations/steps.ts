@@ -160,6 +160,7 @@ export abstract class StepRunner<Scope extends Attempt> {
       const result = json && options.isSecret ? cipher.encrypt(json, purpose) : json;
       this.setState(path, summary?.isSkipped ? 'skipped' : 'done', {
         claim: undefined,
+        unneeded: undefined,
         result,
         ...detailChange(summary?.message),
       });
@@ -192,7 +193,7 @@ export abstract class StepRunner<Scope extends Attempt> {
         if (delayMs === undefined) throw error;
         const detail = detailChange(msg('operations.retrying', { reason: messageOfError(error) }));
         journal.change({ steps: withoutInnerSteps(this.record.steps, path) }, 'state');
-        this.setState(path, 'waiting', { attempt: attempt + 1, claim: undefined, ...detail });
+        this.setState(path, 'waiting', { attempt: attempt + 1, claim: undefined, unneeded: undefined, ...detail });
         await pause(clock, delayMs, signal);
         signal.throwIfAborted();
         this.setState(path, 'running', detailChange(undefined));

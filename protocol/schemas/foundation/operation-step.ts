@@ -50,6 +50,8 @@ export const StepRecord = Type.Object({
   hasBegun: Type.Optional(Type.Boolean()),
   /** The agent process that alone may run its host task. */
   claim: Type.Optional(Type.String({ maxLength: 64 })),
+  /** Identifies its commands that found nothing to remove, and must not be sent again. */
+  unneeded: Type.Optional(Type.Array(Type.String({ maxLength: 8 }))),
   /** What it has returned, as JSON, which is encrypted if it is secret. The API never shows it. */
   result: Type.Optional(Type.String()),
 });

@@ -83,7 +83,7 @@ export function showSteps(
 ): Step[] {
   const titled = (name: string) => ({ name, title: toDetail(stepTitle(name), 512) });
   const started = steps.map(
-    ({ path, code: _code, claim: _claim, hasBegun: _begun, result: _result, ...step }): Step => ({
+    ({ path, code: _code, claim: _claim, unneeded: _unneeded, hasBegun: _begun, result: _result, ...step }): Step => ({
       ...titled(path.at(-1) ?? ''),
       depth: path.length - 1,
       ...step,

@@ -32,9 +32,9 @@ function expectServing(db: Databases, rows: string, version: string): void {
 atEveryStep('database-upgrade', {
   run: onNewDatabase((db) => ({
     start: () => db.upgrade(),
-    check({ state }) {
+    check({ state, isCommitted }) {
       expectServing(db, 'old', state === 'succeeded' ? '18' : '17');
-      expect(db.record?.keptVolumes).toHaveLength(state === 'succeeded' ? 1 : 0);
+      expect(db.record?.keptVolumes).toHaveLength(isCommitted ? 1 : 0);
     },
   })),
 });
