@@ -48,13 +48,15 @@ describe('after a partition', () => {
   it.each(['larger', 'smaller'])('no steward stops the replicas that the %s side has added', (side) =>
     onMesh(hosts, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 1));
+      // Both sides may have this replica, and either copy may go.
+      const first = `web-${mesh.host(1).platform.containers()[0]?.replica}`;
       const steward = stewardOfApp(mesh, 'web');
       const cut = side === 'larger' ? steward : viaOther(steward);
       const scaled = side === 'larger' ? othersOf(cut) : [cut];
       mesh.partition([cut], othersOf(cut));
       await mesh.advance(side === 'larger' ? 10_000 : 50_000);
       await deployed(mesh, scaled[0] ?? 0, scaleOf('web', 5));
-      const added = containersOn(mesh, scaled).filter((name) => !name.includes('web-1'));
+      const added = containersOn(mesh, scaled).filter((name) => !name.includes(first));
       expect(added).toHaveLength(4);
       mesh.heal();
       await mesh.advance(15_000);

@@ -56,9 +56,13 @@ describe.each(seeds(1))('with 100 ms between zones, seed %i', (seed) => {
   it('keeps the lease of a writer, and fails over only after a power cut', () =>
     onMesh({ ...distant, hosts: 3, zones: ['a', 'b', 'c'], seed }, async (mesh) => {
       const misjudged = watchMisjudgements(mesh);
+      // Hosts that start together may miss each other until their first connections are up.
+      const startedAt = new Date(mesh.clock.nowMs()).toISOString();
       const { source, standby, third } = await withStandby(mesh, true);
       await mesh.advance(35_000);
-      expect(source.platform.events().filter(({ kind }) => /fenced|failed|isolated/.test(kind))).toEqual([]);
+      expect(
+        source.platform.events().filter(({ kind, at }) => at >= startedAt && /fenced|failed|isolated/.test(kind)),
+      ).toEqual([]);
       cutPower(mesh, source);
       await mesh.until('traffic follows', () => routedBy(third).join() === standby.id, 45_000);
       expect([...misjudged]).toEqual([]);

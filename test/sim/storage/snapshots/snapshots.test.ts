@@ -187,6 +187,9 @@ it('a schedule keeps the last snapshot from before a reset, until that data is b
     const nextSnapshot = async () => {
       const last = listed(mesh).at(-1)?.id;
       await mesh.until('a snapshot', () => listed(mesh).at(-1)?.id !== last, 100_000);
+      await mesh.until('the end of its operation', () =>
+        mesh.running.every(({ services }) => services.catalog.runningOperations().length === 0),
+      );
     };
     await nextSnapshot();
     const good = listed(mesh)[0]?.id ?? '';
