@@ -8,7 +8,7 @@ import { quarter } from './progress.ts';
 
 /** Converts an operation's updates to plain lines, one per change, for pipes and CI logs. */
 export class OperationLines {
-  readonly #last = new Map<string, string>();
+  readonly #last = new Map<string, { readonly state: string; readonly text: string }>();
   #hasTitle = false;
 
   /** Returns the lines for what has changed since the previous call. */
@@ -16,9 +16,10 @@ export class OperationLines {
     const lines = this.#hasTitle ? [] : [`${operationTitle(operation)}  ${operation.id}`];
     this.#hasTitle = true;
     for (const { of, state, text } of linesOf(operation)) {
-      if (this.#last.get(of) === state) continue;
-      this.#last.set(of, state);
-      lines.push(text);
+      const last = this.#last.get(of);
+      if (last?.state === state) continue;
+      this.#last.set(of, { state, text });
+      if (last?.text !== text) lines.push(text);
     }
     return lines;
   }

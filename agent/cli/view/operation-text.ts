@@ -25,7 +25,8 @@ export function amountOf({ bytes = 0, totalBytes = 0, peers = 0 }: Step): string
 /** Returns a line such as `Create volume data: done`, or `shop/web/0 on h1 pulling 34/120 MB` for a step that has a phase. */
 export function stepText(step: Step): string {
   const [title, hosts, detail] = [titleOfStep(step), hostsOf(step), printableLine(step.detail ?? '')];
-  if (step.phase === undefined) return `${title}: ${[step.state, detail, amountOf(step)].filter(Boolean).join(', ')}`;
+  const state = detail.startsWith(`${step.state} `) ? '' : step.state;
+  if (step.phase === undefined) return `${title}: ${[state, detail, amountOf(step)].filter(Boolean).join(', ')}`;
   const text = [title, hosts && `on ${hosts}`, step.phase, amountOf(step)].filter(Boolean).join(' ');
   // The operation's error reports why a replica failed.
   return detail === '' || step.phase === 'failed' ? text : `${text}: ${detail}`;
