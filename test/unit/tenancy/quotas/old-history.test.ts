@@ -38,6 +38,8 @@ it('keeps the last hour, and whatever a running operation or a host still reads'
     record('idempotency/old', 2, { result: { operationId: 'old' } }),
     operation('stack', 5, { state: 'running', stack: 'blue', input: {}, createdAt }),
     operation('service', 4, { stack: 'blue' }),
+    operation('snapshot', 0, { state: 'running', stack: 'blue', input: {}, createdAt: new Date(NOW_MS).toISOString() }),
+    operation('push', 5, { state: 'running', input: {}, paused: {}, createdAt }),
     operation('preheat', 20, { kind: 'preheat' }),
     operation('restore', 20, { kind: 'volume-restore', problem: {} }),
   ]);

@@ -37,10 +37,13 @@ const accountIn = ({ key, fields }: HistoryRecord): Account | undefined => accou
 export function classifyHistory(records: readonly HistoryRecord[]) {
   const running = records.filter(({ fields }) => fields.state === 'running');
   const ids = new Set(running.flatMap(({ fields }) => fields.id ?? []));
-  // A sequential operation reads the responses and operations of its steps until it ends.
-  const sequential = running.filter(({ fields }) => 'input' in fields);
+  // A sequential operation reads the responses and operations of its steps until it ends. A paused one may wait for ever, and reads none.
+  const sequential = running.filter(({ fields }) => 'input' in fields && fields.paused === undefined);
   const sinceMs = new Map(
-    sequential.map((each) => [accountIn(each), Date.parse(String(each.fields.createdAt)) - KEPT_MS]),
+    [...Map.groupBy(sequential, accountIn)].map(([account, own]) => [
+      account,
+      Math.min(...own.map(({ fields }) => Date.parse(String(fields.createdAt)))) - KEPT_MS,
+    ]),
   );
   const isNeeded = (record: HistoryRecord): boolean => {
     const { id, input, result } = record.fields;
