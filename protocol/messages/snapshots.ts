@@ -12,8 +12,6 @@ export const snapshots = {
   'snapshots.status-replicating': 'replicating the snapshot',
   'snapshots.paused-for': 'paused for {seconds} s',
   'snapshots.stopped-for': 'stopped for {seconds} s',
-  'snapshots.retry-backup': 'To try again, restore the backup into volume "{volume}" with `shoal volume restore`.',
-  'snapshots.retry-seed': 'This operation copied a directory of stack "{stack}". To try again, deploy the stack.',
   'snapshots.use-stop-or-live':
     '{reason} Or stop the app instead, with shoal volume snapshot --stop. To read the files while the app writes, use shoal volume snapshot --live. A schedule has the same options.',
   'snapshots.no-data': 'Volume "{volume}" has no data on any host, so there is nothing to snapshot.',

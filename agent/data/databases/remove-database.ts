@@ -15,12 +15,14 @@ import type { DatabasesDeps } from './deps.ts';
 export const removeDatabase = (deps: DatabasesDeps): OperationKind =>
   defineOperation(databaseRemoval, {
     stewardKey: ({ stack = '' }) => stewardKeyOf(stack),
-    retry({ id, stack = '', createdAt, input: { database, volumes = [] } }) {
-      // A database that was created again under this name must keep its data.
+    canRetry: ({ input }) => input.volumes === undefined,
+    retry({ id, stack = '', createdAt, input: { database, volumes } }) {
+      if (volumes !== undefined) throw new ShoalError('conflict', msg('operations.no-retry', { id }));
+      // A database that was created again under this name must keep running.
       const parts = [readDatabase(deps.records, stack, database), readApp(deps.records, stack, database)];
       if (parts.some((part) => part !== undefined && part.createdAt > createdAt))
         throw new ShoalError('conflict', msg('operations.subject-changed', { id }));
-      return { kind: 'database.delete', stack, database, ...(volumes.length > 0 && { volumes: true }) };
+      return { kind: 'database.delete', stack, database };
     },
     async run(op) {
       const { records } = deps;

@@ -35,6 +35,8 @@ export interface Sequence<Input> {
   plan?(record: RecordOf<Input>): readonly StepName[];
   /** Returns who sends its commands. Default: a mesh admin if one has started it, and otherwise a developer of the stack's team. */
   actor?(record: RecordOf<Input>): Actor;
+  /** Returns false while this member lacks something that `run` reads outside steps. A failure there would skip the undo steps. */
+  isReady?(record: RecordOf<Input>): boolean;
   /**
    * Does the work, and fails the operation by throwing a ShoalError. A new steward calls it again from the top, and finished steps
    * then return or throw what they did before. So outside steps it must change nothing, and read only its input and their results.
@@ -45,8 +47,15 @@ export interface Sequence<Input> {
 /** Defines a sequential operation. Its module adds the result to `operationKind`. */
 export const defineOperation = <Input extends object>(
   { input }: OperationType<Input>,
-  { quorum, plan, actor, run, ...kind }: OperationKind<SequentialRecord & RecordOf<Input>> & Sequence<Input>,
+  { quorum, plan, actor, isReady, run, ...kind }: OperationKind<SequentialRecord & RecordOf<Input>> & Sequence<Input>,
 ): OperationKind => ({
   ...kind,
-  sequence: { input, run, ...(quorum && { quorum }), ...(plan && { plan }), ...(actor && { actor }) },
+  sequence: {
+    input,
+    run,
+    ...(quorum && { quorum }),
+    ...(plan && { plan }),
+    ...(actor && { actor }),
+    ...(isReady && { isReady }),
+  },
 });

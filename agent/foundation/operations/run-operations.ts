@@ -95,6 +95,7 @@ export function runOperations(deps: OperationsDeps): void {
       const sequence = kind?.sequence;
       if (sequence === undefined) throw new Error(`no module runs operations of kind ${record.kind}`);
       if (!mesh.hasEveryRecord()) return { requeueAfterMs: RECHECK_MS / 10 };
+      if (sequence.isReady?.(record) === false) return { requeueAfterMs: RECHECK_MS };
       const isOwn = () => deps.isReady() && hasQuorum(deps, record) && !isOrphan(deps, record);
       using journal = new Journal(deps, stored, stewardKeyOf(id), isOwn);
       signal.addEventListener('abort', () => journal.interrupt());

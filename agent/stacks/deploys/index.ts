@@ -22,7 +22,7 @@ import type { DeploysModuleDeps, StacksDeps } from './deps.ts';
 import { diffRevision, diffStacks, listOverrides } from './overrides.ts';
 import { dependenciesOf, presentStack } from './present.ts';
 import { chunkRecords, settingsRecords } from './records.ts';
-import { performRemoval, planRemoval, retryRemoval } from './remove-stack.ts';
+import { needsConfirmation, performRemoval, planRemoval, retryRemoval } from './remove-stack.ts';
 import { stackRoutes } from './routes.ts';
 import { exportSource, settingsCommand } from './source/load-stack.ts';
 import { sourceRoutes } from './source/routes.ts';
@@ -97,8 +97,12 @@ function defineStackOperation(deps: StacksDeps, planner: StackPlanner, kind: Sta
     stewardKey: ({ stack = '' }) => stackRecords.key(stack),
     isReferenced: (view, record) => isCurrent(view, asStackRun(record)),
     actor: (record) => operationActor(deps.records, asStackRun(record), deps.clock.nowMs()),
+    // After a key rotation, a new steward may get the change set before its key.
+    isReady: ({ id, stack = '' }) =>
+      !deps.cipher.lacksKeyFor(deps.records.get(chunkRecords.key(stack, id, 0))?.text ?? ''),
     plan: ({ input }) => (isRemoval ? planRemoval(input) : planDeploy(input)),
     run: (op) => (isRemoval ? performRemoval(deps, op) : performDeploy(deps, op)),
+    canRetry: (record) => kind !== 'stack-fork' && !needsConfirmation(asStackRun(record).input),
     retry(record, context) {
       const operation = asStackRun(record);
       if (kind === 'stack-fork') throw new ShoalError('conflict', msg('forks.cannot-retry'));

@@ -12,7 +12,7 @@ import type { PinnedDocument } from './core/change-set.ts';
 import { inventoryOf, networksNamedAfter, union, volumesOf } from './core/inventory.ts';
 import type { StackRun } from './core/operation-types.ts';
 import { asStackRun } from './core/operation-types.ts';
-import { EPOCH, finishWrites } from './core/stacks.ts';
+import { finishWrites } from './core/stacks.ts';
 import {
   APPS_WITH_OWN_STEP,
   blamingApp,
@@ -136,10 +136,13 @@ function endRemoval(deps: StacksDeps, op: Op<StackInput>): Write[] {
   return finishWrites(records, operation, { isEmpty: left === undefined });
 }
 
+/** Checks whether a removal deletes data, or what the stack's source did not create. Its user must confirm that each time. */
+export const needsConfirmation = ({ volumesSince, removesOthers }: StackInput): boolean =>
+  volumesSince !== undefined || removesOthers !== undefined;
+
 /** Returns the command that repeats a removal, unless that could delete something which its user has not seen. */
 export function retryRemoval({ records }: StacksDeps, { id, stack, input }: StackRun): Command {
-  const { volumesSince, removesOthers } = input;
-  if (deployStateOf(records, stack)?.operationId !== id || removesOthers || (volumesSince ?? EPOCH) !== EPOCH)
+  if (deployStateOf(records, stack)?.operationId !== id || needsConfirmation(input))
     throw new ShoalError('conflict', msg('stacks.cannot-retry-removal', { stack }));
-  return { kind: 'stack.delete', stack, volumes: volumesSince !== undefined };
+  return { kind: 'stack.delete', stack, volumes: false };
 }

@@ -50,13 +50,6 @@ export function restoreVolume(deps: TaskDeps, seeds: Seeds): OperationKind {
   deps.volumeTasks.serve(restoreTask, (context) => restoreSnapshot(deps, seeds, context));
   return deps.defineVolumeOperation(volumeRestore, {
     plan: ({ volumes }) => [`restore-volume ${volumes[0]}`],
-    retry({ hostId, input: { snapshot } }, { stack, volume }) {
-      // The request for a backup is authorized by its source, and a stack's directory may have changed since.
-      if (snapshot === undefined)
-        throw new ShoalError('conflict', msg('snapshots.retry-backup', { volume: `${stack}/${volume}` }));
-      if (snapshot.seed !== undefined) throw new ShoalError('conflict', msg('snapshots.retry-seed', { stack }));
-      return { kind: 'snapshot.restore', stack, volume, snapshot: snapshot.id, toHostId: hostId };
-    },
     run: ({ op: { input }, onHost }) =>
       onHost(`restore-volume ${input.volumes[0]}`, input.backup ? backupRestoreTask : restoreTask),
   });

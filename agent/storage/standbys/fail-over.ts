@@ -30,7 +30,6 @@ export function failOverVolumes(
   });
   return defineVolumeOperation(context, volumeFailover, {
     plan: ({ hostName }) => [`promote-standby ${hostName}`, `wait-for-apps ${hostName}`],
-    retry: (_operation, volume) => ({ kind: 'volume.failover', ...volume }),
     async run(steps) {
       const { operation, onHost } = steps;
       const { hostName, isPartial } = operation.input;

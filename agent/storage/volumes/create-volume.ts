@@ -42,7 +42,6 @@ export function resetVolumeOnHost(context: VolumesContext, tasks: VolumeTasks): 
   tasks.serve(resetTask, ({ operation, replaceCopy }) => replaceCopy(async () => {}, operation.createdAt));
   return defineVolumeOperation(context, volumeReset, {
     plan: ({ volumes }) => [`reset-volume ${volumes[0]}`],
-    retry: ({ hostId }, volume) => ({ kind: 'volume.reset', ...volume, toHostId: hostId }),
     run: ({ op, onHost }) => onHost(`reset-volume ${op.input.volumes[0]}`, resetTask),
   });
 }

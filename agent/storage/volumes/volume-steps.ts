@@ -40,7 +40,8 @@ interface VolumeSteps<Input extends OnVolumes> {
 export interface VolumeSequence<Input extends OnVolumes> {
   /** Lists the steps after the one that prepares the host. */
   plan(input: Input): readonly StepName[];
-  retry(operation: VolumeOperation<Input>, volume: { readonly stack: string; readonly volume: string }): Command;
+  /** A kind that replaces data has none, because its user must confirm what would be lost now. */
+  retry?(operation: VolumeOperation<Input>, volume: { readonly stack: string; readonly volume: string }): Command;
   run(steps: VolumeSteps<Input>): Promise<void>;
 }
 
@@ -57,10 +58,12 @@ export function defineVolumeOperation<Input extends OnVolumes>(
   return defineOperation(type, {
     stewardKey: ({ stack = '' }) => stewardKeyOf(stack),
     plan: ({ input }) => [`prepare-host ${input.hostName}`, ...plan(input)],
-    retry(record) {
-      assert(type.is(record));
-      return retry(record, { stack: record.stack, volume: record.input.volumes[0] ?? '' });
-    },
+    ...(retry && {
+      retry(record) {
+        assert(type.is(record));
+        return retry(record, { stack: record.stack, volume: record.input.volumes[0] ?? '' });
+      },
+    }),
     async run(op) {
       const operation = op.record;
       assert(type.is(operation));

@@ -56,8 +56,9 @@ export function appOperationKind({ catalog, view }: Deps): OperationKind<AppOper
     canRetry: (record) => retryCommand(records, record) !== undefined,
     retry(record) {
       const command = retryCommand(records, record);
-      if (command === undefined) throw new ShoalError('conflict', msg('apps.retry-version-deleted', { id: record.id }));
-      return command;
+      if (command !== undefined) return command;
+      const code = record.kind === 'delete-app' ? 'operations.no-retry' : 'apps.retry-version-deleted';
+      throw new ShoalError('conflict', msg(code, { id: record.id }));
     },
   };
 }

@@ -70,7 +70,8 @@ export function retryCommand(view: CatalogView, record: AppOperationRecord): Com
   if (view.get(appRecords.key(stack, app))?.uid !== record.appUid) return undefined;
   const target = { stack, app, cluster };
   const policy = rolloutOptions?.rollout && { rollout: rolloutOptions.rollout };
-  if (kind === 'delete-app') return { kind: 'app.delete', stack, app };
+  // It deletes all versions and settings, which its user must confirm each time.
+  if (kind === 'delete-app') return undefined;
   if (kind === 'undeploy') return { kind: 'app.undeploy', ...target };
   if (kind === 'scale') return { kind: 'app.scale', ...target, replicas };
   if (kind === 'restart') return { kind: 'app.restart', ...target, ...policy };

@@ -10,8 +10,6 @@ export const snapshots = {
   'snapshots.status-replicating': '正在复制快照的副本',
   'snapshots.paused-for': '暂停了 {seconds} 秒',
   'snapshots.stopped-for': '停止了 {seconds} 秒',
-  'snapshots.retry-backup': '如需重试，请用 `shoal volume restore` 将备份恢复到卷“{volume}”。',
-  'snapshots.retry-seed': '此操作复制的是堆栈“{stack}”的目录。如需重试，请重新部署该堆栈。',
   'snapshots.use-stop-or-live':
     '{reason}也可以用 shoal volume snapshot --stop 改为停止应用，或用 shoal volume snapshot --live 在应用写入时读取文件。快照计划也有这两个选项。',
   'snapshots.no-data': '卷“{volume}”在任何主机上都没有数据，无法创建快照。',

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { decisionsUnder, runningChildrenOf } from '../../../../agent/foundation/operations/core/children.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { operationOf, stepOf } from '../../../unit/cli/operations.ts';
@@ -41,4 +42,29 @@ it('does not offer to retry a first deploy, whose failure has deleted the app', 
     await mesh.until('the deletion', () => platform.app('team', 'web') === undefined);
     expect(platform.operation(id)).toMatchObject({ state: 'failed', canRetry: false });
     await expect(platform.retryOf(id, context)).rejects.toThrow('Deploy again');
+  }));
+
+it('does not retry what deletes or replaces data, because its user must confirm that again', () =>
+  onMesh({ hosts: 1, latencyMs: 2 }, async (mesh) => {
+    const { platform, services, id: hostId } = mesh.host(1);
+    const onData = { stack: 'team', volume: 'data' };
+    await deployed(mesh, 1, { kind: 'volume.create', ...onData, hostId });
+    await deployed(mesh, 1, { kind: 'snapshot.create', ...onData });
+    await deployed(mesh, 1, deployOf('web', 1));
+    for (const command of [
+      { kind: 'volume.reset', ...onData, toHostId: hostId },
+      { kind: 'snapshot.restore', ...onData, toHostId: hostId },
+      { kind: 'app.delete', stack: 'team', app: 'web' },
+      { kind: 'stack.delete', stack: 'team', volumes: true, others: 'keep' },
+    ] as const) {
+      const id = (await begin(mesh, 1, command)) as OperationId;
+      const key = operationRecords.key(id);
+      const { catalog } = services;
+      await mesh.finished(1, id);
+      await mesh.settle(
+        catalog.commit(catalog.draft([{ key, value: { ...catalog.get(key)?.value, state: 'failed' } }])),
+      );
+      expect(platform.operation(id), command.kind).toMatchObject({ state: 'failed', canRetry: false });
+      await expect(platform.retryOf(id, context)).rejects.toThrow(/Repeat the command|shoal stack rm/);
+    }
   }));

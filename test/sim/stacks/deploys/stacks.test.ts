@@ -1,9 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
+import { SecretCipher } from '../../../../agent/foundation/catalog/secret-cipher.ts';
 import { readOperation } from '../../../../agent/foundation/operations/core/lifecycle.ts';
 import type { StackRun } from '../../../../agent/stacks/deploys/core/operation-types.ts';
 import { StackPlanner } from '../../../../agent/stacks/deploys/stack-planner.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -211,6 +214,25 @@ describe('a stack', () => {
       await deployed(mesh, 1, await mesh.settle(retry()));
       expect(images(mesh)).toEqual(['cache test:1', 'compile test:1', 'db test:1', 'web test:1']);
       await expect(retry()).rejects.toThrow('shoal stack deploy shop');
+    }),
+  );
+
+  it(
+    'waits on a new steward until the key of its change set has arrived',
+    scenario(async (mesh) => {
+      const id = await begin(mesh, 1, await commandOf(mesh, stages));
+      mesh.kill(mesh.stewardOf('stacks/shop'));
+      const via = mesh.running[0]?.number ?? 1;
+      {
+        using _lacks = vi.spyOn(SecretCipher.prototype, 'lacksKeyFor').mockReturnValue(true);
+        using _fails = vi.spyOn(SecretCipher.prototype, 'decrypt').mockImplementation(() => {
+          throw new ShoalError('not-ready', msg('trust.key-missing'));
+        });
+        await mesh.advance(15_000);
+      }
+      expect(mesh.host(via).platform.operation(id)?.state).toBe('running');
+      await mesh.cancel(via, id);
+      expect(await mesh.finished(via, id, 240_000)).toMatchObject({ state: 'cancelled' });
     }),
   );
 
