@@ -31,6 +31,7 @@ export const databases = {
   'databases.incomplete-dump': 'The dump is incomplete: it does not end with "{ending}".',
   'databases.unread-dump': "The database's client exited before the end of the dump.",
   'databases.task-failed': "The database's client failed with exit code {exitCode}: {output}",
+  'databases.switched': 'The database now runs {image} on the volume {volume}. The old volume is kept.',
   'databases.reverted': 'The database is serving its old data.',
   'databases.not-reverted':
     'The old data is intact, but the database may be stopped. Start it with `shoal deploy {database} --version {version}`.',

@@ -221,6 +221,7 @@ class DataReplacer {
         ...(extraImages && { extraImages }),
         ...(extraPlatforms && { extraPlatforms }),
       });
+      step.summary = { message: msg('databases.switched', { image: to.image, volume: to.volume }) };
     });
     const failure = await failureOf(
       op.step(`retire-volume ${from.volume}`, async (step) => {

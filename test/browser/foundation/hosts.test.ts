@@ -119,8 +119,8 @@ it('collects garbage on a selected host with a grace period', async () => {
   await page.waitForURL(/#\/operations\/op_/);
   await page.getByRole('heading', { level: 1 }).getByText('succeeded').waitFor();
   const id = new URL(page.url()).hash.replace('#/operations/', '');
-  const { body } = await cluster.host(1).api<{ hosts: unknown[] }>('GET', `/v1/operations/${id}`);
-  expect(body.hosts).toHaveLength(1);
+  const { body } = await cluster.host(1).api<{ steps: unknown[] }>('GET', `/v1/operations/${id}`);
+  expect(body.steps).toHaveLength(1);
 });
 
 it('shows the progress of a layer transfer, and removes it when it completes', async () => {

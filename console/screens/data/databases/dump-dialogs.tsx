@@ -49,13 +49,13 @@ async function compressed(file: File): Promise<Blob> {
 async function importDump(database: Database, dump: Blob): Promise<string> {
   const params = paramsOf(database);
   let operation = await call('importDatabase', { params, body: {} });
-  const isIn = (phase: string) => operation.state === 'running' && 'phase' in operation && operation.phase === phase;
-  while (isIn('preparing')) {
+  const awaitsDump = () => operation.waiting?.codedDetail?.code === 'databases.waiting-for-dump';
+  while (operation.state === 'running' && operation.problem === undefined && !awaitsDump()) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     operation = await call('getOperation', { params: { operation: operation.id } });
   }
   const headers = { 'content-type': 'application/gzip' };
-  if (isIn('waiting'))
+  if (awaitsDump())
     await call('uploadDatabaseDump', {
       params: { ...params, operation: operation.id },
       upload: dump,

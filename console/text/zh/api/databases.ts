@@ -30,6 +30,7 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.incomplete-dump': '转储文件不完整：结尾没有“{ending}”。',
   'databases.unread-dump': '数据库客户端在转储文件结束前已退出。',
   'databases.task-failed': '数据库客户端失败，退出码 {exitCode}：{output}',
+  'databases.switched': '数据库现在在卷 {volume} 上运行 {image}。旧卷已保留。',
   'databases.reverted': '数据库正在使用原有数据提供服务。',
   'databases.not-reverted':
     '原有数据完好，但数据库可能已停止。请用 `shoal deploy {database} --version {version}` 启动它。',
