@@ -1,10 +1,11 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import type { Move } from '../../../protocol/schemas/foundation/operation.ts';
+import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { hostItem } from '../../foundation/hosts/host-item.ts';
 import { hostIntentRecords } from '../../foundation/hosts/records.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
+import { drainMoves } from '../../workloads/apps/core/drains.ts';
 import { holdWrites } from './core/hold-writes.ts';
 import { currentTurn, reboot } from './core/reboot-run.ts';
 import type { RebootsDeps } from './deps.ts';
@@ -26,17 +27,8 @@ export function holdHosts(deps: RebootsDeps): void {
     ...view.hostIds().flatMap(ifHeld),
     ...runningOperations.list(reboot.is).flatMap((run) => currentTurn(run)?.hostId ?? []),
   ];
-  const movesOn = (hostId: HostId): Move[] =>
-    (view.recordOf(hostId)?.containers ?? [])
-      .filter(({ phase, stack, app }) => phase !== 'failed' && readApp(records, stack, app)?.mode !== 'global')
-      .map(({ id: containerId, stack, app, cluster, replica }) => ({
-        containerId,
-        stack,
-        app,
-        cluster,
-        replica,
-        hostId,
-      }));
+  const isGlobal = ({ stack, app }: ContainerState) => readApp(records, stack, app)?.mode === 'global';
+  const movesOn = (hostId: HostId) => drainMoves(hostId, view.recordOf(hostId)?.containers ?? [], isGlobal);
   controllers.define({
     name: 'reboot-holds',
     watches: [

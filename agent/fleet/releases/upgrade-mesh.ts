@@ -13,7 +13,7 @@ import { isTransient } from '../../foundation/operations/journal.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import type { ReleasesApi } from './api.ts';
 import { meshUpgrade, STEWARD_KEY } from './core/decisions.ts';
 import { downloadTask, switchTask } from './host-upgrader.ts';
@@ -90,8 +90,7 @@ async function upgradeOrPause(deps: UpgradeMeshDeps, step: StepScope, member: Up
   step.signal.throwIfAborted();
   if (isTransient(failure) && view.conditions().isolated) {
     // The side that lost contact with most hosts must not pause the work of the other side.
-    const options = { timeoutMs: Number.POSITIVE_INFINITY };
-    await step.wait(msg('operations.waiting-for-majority'), () => !view.conditions().isolated, options);
+    await step.wait(msg('operations.waiting-for-majority'), () => !view.conditions().isolated, NO_TIMEOUT);
   } else {
     const message = msg('releases.host-failed', { host: member.name, reason: reasonOf(failure) });
     const { id, paused } = step.record;

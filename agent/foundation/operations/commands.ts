@@ -4,8 +4,15 @@ import { defineCommand } from '../catalog/core/command.ts';
 import type { CatalogView, Verdict } from '../catalog/core/verdict.ts';
 import { refuse } from '../catalog/core/verdict.ts';
 import { operationRecords } from '../catalog/records.ts';
-import { alreadyEnded, canCancel, readOperation, requestCancel } from './core/lifecycle.ts';
+import { canCancel, operationWrite, readOperation } from './core/lifecycle.ts';
 import { stackOf } from './core/locks.ts';
+import { cancellationRecords } from './records.ts';
+
+const alreadyEndedCodes = {
+  succeeded: 'apps.already-succeeded',
+  failed: 'apps.already-failed',
+  cancelled: 'apps.already-cancelled',
+} as const;
 
 /**
  * Asks the steward of a running operation to cancel it. Repeating the request changes nothing, except that a sequential operation
@@ -16,13 +23,16 @@ function cancel({ operationId: id, stack, hostId }: CommandOf<'operation.cancel'
   const isOfHost = hostId === undefined || (operation && 'hostId' in operation && operation.hostId === hostId);
   if (operation === undefined || stackOf(operation) !== stack || !isOfHost)
     return refuse('not-found', msg('operations.not-found', { id }));
-  if (operation.state === 'running' && !canCancel(operation))
-    return refuse('conflict', msg('operations.committed', { id }));
   if (operation.state === 'succeeded' && 'app' in operation) {
-    const sentences = [alreadyEnded(id, operation.state), msg('apps.deploy-or-scale-instead')];
+    const sentences = [msg(alreadyEndedCodes.succeeded, { id }), msg('apps.deploy-or-scale-instead')];
     return refuse('conflict', msg('common.sentences', { sentences }));
   }
-  return requestCancel(operation);
+  if (operation.state !== 'running') return refuse('conflict', msg(alreadyEndedCodes[operation.state], { id }));
+  if (!canCancel(operation)) return refuse('conflict', msg('operations.committed', { id }));
+  const cancelled = { ...operation, cancelRequested: true };
+  const cancellation = { key: cancellationRecords.key(id), value: {} };
+  const writes = operation.cancelRequested === true ? [] : [operationWrite(cancelled), cancellation];
+  return { ok: true, writes, body: cancelled, primaryKey: operationRecords.key(id), operation: cancelled };
 }
 
 export const operationCommands = [

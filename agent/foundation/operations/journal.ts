@@ -1,4 +1,3 @@
-import type { ErrorCode } from '../../../protocol/errors.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -12,7 +11,7 @@ import { backoffMs } from '../lib/core/backoff.ts';
 import { pause } from '../lib/pause.ts';
 import { ignore } from '../mesh/byte-streams.ts';
 import type { MeshServices } from '../mesh/index.ts';
-import { operationWrite } from './core/lifecycle.ts';
+import { operationWrite, transientCodes } from './core/lifecycle.ts';
 import { fitSteps, sizeBytesOf } from './core/steps.ts';
 
 /** How long the end of a step waits for the start of the next one, so that one write stores both. */
@@ -21,21 +20,11 @@ const PROGRESS_DELAY_MS = 1_000;
 /** Every member receives each write, so a large record waits longer. The start of a step never waits. */
 const WRITTEN_BYTES_PER_MS = 100;
 
-/** Errors that say nothing about a request, only about the mesh at this moment. */
-const transientCodes: readonly ErrorCode[] = [
-  'timeout',
-  'host-unreachable',
-  'not-ready',
-  'not-replicated',
-  'not-stored',
-  'rate-limited',
-];
-
 export const isTransient = (error: unknown): boolean =>
   error instanceof ShoalError && transientCodes.includes(error.code);
 
 /** Stops this member's run of an operation without a result. It is no ShoalError, so that no step takes it for a failure. */
-export class Interrupted extends Error {}
+class Interrupted extends Error {}
 
 /** The fields of the record that only its run changes. */
 type Progress = Pick<SequentialRecord, 'steps' | 'notes'>;

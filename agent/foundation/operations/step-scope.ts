@@ -18,7 +18,7 @@ import { childrenChange, detailChange, findStep, isActive, stepTitle, withStep }
 import type { HostTask, Progress } from './host-tasks.ts';
 import { isTransient } from './journal.ts';
 import type { Place, RunContext } from './steps.ts';
-import { StepRunner, TIMEOUT_MS } from './steps.ts';
+import { NO_TIMEOUT, StepRunner, TIMEOUT_MS } from './steps.ts';
 
 const POLL_MS = { first: 50, max: 1_000 };
 /** A command's steward may not have learned yet what the previous step has done. */
@@ -26,7 +26,7 @@ const SEND_TRIES = 5;
 const lagCodes: readonly ErrorCode[] = ['conflict', 'in-progress', 'not-found'];
 
 interface WaitOptions {
-  /** Default: 15 minutes. Use infinity to wait for a user, or for something that has a limit of its own. */
+  /** Default: 15 minutes. See also `NO_TIMEOUT`. */
   readonly timeoutMs?: number;
   /** Set it if the check is expensive. By default it runs on every change of an operation, and at least once a second. */
   readonly intervalMs?: number;
@@ -133,7 +133,7 @@ export class StepScope extends Steps implements Disposable {
   /** Waits for a time. After an interruption it waits again. */
   async sleep(what: Message, ms: number): Promise<void> {
     const dueMs = this.context.clock.monotonicMs() + ms;
-    await this.wait(what, () => this.context.clock.monotonicMs() >= dueMs, { timeoutMs: Number.POSITIVE_INFINITY });
+    await this.wait(what, () => this.context.clock.monotonicMs() >= dueMs, NO_TIMEOUT);
   }
 
   /** Waits while the operation is paused. With a reason, it pauses the operation first. A command of its kind resumes it. */
@@ -145,7 +145,7 @@ export class StepScope extends Steps implements Disposable {
         return { record: { ...this.record, paused: toDetail(reason, 2_048) } };
       });
     const what = () => this.record.paused && fromDetail(this.record.paused);
-    await this.wait(what, () => what() === undefined, { timeoutMs: Number.POSITIVE_INFINITY });
+    await this.wait(what, () => what() === undefined, NO_TIMEOUT);
   }
 
   /** Stores writes through the operation's steward, unless the run has been interrupted. */
@@ -219,7 +219,7 @@ export class StepScope extends Steps implements Disposable {
       if (child.state === 'running') check?.();
       return child.state !== 'running';
     };
-    await this.wait(() => undefined, hasSucceeded, { timeoutMs: Number.POSITIVE_INFINITY });
+    await this.wait(() => undefined, hasSucceeded, NO_TIMEOUT);
   }
 
   /** Shows an operation as a child of the step. `send` and `join` do that themselves. */

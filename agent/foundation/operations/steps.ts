@@ -18,6 +18,8 @@ import type { HostTasks } from './host-tasks.ts';
 import type { Journal } from './journal.ts';
 /** A step fails when it has made no progress for this long, or has waited this long for one thing. */
 export const TIMEOUT_MS = 15 * 60_000;
+/** The options of a step or a wait that a user ends, or that waits for something with a limit of its own. */
+export const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
 
 /** Returns the error of failed work, or undefined if it has succeeded. Interruptions and bugs are passed on. */
 export const failureOf = (work: Promise<unknown>): Promise<ShoalError | undefined> =>

@@ -7,12 +7,12 @@ import type { StepName } from '../../../protocol/schemas/foundation/operation-st
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { findStep } from '../../foundation/operations/core/steps.ts';
 import type { Op } from '../../foundation/operations/op.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import type { ChangeSet, PinnedApp } from './core/change-set.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { hasEnded } from './core/progress.ts';
 import type { StacksDeps } from './deps.ts';
-import { NO_TIMEOUT, onStack, type StackStep } from './stack-step.ts';
+import { onStack, type StackStep } from './stack-step.ts';
 
 /** Further apps share one step, so that the record of a removal stays small enough to store. */
 export const APPS_WITH_OWN_STEP = 2 * limits.stackApps;

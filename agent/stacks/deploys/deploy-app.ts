@@ -4,7 +4,7 @@ import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import { isAwaitedRoute, keepsContainers } from '../../../protocol/route-ports.ts';
 import { isActive } from '../../../protocol/run-state.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { routeIdOf } from '../../traffic/ingress/core/route-decisions.ts';
 import { lateMessage } from '../../workloads/apps/core/deploy/lifecycle.ts';
 import { readAppOperation } from '../../workloads/apps/core/operations.ts';
@@ -20,7 +20,7 @@ import { releaseCommandsBefore } from './core/release-command-order.ts';
 import { blamingApp } from './delete-parts.ts';
 import type { StacksDeps } from './deps.ts';
 import { jobFailure, withLastOutput } from './last-output.ts';
-import { NO_TIMEOUT, onStack, type StackStep } from './stack-step.ts';
+import { onStack, type StackStep } from './stack-step.ts';
 
 const summaries = {
   create: 'stacks.app-created',

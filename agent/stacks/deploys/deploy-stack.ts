@@ -2,7 +2,7 @@ import type { StepName } from '../../../protocol/schemas/foundation/operation-st
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import type { Op } from '../../foundation/operations/op.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
 import { hasSettings, previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import type { ChangeSet } from './core/change-set.ts';
@@ -16,7 +16,7 @@ import { seedDeletionsOf } from './directories.ts';
 import { forkSteps } from './extension-points.ts';
 import { releaseCommandStep } from './run-release-command.ts';
 import { restoreAdviceOf } from './snapshots/release-command-snapshot.ts';
-import { NO_TIMEOUT, onStack, type StackStep } from './stack-step.ts';
+import { onStack, type StackStep } from './stack-step.ts';
 import { readChanges } from './stored-changes.ts';
 import { addUndoSteps, outcomeOfUndo } from './undo-deploy.ts';
 

@@ -5,6 +5,7 @@ import type { StepName } from '../../../protocol/schemas/foundation/operation-st
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import type { Op } from '../../foundation/operations/op.ts';
+import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { storedLinksOf } from '../../traffic/network/core/database-links.ts';
 import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
 import { deployStateOf, previewParentOf } from '../../workloads/apps/core/stacks.ts';
@@ -26,7 +27,7 @@ import type { StacksDeps } from './deps.ts';
 import { oldSeedDeletionsOf } from './directories.ts';
 import { forkSteps } from './extension-points.ts';
 import { expiredSnapshotDeletionsOf } from './snapshots/release-command-snapshot.ts';
-import { NO_TIMEOUT, onStack, type StackStep } from './stack-step.ts';
+import { onStack, type StackStep } from './stack-step.ts';
 import { readChanges } from './stored-changes.ts';
 
 export function planRemoval({ apps, removesFork, removesOthers }: StackInput): StepName[] {

@@ -3,7 +3,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { isActive } from '../../../protocol/run-state.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { runsOf } from '../../workloads/apps/core/runs.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
@@ -21,7 +21,7 @@ import {
   snapshotBeforeReleaseCommand,
   withSnapshotNote,
 } from './snapshots/release-command-snapshot.ts';
-import { NO_TIMEOUT, onStack, type StackStep } from './stack-step.ts';
+import { onStack, type StackStep } from './stack-step.ts';
 
 /** Returns the step that runs a release command. */
 export function releaseCommandStep(deps: StacksDeps, changes: ChangeSet, releaseCommand: ReleaseCommandChanges) {

@@ -13,9 +13,6 @@ import { asStackRun } from './core/operation-types.ts';
 import { isCopying } from './core/progress.ts';
 import type { StacksDeps } from './deps.ts';
 
-/** For a wait that other limits end, such as those of an app's rollout or of a job. */
-export const NO_TIMEOUT = { timeoutMs: Number.POSITIVE_INFINITY };
-
 /** Returns the work of a step that sends commands for a stack. */
 export const onStack =
   <T>(deps: StacksDeps, work: (step: StackStep) => Promise<T>): Work<T> =>

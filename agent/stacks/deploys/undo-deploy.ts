@@ -6,7 +6,7 @@ import type { StepName } from '../../../protocol/schemas/foundation/operation-st
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { findStep } from '../../foundation/operations/core/steps.ts';
 import type { Op } from '../../foundation/operations/op.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { copiesOf } from '../../storage/volumes/core/copies.ts';
 import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import type { AppChanges, ChangeSet } from './core/change-set.ts';
@@ -22,7 +22,7 @@ import { forkSteps } from './extension-points.ts';
 import { describeLeftovers, isOfKeptSecret, keptApps } from './leftovers.ts';
 import { stopReleaseCommands } from './run-release-command.ts';
 import { cancelDataOperations } from './snapshots/release-command-snapshot.ts';
-import { NO_TIMEOUT, onStack, type StackStep } from './stack-step.ts';
+import { onStack, type StackStep } from './stack-step.ts';
 
 const REVERTING_STEPS: readonly StepName[] = ['revert-settings', 'revert-apps', 'revert-routes'];
 

@@ -11,7 +11,7 @@ import type { Op } from '../../foundation/operations/op.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import type { VolumesContext } from './context.ts';
 import { unusedVolumeWrites } from './core/cleanup-writes.ts';
 import { hasTakenEffect } from './core/copies.ts';
@@ -25,15 +25,13 @@ import { prepareTask, recordsOfTask } from './volume-task.ts';
 const HEALTHY_MS = 15 * 60_000;
 /** How many members may be lost while they wait to perform an operation for a worker. */
 const PERFORMERS_MAX = 3;
-/** A task takes as long as its data needs. It limits its own waits, and users can cancel. */
-const UNLIMITED = { timeoutMs: Number.POSITIVE_INFINITY };
 
 /** What the function of a volume operation can do once its host is prepared. */
 interface VolumeSteps<Input extends OnVolumes> {
   readonly op: Op<Input>;
   /** The operation as it was when this run began. */
   readonly operation: VolumeOperation<Input>;
-  /** Runs a step whose work is a task on the operation's host, or on the member that performs it for a worker. */
+  /** Runs a task on the operation's host, or on the member that performs it for a worker. The task limits its own waits. */
   onHost(name: StepName, task: VolumeTask<Input>): Promise<void>;
 }
 
@@ -80,7 +78,7 @@ export function defineVolumeOperation<Input extends OnVolumes>(
           return chosen;
         },
         {
-          ...UNLIMITED,
+          ...NO_TIMEOUT,
           retry: ({ code }, attempt) =>
             code === 'host-unreachable' && view.isWorker(hostId) && attempt < PERFORMERS_MAX ? 0 : undefined,
         },
@@ -88,7 +86,7 @@ export function defineVolumeOperation<Input extends OnVolumes>(
       await run({
         op,
         operation,
-        onHost: (name, task) => op.step(name, (step) => runTask(context, step, performer, task, operation), UNLIMITED),
+        onHost: (name, task) => op.step(name, (step) => runTask(context, step, performer, task, operation), NO_TIMEOUT),
       });
     },
   });

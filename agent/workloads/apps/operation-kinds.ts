@@ -89,7 +89,7 @@ export function moveOperationKind(deps: Deps): OperationKind<MoveOperationRecord
       return {
         kind: 'host.drain',
         hostId,
-        moves: drainMoves(containers, ({ stack, app }) => readApp(records, stack, app)?.mode === 'global'),
+        moves: drainMoves(hostId, containers, ({ stack, app }) => readApp(records, stack, app)?.mode === 'global'),
         deadlineMs: Math.min(Math.max(0, Date.parse(deadlineAt) - Date.parse(createdAt)), DRAIN_DEADLINE_MAX_MS),
         ...(moveVolumes && { moveVolumes }),
       };

@@ -29,7 +29,7 @@ import { command, force, requestBody } from './request.ts';
 import { WorkerRole } from './worker.ts';
 
 /** The lifecycle phase of a container on its host. */
-export const ContainerPhase = Type.Union([
+const ContainerPhase = Type.Union([
   Type.Literal('claimed'),
   Type.Literal('pulling'),
   Type.Literal('creating'),
@@ -44,7 +44,6 @@ export const ContainerPhase = Type.Union([
   Type.Literal('failed'),
   Type.Literal('removing'),
 ]);
-export type ContainerPhase = Type.Static<typeof ContainerPhase>;
 
 export const PublishedPort = Type.Object({
   container: Type.Integer({ minimum: 1, maximum: 65_535 }),

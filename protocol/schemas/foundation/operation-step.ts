@@ -77,12 +77,10 @@ const StepPhase = Type.Enum([
   'copying',
   'stopping',
   'finalizing',
-  'starting',
   'switched',
   'done',
   'failed',
 ]);
-export type StepPhase = Type.Static<typeof StepPhase>;
 
 /** A step of any operation, as the API shows it. */
 export const Step = Type.Object(

@@ -438,7 +438,7 @@ export const AppOperation = Type.Object(
 );
 export type AppOperation = Type.Static<typeof AppOperation>;
 
-export const VolumePart = Type.Object(
+const VolumePart = Type.Object(
   {
     ...VolumePartRecord.properties,
     ...apiFields,
@@ -446,7 +446,6 @@ export const VolumePart = Type.Object(
   },
   { $id: 'VolumePart' },
 );
-export type VolumePart = Type.Static<typeof VolumePart>;
 
 export const MoveOperation = Type.Object(
   { ...MoveOperationRecord.properties, ...apiFields, ...progressFields },

@@ -9,7 +9,7 @@ const states = `accessLog actorRole alertKind breaker by cause change code crash
   type until wanted`;
 
 const names = `acceptedBy actor additionalApps address app appUid auctioneer author backup baseImage branch build buildCluster
-  cluster commit confirmedBy container copy createdBy database databaseName databaseSecrets definition deletedBy deletedVolumes dependsOn
+  cluster commit confirmedBy container copy createdBy database databaseName databaseSecrets definition deletedBy dependsOn
   dockerName driver emptyVolumes failedApp field host hostName hosts id image instance label lanAddress missing missingVariables name
   operation parent parentStack passwordSecret platforms previewOf privileges ref reference refs releaseCommandJob releaseCommandOf
   repository resolvedImage revokedGrants role secrets service services snapshot stack steward subdomain tag team toHostName toImage

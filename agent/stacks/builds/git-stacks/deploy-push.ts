@@ -8,6 +8,7 @@ import { backoffMs } from '../../../foundation/lib/core/backoff.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
 import type { StepOptions } from '../../../foundation/operations/steps.ts';
+import { NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { deployIdOf, pushesOf } from '../../deploys/core/push-states.ts';
 import { gitStackRecords, readPushState } from '../../deploys/git-records.ts';
@@ -65,7 +66,7 @@ function stepNamer(commit: string) {
 function duringOutages(clock: Clock): StepOptions {
   let firstFailureMs: number | undefined;
   return {
-    timeoutMs: Number.POSITIVE_INFINITY,
+    ...NO_TIMEOUT,
     retry(error, attempt) {
       firstFailureMs ??= clock.monotonicMs();
       const isDue = OUTAGE_CODES.has(error.code) && clock.monotonicMs() - firstFailureMs <= RETRY_FOR_MS;

@@ -8,10 +8,9 @@ import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts'
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import type { Op } from '../../../foundation/operations/op.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
-import { failureOf } from '../../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
-import { stackRecords } from '../../../workloads/apps/records.ts';
 import { deployIdOf, pushesOf, withPush } from '../../deploys/core/push-states.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
 import {
@@ -34,8 +33,6 @@ import { withPlan } from './with-plan.ts';
 /** How many errors or concerns the reason of a push lists. Its plan has all. */
 const LINES_SHOWN = 5;
 const NAMES_KEPT = 64;
-/** Builds and operations have their own time limits, and a restore waits for a user. */
-const UNLIMITED = { timeoutMs: Number.POSITIVE_INFINITY };
 
 /** What a push needs after a plan. */
 type Next = 'plan' | 'build' | 'wait' | 'confirm' | 'deploy';
@@ -68,7 +65,7 @@ export class PushSteps {
       if (isRestoreWaiting(records)) return msg('backups.waiting');
       return outsidePauseOf(records) && msg('offsite-restore.paused');
     };
-    await step.wait(restorePause, () => restorePause() === undefined, UNLIMITED);
+    await step.wait(restorePause, () => restorePause() === undefined, NO_TIMEOUT);
     const gitStack = connectedStack(records, this.#stack);
     const push = this.#push;
     if (push === undefined) throw new ShoalError('not-found', msg('pushes.not-connected', { stack: this.#stack }));
@@ -96,13 +93,13 @@ export class PushSteps {
       return running().length === 0;
     };
     const what = () => msg('pushes.building', { services: running().flatMap(({ services }) => services) });
-    await step.wait(what, haveEnded, UNLIMITED);
+    await step.wait(what, haveEnded, NO_TIMEOUT);
   }
 
   /** Waits until no operation runs on the stack, such as the deploy of an earlier push. */
   async waitForStack(step: StepScope): Promise<void> {
     const what = () => msg('pushes.after-operation', { id: this.#runningId ?? '' });
-    await step.wait(what, () => this.#runningId === undefined, UNLIMITED);
+    await step.wait(what, () => this.#runningId === undefined, NO_TIMEOUT);
   }
 
   /** Pauses the push until a member confirms its plan. */
@@ -118,7 +115,7 @@ export class PushSteps {
 
   /** Deploys the plan, and waits for that operation. Returns false if the push must be planned again. */
   async deploy(step: StepScope): Promise<boolean> {
-    const { records } = this.#deps;
+    const { records, platform } = this.#deps;
     const stack = this.#stack;
     try {
       const id = deployIdOf(step.record) ?? this.#push?.operationId ?? (await this.#send(step));
@@ -126,14 +123,13 @@ export class PushSteps {
         step.summary = { message: msg('pushes.plan-outdated'), isSkipped: true };
         return false;
       }
-      const cancel = { kind: 'operation.cancel', operationId: id, stewardKey: stackRecords.key(stack), stack } as const;
       const stopIfCancelled = () => {
         if (step.record.cancelRequested) throw new ShoalError('cancelled', msg('apps.cancelled'));
       };
       if (await failureOf(step.join(id, stopIfCancelled))) {
         // It refuses if it is past its point of no return. The push then ends as it does.
         if (step.record.cancelRequested && this.#runningId === id)
-          await failureOf(step.send(cancel, { mayBeRefused: true }));
+          await failureOf(step.send(platform.cancellationOf(id), { mayBeRefused: true }));
         await step.join(id);
       }
       // A restore ends a running operation without a problem.

@@ -14,7 +14,7 @@ const titles = {
   'stack-remove': 'operation-kinds.stack-remove',
 } as const;
 
-export type StackKind = 'stack-deploy' | 'stack-rollback' | 'stack-fork' | 'stack-remove';
+export type StackKind = keyof typeof titles;
 
 /** The record of an operation on a stack. */
 export type StackRun = SequentialRecord & { readonly stack: string; readonly input: StackInput };

@@ -4,13 +4,13 @@ import { fromDetail, type Message, msg } from '../../../../protocol/messages/mes
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { isStackDataOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { failureOf } from '../../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { stackSnapshotIdOf } from '../../../storage/snapshots/core/members.ts';
 import type { ChangeSet, ReleaseCommandChanges } from '../core/change-set.ts';
 import type { StackRun } from '../core/operation-types.ts';
 import { progressOf } from '../core/progress.ts';
 import { EPOCH } from '../core/stacks.ts';
-import { NO_TIMEOUT, type StackStep } from '../stack-step.ts';
+import type { StackStep } from '../stack-step.ts';
 import { stackDataOf } from './core/stack-data.ts';
 import { stackSnapshotsOf } from './core/stack-snapshots.ts';
 import { readStackDataOperation } from './core/start-operations.ts';

@@ -2,7 +2,7 @@ import type { HostId, OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { Container, HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
+import type { ContainerState, HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
 import {
   isMoveOperation,
   type Move,
@@ -101,8 +101,12 @@ export const drainCancellation = (hostId: HostId, operationId: OperationId): Com
 });
 
 /** Lists the moves that a drain needs, from the containers of its host. Those of global apps only stop. */
-export const drainMoves = (containers: readonly Container[], isGlobal: (container: Container) => boolean): Move[] =>
+export const drainMoves = (
+  hostId: HostId,
+  containers: readonly ContainerState[],
+  isGlobal: (container: ContainerState) => boolean,
+): Move[] =>
   containers
     .filter((container) => container.phase !== 'failed' && !isGlobal(container))
     .slice(0, limits.moves)
-    .map(({ id, stack, app, cluster, replica, hostId }) => ({ containerId: id, stack, app, cluster, replica, hostId }));
+    .map(({ id, stack, app, cluster, replica }) => ({ containerId: id, stack, app, cluster, replica, hostId }));

@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
+import type { ContainerState, Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { Move, Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { DrainRequest, RebalanceRequest } from '../../../../protocol/schemas/workloads/move.ts';
 import { run } from '../../../foundation/http/command.ts';
@@ -44,8 +44,8 @@ export const drainRoutes: Routes<AppsPlatform> = (app, context) => {
     },
     (request, reply) => {
       const { id } = find(context, request.params.host);
-      const isGlobal = ({ stack, app: name }: Container) => platform.app(stack, name)?.item.mode === 'global';
-      const moves = drainMoves(platform.containers({ host: id }), isGlobal);
+      const isGlobal = ({ stack, app: name }: ContainerState) => platform.app(stack, name)?.item.mode === 'global';
+      const moves = drainMoves(id, platform.containers({ host: id }), isGlobal);
       return runOperation(platform, request, reply, { kind: 'host.drain', hostId: id, ...request.body, moves });
     },
   );

@@ -1,6 +1,8 @@
 import Type from 'typebox';
 import { describe, expect, it, vi } from 'vitest';
+import { Encrypted } from '../../../../agent/foundation/catalog/secret-cipher.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
+import { validatorOf } from '../../../../agent/foundation/mesh/worker/input-gate.ts';
 import { lockHolderOf } from '../../../../agent/foundation/operations/core/locks.ts';
 import { mayRun, type Quorum } from '../../../../agent/foundation/operations/core/may-run.ts';
 import { defineHostTask, type TaskContext } from '../../../../agent/foundation/operations/host-tasks.ts';
@@ -182,7 +184,9 @@ describe('a step', () => {
       seen.push(await op.step('check a', () => 'hunter2', { isSecret: true }));
       await op.step('check b', forever);
     });
-    await engine.change({ input: { user: 'ann', login: { password: engine.cipher.encrypt('hunter2', 'test') } } });
+    const password = engine.cipher.encrypt('hunter2', 'test');
+    expect([password, 'hunter2'].map((value) => validatorOf(Encrypted).Check(value))).toEqual([true, false]);
+    await engine.change({ input: { user: 'ann', login: { password } } });
     await engine.start();
     await engine.takeOver();
     expect(seen).toEqual(['hunter2', 'hunter2']);

@@ -12,7 +12,12 @@ import {
   type Verdict,
   type Write,
 } from '../../../../foundation/catalog/core/verdict.ts';
-import { operationWrite, readOperation, supersedeOperation } from '../../../../foundation/operations/core/lifecycle.ts';
+import {
+  operationWrite,
+  readOperation,
+  supersedeOperation,
+  transientCodes,
+} from '../../../../foundation/operations/core/lifecycle.ts';
 import { operationType } from '../../../../foundation/operations/core/operation-type.ts';
 import { currentPush, isOpen, pushesOf, withPush } from '../../../deploys/core/push-states.ts';
 import { type GitStackRecord, type PushState, pushStateWrite, readPushState } from '../../../deploys/git-records.ts';
@@ -63,15 +68,7 @@ export function addPush(
 }
 
 /** The errors that say only that the forge or the mesh is not available at this moment. */
-export const OUTAGE_CODES: ReadonlySet<string> = new Set<ErrorCode>([
-  'git-unavailable',
-  'host-unreachable',
-  'not-ready',
-  'not-replicated',
-  'not-stored',
-  'rate-limited',
-  'timeout',
-]);
+export const OUTAGE_CODES: ReadonlySet<string> = new Set<ErrorCode>(['git-unavailable', ...transientCodes]);
 
 /** A plan or a build keeps only the message of such a failure, not its error code. */
 const OUTAGES: ReadonlySet<string> = new Set<MessageCode>([
