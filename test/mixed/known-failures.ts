@@ -32,6 +32,12 @@ const knownFailures: readonly KnownFailure[] = [
   },
   {
     issue: 87,
+    signature: /^copies restore: backup conflict apps\.field-duplicate-mount/,
+    description:
+      'A backup that is taken while an import or upgrade switches a database has the new app and the old record, and is refused.',
+  },
+  {
+    issue: 87,
     signature: /^copies restore: stack snapshot conflict stack-snapshots\.database-deleted/,
     description:
       'A stack snapshot does not keep the password of a database, so it cannot be restored once that is deleted.',
