@@ -82,6 +82,7 @@ const OUTAGES: ReadonlySet<string> = new Set<MessageCode>([
   'placement.host-dead',
   'placement.host-left',
   'placement.no-response',
+  'placement.shutting-down',
   'registry.upstream-unreachable',
   'volumes.host-down',
   'volumes.host-unavailable',
