@@ -90,7 +90,7 @@ describe('shoal db', () => {
     await create('hurt', 'postgres', 'postgres:15');
     await psql('hurt', 'CREATE TABLE t AS SELECT 7');
     const before = await show('hurt');
-    const isLoading = async () => (await run('shoal op ls --json')).includes('"phase": "loading"');
+    const isLoading = async () => (await run('shoal op ls --kind database-import --json')).includes('"bytes":');
     const endless = `exec 2>/dev/null; while sleep 0.1; do echo "SELECT 1; -- $(head -c 60000 /dev/urandom | base64 -w0)"; done |
       shoal db import shop/hurt - --yes >/dev/null & echo $!`;
     for (const kill of [
