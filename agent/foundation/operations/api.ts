@@ -4,7 +4,7 @@ import type { CatalogApi, CommandContext } from '../catalog/api.ts';
 
 /** What routes use of the operations module. */
 export interface OperationsApi {
-  /** Lists operations. Only running ones include their steps. */
+  /** Lists operations. Those of controllers include their steps only while they run. */
   operations(filter?: { readonly stack?: string; readonly app?: string }): readonly Operation[];
   operation(id: string): Operation | undefined;
   /** Returns the command that cancels an operation. @throws ShoalError not-found */

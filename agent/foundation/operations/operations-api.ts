@@ -18,7 +18,7 @@ export function createOperationsApi(deps: OperationsDeps, extensions: WithExtens
   const { catalog, records, kindOf } = deps;
 
   function presentOwn(record: OperationRecord, hasSteps: boolean): Operation {
-    if (isSequential(record)) return presentSequential(deps, record, hasSteps);
+    if (isSequential(record)) return presentSequential(deps, record);
     const operation = kindOf(record)?.present?.(record, hasSteps);
     if (operation === undefined) throw new Error(`no module presents operations of kind ${record.kind}`);
     return operation;

@@ -28,11 +28,7 @@ function waitingOf(deps: OperationsDeps, record: SequentialRecord): SequentialOp
 }
 
 /** Returns a sequential operation as the API shows it: without the results of its steps, and without secrets. */
-export function presentSequential(
-  deps: OperationsDeps,
-  record: SequentialRecord,
-  hasSteps = true,
-): SequentialOperation {
+export function presentSequential(deps: OperationsDeps, record: SequentialRecord): SequentialOperation {
   const { view, kindOf } = deps;
   const { notes, ...fields } = record;
   const kind = kindOf(record);
@@ -43,7 +39,7 @@ export function presentSequential(
     ...fields,
     ...(kind && stewardField(view, kind.stewardKey(record))),
     input: withoutSecrets(record.input),
-    steps: hasSteps ? steps : [],
+    steps,
     done: counted.filter(({ state, since }) => state === 'done' || (state === 'skipped' && since)).length,
     total: counted.length,
     ...(waiting && { waiting }),
