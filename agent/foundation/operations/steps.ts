@@ -60,7 +60,7 @@ export interface StepOptions {
   readonly isUninterruptible?: boolean;
   /** Stores the result encrypted. */
   readonly isSecret?: boolean;
-  /** Returns the milliseconds until another attempt, or undefined to fail. Each attempt sends its commands anew. */
+  /** Returns the milliseconds until another attempt, or undefined to fail. Each attempt sends its commands again. */
   retry?(error: ShoalError, attempt: number): number | undefined;
 }
 

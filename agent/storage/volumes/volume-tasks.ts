@@ -130,7 +130,7 @@ export class VolumeTasks {
     const session: Session = { operation, abort, resources, work: Promise.resolve(), isClaimed: false };
     this.#sessions.set(operation.id, session);
     this.#controller.wake(operation.id);
-    // A drain is a mesh admin's work, whoever owns the volume.
+    // A drain is a mesh admin's work, for the volumes of any team.
     const isOfDrain = volumeMove.is(operation) && operation.input.drainId !== undefined;
     const tenant = { ...tenantOfStack(records, operation.stack), ...(isOfDrain && { isAdmin: true }) };
     await this.#run(session, signal, async () => {

@@ -63,7 +63,7 @@ export function appOperationKind({ catalog, view }: Deps): OperationKind<AppOper
   };
 }
 
-/** Describes drains and rebalances. A retry plans its moves anew. */
+/** Describes drains and rebalances. A retry plans its moves again. */
 export function moveOperationKind(deps: Deps): OperationKind<MoveOperationRecord> {
   const { catalog, view, clock } = deps;
   const records = catalogViewOf(catalog);
