@@ -10,7 +10,7 @@ export type Handle = <Flags>(command: Command, handler: Handler<Flags>) => void;
 
 /** A group of related commands. Each one is a file in `commands/`, listed in `commands/index.ts`. */
 export interface CommandModule {
-  /** The top-level command that these commands belong to. Without it, they are top-level commands. */
+  /** The top-level command that these commands belong to. Without it, they are top-level commands. If it is empty, they are added after those. */
   readonly parent?: string;
   readonly add: (parent: Command, handle: Handle) => void;
   readonly listings?: readonly Listing[];

@@ -55,6 +55,7 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
   Administer: {
     host: 'Add, drain and remove hosts; live usage, capacity and clusters',
     mesh: "Upgrade Shoal; mesh key, console's name and log forwarding",
+    setting: 'Settings of the mesh, such as its domain and SMTP server',
     user: 'Users, SSH keys and single sign-on',
     team: 'Teams and their quotas',
     token: 'Tokens for people, CI jobs, monitoring and joining hosts',

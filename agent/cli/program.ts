@@ -80,7 +80,8 @@ export function buildProgram(io: Pick<Io, 'out' | 'err'>, handle: Handle): Comma
     .configureHelp({ showGlobalOptions: false, subcommandTerm });
   for (const flag of globalOptions()) program.addOption(flag);
   for (const { parent, add } of commandModules) if (parent === undefined) add(program, handle);
-  for (const { parent, add } of commandModules) if (parent !== undefined) add(subcommandOf(program, parent), handle);
+  for (const { parent, add } of commandModules)
+    if (parent !== undefined) add(parent === '' ? program : subcommandOf(program, parent), handle);
   addTeamFlags(program);
   addVerbAliases(program);
   addHelp(program, io.out);

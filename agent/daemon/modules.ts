@@ -32,7 +32,11 @@ import type { Routes } from '../foundation/http/route-context.ts';
 import { createKeysModule, keysModule } from '../foundation/keys/index.ts';
 import type { Additions, WithExtensions } from '../foundation/lib/extensions.ts';
 import { createMeshModule, type MeshModuleDeps } from '../foundation/mesh/index.ts';
+import { commandRoutes } from '../foundation/operations/command-routes.ts';
 import { createOperationsModule, operationsModule } from '../foundation/operations/index.ts';
+import { createResourcesModule, resourcesModule } from '../foundation/resources/index.ts';
+import { resourceRoutes } from '../foundation/resources/routes.ts';
+import type { Served } from '../foundation/resources/serve-resource.ts';
 import { createUsersModule, usersModule } from '../foundation/users/index.ts';
 import { createDiagnosticsModule, type DiagnosticsAdapters, diagnosticsModule } from '../health/diagnostics/index.ts';
 import {
@@ -142,6 +146,7 @@ export const modules = ModuleList.of<Base>()
   .add('foundation/catalog', catalogModule, createCatalogModule)
   .library('foundation/http')
   .add('foundation/access', accessModule, createAccessModule)
+  .add('foundation/resources', resourcesModule, createResourcesModule)
   .add('foundation/users', usersModule, createUsersModule)
   .add('foundation/events', eventsModule, createEventsModule)
   .add('foundation/hosts', hostsModule, createHostsModule)
@@ -206,6 +211,8 @@ export type Platform = ReturnType<typeof modules.create>['api'];
 /** What a module declares before any agent runs. */
 interface ModuleDeclaration {
   readonly folder: string;
+  /** Kinds of resource, which bring their own records, commands and routes. */
+  readonly resources?: readonly Served<Platform>[];
   readonly records?: readonly AnyRecordKind[];
   readonly commands?: readonly CommandDefinition[];
   /** Pure rules for the commands of all modules. Like decisions, they also apply to plans and need no agent. */
@@ -215,7 +222,14 @@ interface ModuleDeclaration {
   readonly adds?: Additions;
 }
 
-export const declarations: readonly ModuleDeclaration[] = modules.declarations;
+export const declarations: readonly ModuleDeclaration[] = modules.declarations.map((module: ModuleDeclaration) => {
+  const { resources = [], records = [], commands = [] } = module;
+  return {
+    ...module,
+    records: [...records, ...resources.map((each) => each.records)],
+    commands: [...commands, ...resources.flatMap((each) => each.commands)],
+  };
+});
 export const recordKinds = declarations.flatMap(({ records = [] }) => records);
 export const retentionRules = retentionRulesOf(recordKinds);
 export const commandDefinitions = declarations.flatMap(({ commands = [] }) => commands);
@@ -223,4 +237,8 @@ export const commandTable = new CommandTable(
   commandDefinitions,
   declarations.flatMap(({ commandGuards = [] }) => commandGuards),
 );
-export const allRoutes = declarations.flatMap(({ routes = [] }) => routes);
+export const allRoutes = [
+  ...declarations.flatMap(({ routes = [] }) => routes),
+  ...commandRoutes(commandDefinitions),
+  ...resourceRoutes(declarations.flatMap(({ resources = [] }) => resources)),
+];

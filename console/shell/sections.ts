@@ -121,7 +121,7 @@ const sections: readonly Section[] = [
   {
     id: 'settings',
     pages: [
-      page('settings/notifications', 'nav.notifications', allowed('notification.put', 'silence.create')),
+      page('settings/notifications', 'nav.notifications', allowed('notification-channel.put', 'silence.create')),
       page('settings/forwarding', 'forward.many', meshRole),
       page('access', 'nav.access', meshRole),
       page('settings/api', 'nav.api', meshRole),

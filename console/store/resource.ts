@@ -219,7 +219,12 @@ export function useAsync<T>(key: string, loader: (signal: AbortSignal) => Promis
 const load = <N extends CallRoute>(name: N, request: ApiRequest<N>, signal: AbortSignal): Promise<ApiResponse<N>> =>
   call(name, { ...request, signal });
 
-function useResource<T>(key: string, { topics = [], pollMs }: ReloadOptions, loader: Loader<T>): ResourceState<T> {
+/** Loads and caches anything. `key` starts with the route that `refresh` names, and a space. */
+export function useResource<T>(
+  key: string,
+  { topics = [], pollMs }: ReloadOptions,
+  loader: Loader<T>,
+): ResourceState<T> {
   const resource = resourceOf(key, () => new Resource(topics, loader));
   useEffect(() => resource.acquire(), [resource]);
   useEffect(() => {

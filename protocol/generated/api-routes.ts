@@ -92,8 +92,8 @@ interface Schemas {
   GitStackRequest: Static<typeof import('../schemas/stacks/git-stack-requests.ts').GitStackRequest>;
   GrantChange: Static<typeof import('../schemas/tenancy/team-requests.ts').GrantChange>;
   GrantUse: Static<typeof import('../schemas/tenancy/team-requests.ts').GrantUse>;
-  HeartbeatRequest: Static<typeof import('../schemas/health/notification-settings.ts').HeartbeatRequest>;
-  HeartbeatSettings: Static<typeof import('../schemas/health/notification-settings.ts').HeartbeatSettings>;
+  Heartbeat: Static<typeof import('../schemas/health/notification-settings.ts').heartbeat.item>;
+  HeartbeatChange: Static<typeof import('../schemas/health/notification-settings.ts').heartbeat.change>;
   Host: Static<typeof import('../schemas/foundation/host.ts').Host>;
   HostChange: Static<typeof import('../schemas/foundation/host.ts').HostChange>;
   HostImageUsage: Static<typeof import('../schemas/images/image.ts').HostImageUsage>;
@@ -116,8 +116,8 @@ interface Schemas {
   ListedAccessToken: Static<typeof import('../schemas/foundation/user.ts').ListedAccessToken>;
   ListedUser: Static<typeof import('../schemas/foundation/user.ts').ListedUser>;
   LogEntry: Static<typeof import('../schemas/inspection/logs.ts').LogEntry>;
-  LogForward: Static<typeof import('../schemas/inspection/log-forward.ts').LogForward>;
-  LogForwardChange: Static<typeof import('../schemas/inspection/log-forward.ts').LogForwardChange>;
+  LogForward: Static<typeof import('../schemas/inspection/log-forward.ts').logForwards.item>;
+  LogForwardChange: Static<typeof import('../schemas/inspection/log-forward.ts').logForwards.change>;
   LogLine: Static<typeof import('../schemas/inspection/logs.ts').LogLine>;
   LogMissing: Static<typeof import('../schemas/inspection/logs.ts').LogMissing>;
   MachinePool: Static<typeof import('../schemas/fleet/machine-pool.ts').MachinePool>;
@@ -139,9 +139,8 @@ interface Schemas {
   NetworkRequest: Static<typeof import('../schemas/traffic/network.ts').NetworkRequest>;
   NewSilence: Static<typeof import('../schemas/health/silence.ts').NewSilence>;
   NoRequest: Static<typeof import('../schemas/foundation/request.ts').NoRequest>;
-  NotificationChannel: Static<typeof import('../schemas/health/notification.ts').NotificationChannel>;
-  NotificationChannelChange: Static<typeof import('../schemas/health/notification.ts').NotificationChannelChange>;
-  NotificationSettings: Static<typeof import('../schemas/health/notification-settings.ts').NotificationSettings>;
+  NotificationChannel: Static<typeof import('../schemas/health/notification.ts').notificationChannels.item>;
+  NotificationChannelChange: Static<typeof import('../schemas/health/notification.ts').notificationChannels.change>;
   OidcCallback: Static<typeof import('../schemas/foundation/user.ts').OidcCallback>;
   OidcRedirect: Static<typeof import('../schemas/foundation/user.ts').OidcRedirect>;
   OidcRequest: Static<typeof import('../schemas/foundation/user.ts').OidcRequest>;
@@ -210,8 +209,8 @@ interface Schemas {
   SignInPolicy: Static<typeof import('../schemas/foundation/second-factor.ts').SignInPolicy>;
   SignInPolicyUpdate: Static<typeof import('../schemas/foundation/second-factor.ts').SignInPolicyUpdate>;
   Silence: Static<typeof import('../schemas/health/silence.ts').Silence>;
-  SmtpRequest: Static<typeof import('../schemas/health/notification-settings.ts').SmtpRequest>;
-  SmtpSettings: Static<typeof import('../schemas/health/notification-settings.ts').SmtpSettings>;
+  Smtp: Static<typeof import('../schemas/health/notification-settings.ts').smtp.item>;
+  SmtpChange: Static<typeof import('../schemas/health/notification-settings.ts').smtp.change>;
   Snapshot: Static<typeof import('../schemas/storage/snapshot.ts').Snapshot>;
   SnapshotRequest: Static<typeof import('../schemas/storage/snapshot.ts').SnapshotRequest>;
   SnapshotSchedule: Static<typeof import('../schemas/storage/snapshot.ts').SnapshotSchedule>;
@@ -248,7 +247,6 @@ interface Schemas {
   TemplateLibrary: Static<typeof import('../schemas/stacks/template.ts').TemplateLibrary>;
   TemplateLibraryChange: Static<typeof import('../schemas/stacks/template.ts').TemplateLibraryChange>;
   TemplateSummary: Static<typeof import('../schemas/stacks/template.ts').TemplateSummary>;
-  TestMailRequest: Static<typeof import('../schemas/health/notification-settings.ts').TestMailRequest>;
   Token: Static<typeof import('../schemas/foundation/join-token.ts').Token>;
   TokenRequest: Static<typeof import('../schemas/foundation/join-token.ts').TokenRequest>;
   TotpSecret: Static<typeof import('../schemas/foundation/second-factor.ts').TotpSecret>;
@@ -535,16 +533,12 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: undefined;
   };
-  deleteHeartbeat: {
-    request: { params?: never; query?: never; body?: never };
-    response: undefined;
-  };
   deleteImage: {
     request: { params: { repository: string | number; reference: string | number }; query?: { force?: boolean }; body?: never };
     response: undefined;
   };
   deleteLogForward: {
-    request: { params: { forward: string | number }; query?: never; body?: never };
+    request: { params: { name: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteMachinePool: {
@@ -556,7 +550,7 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteNotificationChannel: {
-    request: { params: { channel: string | number }; query?: { team?: string }; body?: never };
+    request: { params: { name: string | number }; query?: { team?: string }; body?: never };
     response: undefined;
   };
   deleteOidc: {
@@ -595,12 +589,12 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: undefined;
   };
-  deleteSilence: {
-    request: { params: { silence: string | number }; query?: never; body?: never };
+  deleteSetting: {
+    request: { params: { setting: 'smtp' | 'heartbeat' }; query?: never; body?: never };
     response: undefined;
   };
-  deleteSmtp: {
-    request: { params?: never; query?: never; body?: never };
+  deleteSilence: {
+    request: { params: { silence: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteSnapshot: {
@@ -901,7 +895,7 @@ export interface RouteTypes {
     response: { ports: Array<number>; loopbackPorts: Array<number> };
   };
   getLogForward: {
-    request: { params: { forward: string | number }; query?: never; body?: never };
+    request: { params: { name: string | number }; query?: never; body?: never };
     response: Schemas['LogForward'];
   };
   getMe: {
@@ -927,9 +921,9 @@ export interface RouteTypes {
     request: { params: { network: string | number }; query?: { stack?: string }; body?: never };
     response: Schemas['Network'];
   };
-  getNotificationSettings: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['NotificationSettings'];
+  getNotificationChannel: {
+    request: { params: { name: string | number }; query?: { team?: string }; body?: never };
+    response: Schemas['NotificationChannel'];
   };
   getOidc: {
     request: { params?: never; query?: never; body?: never };
@@ -998,6 +992,10 @@ export interface RouteTypes {
   getSecret: {
     request: { params: { stack: string | number; secret: string | number }; query?: never; body?: never };
     response: Schemas['Secret'];
+  };
+  getSettings: {
+    request: { params?: never; query?: never; body?: never };
+    response: { smtp?: Schemas['Smtp']; heartbeat?: Schemas['Heartbeat'] };
   };
   getSharedLimits: {
     request: { params?: never; query?: never; body?: never };
@@ -1102,7 +1100,7 @@ export interface RouteTypes {
     item: Schemas['Alert'];
   };
   listAppAddresses: {
-    request: { params?: never; query?: { stack?: string; limit?: number; cursor?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
     response: { items: Array<Schemas['AppAddress']>; nextCursor?: string };
     item: Schemas['AppAddress'];
   };
@@ -1482,9 +1480,13 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body: Schemas['DrillScheduleRequest'] };
     response: Schemas['StackDrills'];
   };
+  putHeartbeat: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['HeartbeatChange'] };
+    response: Schemas['Heartbeat'] & { isNew: boolean; changed: Array<string> };
+  };
   putLogForward: {
-    request: { params: { forward: string | number }; query?: never; body?: Schemas['LogForwardChange'] };
-    response: Schemas['LogForward'];
+    request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['LogForwardChange'] };
+    response: Schemas['LogForward'] & { isNew: boolean; changed: Array<string> };
   };
   putMachinePool: {
     request: { params: { pool: string | number }; query?: never; body: Schemas['MachinePoolRequest'] };
@@ -1495,8 +1497,8 @@ export interface RouteTypes {
     response: Schemas['Namespace'];
   };
   putNotificationChannel: {
-    request: { params: { channel: string | number }; query?: { team?: string }; body?: Schemas['NotificationChannelChange'] };
-    response: Schemas['NotificationChannel'];
+    request: { params: { name: string | number }; query?: { team?: string; dryRun?: boolean }; body?: Schemas['NotificationChannelChange'] };
+    response: Schemas['NotificationChannel'] & { isNew: boolean; changed: Array<string> };
   };
   putPrices: {
     request: { params?: never; query?: never; body?: Schemas['PricesChange'] };
@@ -1509,6 +1511,10 @@ export interface RouteTypes {
   putReplication: {
     request: { params: { repository: string | number }; query?: never; body: Schemas['ReplicationRequest'] };
     response: Schemas['Replication'];
+  };
+  putSmtp: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['SmtpChange'] };
+    response: Schemas['Smtp'] & { isNew: boolean; changed: Array<string> };
   };
   putTeam: {
     request: { params: { team: string | number }; query?: never; body?: Schemas['TeamChange'] };
@@ -1739,10 +1745,6 @@ export interface RouteTypes {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
     response: { team: string; cluster: string; privileges: Array<string>; uses: Array<Schemas['GrantUse']> };
   };
-  setHeartbeat: {
-    request: { params?: never; query?: never; body: Schemas['HeartbeatRequest'] };
-    response: Schemas['HeartbeatSettings'];
-  };
   setImageBucket: {
     request: { params?: never; query?: never; body: Schemas['BucketRequest'] };
     response: Schemas['BucketStatus'];
@@ -1786,10 +1788,6 @@ export interface RouteTypes {
   setSecret: {
     request: { params: { stack: string | number; secret: string | number }; query?: never; body?: Schemas['SecretChange'] };
     response: Schemas['SecretUpdate'];
-  };
-  setSmtp: {
-    request: { params?: never; query?: never; body: Schemas['SmtpRequest'] };
-    response: Schemas['SmtpSettings'];
   };
   setSnapshotSchedule: {
     request: { params: { stack: string | number; volume: string | number }; query?: never; body: Schemas['SnapshotScheduleRequest'] };
@@ -1864,11 +1862,11 @@ export interface RouteTypes {
     response: undefined;
   };
   testNotificationChannel: {
-    request: { params: { channel: string | number }; query?: { team?: string }; body?: never };
+    request: { params: { name: string | number }; query?: { team?: string }; body?: never };
     response: undefined;
   };
   testSmtp: {
-    request: { params?: never; query?: never; body: Schemas['TestMailRequest'] };
+    request: { params?: never; query?: never; body: { to: string } };
     response: undefined;
   };
   undeploy: {
@@ -2006,12 +2004,11 @@ export const routes = {
   deleteDnsZone: { method: 'DELETE', path: '/v1/ingress/dns/{zone}' },
   deleteDrillSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/drills/schedule' },
   deleteFloatingRange: { method: 'DELETE', path: '/v1/ingress/floating-range' },
-  deleteHeartbeat: { method: 'DELETE', path: '/v1/notification-settings/heartbeat' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
-  deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{forward}' },
+  deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{name}' },
   deleteMachinePool: { method: 'DELETE', path: '/v1/machine-pools/{pool}' },
   deleteNetwork: { method: 'DELETE', path: '/v1/networks/{network}' },
-  deleteNotificationChannel: { method: 'DELETE', path: '/v1/notification-channels/{channel}' },
+  deleteNotificationChannel: { method: 'DELETE', path: '/v1/notification-channels/{name}' },
   deleteOidc: { method: 'DELETE', path: '/v1/oidc' },
   deleteOldCopy: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
@@ -2021,8 +2018,8 @@ export const routes = {
   deleteRoute: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
   deleteSecret: { method: 'DELETE', path: '/v1/stacks/{stack}/secrets/{secret}' },
   deleteSession: { method: 'DELETE', path: '/v1/sessions/current' },
+  deleteSetting: { method: 'DELETE', path: '/v1/settings/{setting}' },
   deleteSilence: { method: 'DELETE', path: '/v1/silences/{silence}' },
-  deleteSmtp: { method: 'DELETE', path: '/v1/notification-settings/smtp' },
   deleteSnapshot: { method: 'DELETE', path: '/v1/stacks/{stack}/volume-snapshots/{snapshot}' },
   deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/schedule' },
   deleteStack: { method: 'DELETE', path: '/v1/stacks/{stack}' },
@@ -2100,14 +2097,14 @@ export const routes = {
   getJoinScript: { method: 'GET', path: '/v1/join/scripts/{fingerprint}' },
   getJoinToken: { method: 'GET', path: '/v1/join/token' },
   getListeningPorts: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/listening-ports' },
-  getLogForward: { method: 'GET', path: '/v1/log-forwards/{forward}' },
+  getLogForward: { method: 'GET', path: '/v1/log-forwards/{name}' },
   getMe: { method: 'GET', path: '/v1/me' },
   getMesh: { method: 'GET', path: '/v1' },
   getMeshKey: { method: 'GET', path: '/v1/key' },
   getMetrics: { method: 'GET', path: '/metrics' },
   getMetricsTargets: { method: 'GET', path: '/v1/metrics/targets' },
   getNetwork: { method: 'GET', path: '/v1/networks/{network}' },
-  getNotificationSettings: { method: 'GET', path: '/v1/notification-settings' },
+  getNotificationChannel: { method: 'GET', path: '/v1/notification-channels/{name}' },
   getOidc: { method: 'GET', path: '/v1/oidc' },
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
@@ -2125,6 +2122,7 @@ export const routes = {
   getRun: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}' },
   getSecondFactor: { method: 'GET', path: '/v1/me/second-factor' },
   getSecret: { method: 'GET', path: '/v1/stacks/{stack}/secrets/{secret}' },
+  getSettings: { method: 'GET', path: '/v1/settings' },
   getSharedLimits: { method: 'GET', path: '/v1/shared-limits' },
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
   getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
@@ -2231,13 +2229,15 @@ export const routes = {
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
   putDrillSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/drills/schedule', hasBody: true },
-  putLogForward: { method: 'PUT', path: '/v1/log-forwards/{forward}', hasBody: true },
+  putHeartbeat: { method: 'PUT', path: '/v1/settings/heartbeat', hasBody: true },
+  putLogForward: { method: 'PUT', path: '/v1/log-forwards/{name}', hasBody: true },
   putMachinePool: { method: 'PUT', path: '/v1/machine-pools/{pool}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
-  putNotificationChannel: { method: 'PUT', path: '/v1/notification-channels/{channel}', hasBody: true },
+  putNotificationChannel: { method: 'PUT', path: '/v1/notification-channels/{name}', hasBody: true },
   putPrices: { method: 'PUT', path: '/v1/prices', hasBody: true },
   putQuota: { method: 'PUT', path: '/v1/teams/{team}/quota', hasBody: true },
   putReplication: { method: 'PUT', path: '/v1/repositories/{repository}/replication', hasBody: true },
+  putSmtp: { method: 'PUT', path: '/v1/settings/smtp', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
   putTemplateLibrary: { method: 'PUT', path: '/v1/template-libraries/{library}', hasBody: true },
@@ -2294,7 +2294,6 @@ export const routes = {
   setFloatingRange: { method: 'PUT', path: '/v1/ingress/floating-range', hasBody: true },
   setForkLimits: { method: 'POST', path: '/v1/stacks/{stack}/limits', hasBody: true, hasIdempotencyKey: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
-  setHeartbeat: { method: 'PUT', path: '/v1/notification-settings/heartbeat', hasBody: true },
   setImageBucket: { method: 'PUT', path: '/v1/image-bucket', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
   setNetworkEgress: { method: 'PUT', path: '/v1/networks/{network}/egress', hasBody: true },
@@ -2306,7 +2305,6 @@ export const routes = {
   setReleaseKey: { method: 'PUT', path: '/v1/release-key', hasBody: true },
   setRolloutTraffic: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/stacks/{stack}/secrets/{secret}', hasBody: true },
-  setSmtp: { method: 'PUT', path: '/v1/notification-settings/smtp', hasBody: true },
   setSnapshotSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/volumes/{volume}/schedule', hasBody: true },
   setStack: { method: 'PATCH', path: '/v1/stacks/{stack}', hasBody: true },
   setStackForge: { method: 'PUT', path: '/v1/stacks/{stack}/forge', hasBody: true },
@@ -2324,9 +2322,9 @@ export const routes = {
   stopRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
   takeAppAddress: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/floating-address', hasBody: true },
   takeIngressAddress: { method: 'PUT', path: '/v1/ingress/floating-address', hasBody: true },
-  testHeartbeat: { method: 'POST', path: '/v1/notification-settings/heartbeat/test' },
-  testNotificationChannel: { method: 'POST', path: '/v1/notification-channels/{channel}/test', hasIdempotencyKey: true },
-  testSmtp: { method: 'POST', path: '/v1/notification-settings/smtp/test', hasBody: true },
+  testHeartbeat: { method: 'POST', path: '/v1/settings/heartbeat/test' },
+  testNotificationChannel: { method: 'POST', path: '/v1/notification-channels/{name}/test' },
+  testSmtp: { method: 'POST', path: '/v1/settings/smtp/test', hasBody: true },
   undeploy: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}' },
   unlinkDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/unlink', hasBody: true },
   updateSignInPolicy: { method: 'PATCH', path: '/v1/sign-in-policy', hasBody: true },

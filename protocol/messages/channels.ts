@@ -1,14 +1,6 @@
 /** English templates for the messages of `agent/health/notifications/channels`. */
 export const channels = {
-  'channels.too-many-in-team': 'a team can have at most {max} notification channels; delete one first',
-  'channels.field-required': 'the format {format} needs {field}',
-  'channels.field-unused': 'the format {format} does not use {field}; remove it, or choose another format',
-  'channels.field-url': 'a URL',
-  'channels.field-secret': 'a token or secret',
-  'channels.field-recipients': 'recipients',
-  'channels.field-chat-id': 'a chat id',
-  'channels.field-topic-id': 'a topic id',
-  'channels.field-priority': 'a priority',
+  'channels.invalid-url': 'the URL must be a valid http:// or https:// URL',
   'channels.invalid-bot-token': 'a Telegram bot token has the form 123456:ABC-DEF; copy it from BotFather',
   'channels.ntfy-topic-required': 'an ntfy URL must end with the topic, as in https://ntfy.sh/TOPIC',
   'channels.failed': 'cannot deliver to notification channel {name}: {reason}',
@@ -18,17 +10,14 @@ export const channels = {
   'channels.refused': '{host} responded with {response}; check the URL, the token or secret, and the receiver',
   'channels.throttled': '{host} is limiting the rate of messages ({response}); try again in {wait}',
   'channels.team-mail-limit': 'team {team} has reached its limit of {max} e-mails per hour; try again in {wait}',
-  'channels.no-smtp': 'the mesh has no SMTP server; a mesh admin can set one with `shoal notify smtp set`',
-  'channels.smtp-set': 'SMTP server set to {host}',
-  'channels.smtp-deleted': 'SMTP server removed',
-  'channels.smtp-login-incomplete': 'an SMTP login needs both a user name and a password',
+  'channels.no-smtp': 'the mesh has no SMTP server; a mesh admin can set one with `shoal setting set smtp`',
   'channels.smtp-port-in-host': 'the SMTP host must be a name or an address; give the port separately',
   'channels.smtp-clear-text':
-    'without TLS, the password would be sent in clear text; use STARTTLS or TLS, or allow it with `shoal notify smtp set --allow-clear-text-login`',
+    'without TLS, the password would be sent in clear text; use STARTTLS or TLS, or allow it with `shoal setting set smtp --allow-clear-text-login`',
   'channels.smtp-unreachable':
     'the SMTP server {server} does not respond ({reason}); check its host, its port and the firewall. Port 465 needs the security setting tls',
   'channels.smtp-certificate':
-    'the certificate of the SMTP server {server} is not trusted ({reason}); use the name in its certificate, and give a private CA with `shoal notify smtp set --ca-file`',
+    'the certificate of the SMTP server {server} is not trusted ({reason}); use the name in its certificate, and give a private CA with `shoal setting set smtp --ca-file`',
   'channels.smtp-tls':
     'cannot start TLS with the SMTP server {server} ({reason}); check its security setting: usually starttls on port 587, and tls on port 465',
   'channels.smtp-login':
@@ -42,8 +31,5 @@ export const channels = {
   'channels.console-url-for-admins':
     "only a mesh admin can choose the console's URL in an e-mail; leave it out, or send the link yourself",
   'channels.invitation-not-sent': 'the invitation was not sent to {email}: {reason}',
-  'channels.heartbeat-set': 'heartbeat to {host} set',
-  'channels.heartbeat-deleted': 'heartbeat removed',
-  'channels.no-heartbeat': 'the mesh has no heartbeat; set one with `shoal notify heartbeat set`',
   'channels.heartbeat-failed': 'cannot send the heartbeat: {reason}',
 } as const;

@@ -50,7 +50,7 @@ import { mapping } from './mapping.ts';
 import { mesh } from './mesh.ts';
 import { metrics } from './metrics.ts';
 import { network } from './network.ts';
-import { notifications } from './notifications.ts';
+import { nouns } from './nouns.ts';
 import { offsite } from './offsite.ts';
 import { offsiteRestore } from './offsite-restore.ts';
 import { operationKinds } from './operation-kinds.ts';
@@ -69,6 +69,7 @@ import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
 import { releaseCommands } from './release-commands.ts';
 import { releases } from './releases.ts';
+import { resources } from './resources.ts';
 import { restic } from './restic.ts';
 import { roles } from './roles.ts';
 import { runtime } from './runtime.ts';
@@ -152,7 +153,7 @@ export const english = {
   ...mesh,
   ...metrics,
   ...network,
-  ...notifications,
+  ...nouns,
   ...offsite,
   ...offsiteRestore,
   ...operationKinds,
@@ -171,6 +172,7 @@ export const english = {
   ...registry,
   ...releaseCommands,
   ...releases,
+  ...resources,
   ...restic,
   ...roles,
   ...runtime,

@@ -1,8 +1,6 @@
 /** English templates for the messages of `agent/inspection/logs`. */
 export const logs = {
   // Timeline events
-  'logs.forward-set': 'Log forward {name} was saved',
-  'logs.forward-deleted': 'Log forward {name} was deleted',
   // Reading logs
   'logs.app-not-found': 'App "{app}" does not exist.',
   'logs.container-gone': 'The container is no longer on this host.',
@@ -33,16 +31,8 @@ export const logs = {
   'logs.follow-with-previous': 'The logs of removed containers cannot be followed. Use either `follow` or `previous`.',
   'logs.field-not-with-previous': 'cannot be combined with previous',
   // Managing log forwards
-  'logs.forward-not-found': 'Log forward "{name}" does not exist.',
-  'logs.too-many-forwards': 'The mesh already has {max} log forwards, which is the limit. Delete one first.',
-  'logs.url-required': 'A new log forward requires the URL of its collector.',
-  'logs.url-invalid': '"{url}" is not a valid URL.',
-  'logs.scope-needs-stack': 'To forward the logs of one app, specify its stack too.',
-  'logs.header-incomplete': 'A header requires a name and a value. Set both or remove both.',
-  'logs.header-with-syslog': 'Syslog does not support headers. Remove the header or use an HTTP URL.',
+  'logs.url-invalid': 'The URL of the collector must include a valid host.',
   'logs.field-required': 'is required',
-  'logs.field-no-host': 'must include a valid host',
-  'logs.field-http-only': 'requires an http or https URL',
   // The last error of a log forward
   'logs.collector-unavailable': 'Cannot send logs to {host}: {reason}',
   'logs.collector-timeout': 'the collector did not respond in time',

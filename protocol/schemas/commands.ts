@@ -22,12 +22,12 @@ import { meshKeyCommands } from './foundation/mesh-key.ts';
 import { operationCommands } from './foundation/operation-step.ts';
 import { secondFactorCommands } from './foundation/second-factor.ts';
 import { userCommands } from './foundation/user.ts';
-import { notificationCommands } from './health/notification.ts';
-import { notificationSettingsCommands } from './health/notification-settings.ts';
+import { notificationChannels } from './health/notification.ts';
+import { heartbeat, smtp } from './health/notification-settings.ts';
 import { silenceCommands } from './health/silence.ts';
 import { imageCommands } from './images/image-requests.ts';
 import { registryStorageCommands } from './images/registry-storage.ts';
-import { logForwardCommands } from './inspection/log-forward.ts';
+import { logForwards } from './inspection/log-forward.ts';
 import { sshCommands } from './inspection/ssh.ts';
 import { autoscaleCommands } from './stacks/autoscale.ts';
 import { buildCommands } from './stacks/build.ts';
@@ -79,12 +79,9 @@ export const Command = Type.Union([
   ...operationCommands,
   ...secondFactorCommands,
   ...userCommands,
-  ...notificationCommands,
-  ...notificationSettingsCommands,
   ...silenceCommands,
   ...imageCommands,
   ...registryStorageCommands,
-  ...logForwardCommands,
   ...sshCommands,
   ...autoscaleCommands,
   ...buildCommands,
@@ -111,6 +108,10 @@ export const Command = Type.Union([
   ...runCommands,
   ...secretCommands,
   ...stackRecordCommands,
+  ...notificationChannels.commands,
+  ...smtp.commands,
+  ...heartbeat.commands,
+  ...logForwards.commands,
 ]);
 export type Command = Type.Static<typeof Command>;
 export type CommandKind = Command['kind'];

@@ -115,7 +115,7 @@ async function addSettings({ mesh, call }: Demo): Promise<void> {
       body: { labels: { disk: number < 4 ? 'nvme' : 'ssd' }, pricePerHour: 0.021 },
     });
   await call('putNotificationChannel', {
-    params: { channel: 'ops' },
+    params: { name: 'ops' },
     body: { format: 'slack', url: 'https://chat.example.com/hooks/ops' },
   });
   const keys = { accessKeyId: 'demo', secretAccessKey: 'demo', passphrase: PASSWORD, isPassphraseStored: true };

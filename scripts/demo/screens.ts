@@ -82,7 +82,7 @@ export async function screensOf(url: string, token: string): Promise<Record<stri
     'dialog-policies': 'apps/shop/web?tab=configuration@Edit policies|编辑策略',
     'dialog-labels': 'apps?selector=tier%3Dweb@Filter by label|按标签筛选',
     'dialog-host': 'hosts@Add host|添加主机',
-    'dialog-channel': 'settings?tab=notifications@Add channel|添加渠道',
+    'dialog-channel': 'settings?tab=notifications@Add notification channel|添加通知渠道',
     'deploy-form-options': 'deploy@Placement|放置@Container options|容器选项',
   };
 }

@@ -9,6 +9,7 @@ interface Schema {
   readonly type?: string;
   readonly enum?: readonly unknown[];
   readonly anyOf?: readonly Schema[];
+  readonly allOf?: readonly Schema[];
   readonly items?: Schema;
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly required?: readonly string[];
@@ -78,8 +79,12 @@ async function findSchemaExports(folder: string): Promise<ReadonlyMap<string, Sc
   for (const file of files) {
     const exports: Readonly<Record<string, unknown>> = await import(pathToFileURL(join(folder, file)).href);
     for (const [name, value] of Object.entries(exports)) {
-      if (typeof value !== 'object' || value === null || !('$id' in value) || typeof value.$id !== 'string') continue;
-      if (!byId.has(value.$id)) byId.set(value.$id, { file, name });
+      // A resource has its schemas as members.
+      const { item, change } = Object(value);
+      for (const [member, schema] of Object.entries({ '': value, '.item': item, '.change': change })) {
+        const id: unknown = Object(schema).$id;
+        if (typeof id === 'string' && !byId.has(id)) byId.set(id, { file, name: name + member });
+      }
     }
   }
   return byId;
@@ -148,6 +153,7 @@ function typeOf(schema: Schema): string {
   if (schema.$ref !== undefined) return `Schemas['${idOf(schema.$ref)}']`;
   if (schema.enum !== undefined) return union(schema.enum.map((value) => JSON.stringify(value).replaceAll('"', "'")));
   if (schema.anyOf !== undefined) return union(schema.anyOf.map(typeOf));
+  if (schema.allOf !== undefined) return schema.allOf.map(typeOf).join(' & ');
   if (schema.type === 'array') return `Array<${typeOf(schema.items ?? {})}>`;
   if (schema.type !== 'object') return schema.type === 'integer' ? 'number' : (schema.type ?? 'unknown');
   if (schema.properties === undefined) return 'Record<string, unknown>';

@@ -34,15 +34,16 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'foundation/hosts': `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
     uplink-candidates token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
     core/outside-pause core/path-between core/trusted-network core/join-labels core/worker-rules routes/token-command`,
-  'foundation/http':
-    'auth command event-stream list-changes pages permission resolve-time route-context schemas typed upload',
+  'foundation/http': `auth command define-routes event-stream list-changes pages permission resolve-time route-context schemas typed upload
+    validation-error`,
+  'foundation/resources': 'core/items secrets serve-resource',
   'images/registry': `engine-pushes images receive-image registry-backend core/image-access core/images core/quotas
     core/repository-contents core/sizes`,
   'traffic/ingress': `proxy core/awaited-ports core/bypasses core/proxy-state core/route-decisions core/route-table
     core/route-validation core/inherited-policies core/traffic nginx-responses floating/core/range`,
   'foundation/keys': 'key-ring',
   'fleet/releases': 'core/step-names',
-  'inspection/logs': 'log-reader routes/logs',
+  'inspection/logs': 'core/log-forwards log-reader routes/logs',
   'foundation/mesh': `byte-streams calls define-call frame-stream identity mesh-disk mesh-service store transport codec/body codec/join
     codec/json codec/shape core/host-in-address core/membership/isolation core/membership/liveness
     core/records/capacity core/records/catalog core/records/check-record core/records/clock-skew
@@ -97,7 +98,8 @@ export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   'inspection/metrics': 'http-scraper proc/usage-meter',
   'traffic/network': 'host-routes socket-dataplane core/address-range service/control-protocol',
   'health/notifications': 'post-webhook send-mail',
-  'foundation/operations': 'resource-of-operation',
+  'foundation/operations': 'command-routes resource-of-operation',
+  'foundation/resources': 'routes',
   'data/previews': 'deps forges/http-forges',
   'fleet/reboots': 'system-maintainer',
   'fleet/releases': 'disk-installation',

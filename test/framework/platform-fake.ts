@@ -84,14 +84,13 @@ const emptyStackDeploy = (stack: string, isRollback: boolean): CommandOf<'stack.
 /** An in-memory platform. The real decision functions run on an in-memory catalog, and tests supply the hosts and containers. */
 export class FakePlatform implements Platform {
   silences: Platform['silences'] = { list: () => [] };
-  notifications: Platform['notifications'] = { list: () => [], encrypt: () => 'sealed', test: async () => {} };
-  alerts: Platform['alerts'] = () => [];
-  notificationSettings: Platform['notificationSettings'] = {
-    get: () => ({}),
-    encrypt: () => 'sealed',
+  notifications: Platform['notifications'] = {
+    deliveryOf: () => ({ queued: 0 }),
+    test: async () => {},
     testMail: async () => {},
     testHeartbeat: async () => {},
   };
+  alerts: Platform['alerts'] = () => [];
   mailInvitation: Platform['mailInvitation'] = async () => undefined;
   readonly sshKeysManagedBy = () => [];
   readonly sshHostKey = {
@@ -105,6 +104,16 @@ export class FakePlatform implements Platform {
   readonly agentVersion = '0.0.0-test';
   readonly world: World = worldWithCredentials();
   readonly access = new AccessControl(this.world);
+  readonly resources: Platform['resources'] = {
+    view: this.world,
+    cipher: new SecretCipher(new Uint8Array(32)),
+    clock: systemClock,
+    revisionOf: (key) => this.#revisionOf(key),
+    dryRun: (command) => {
+      const verdict = this.world.ask(command);
+      if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail, { fieldErrors: verdict.fieldErrors });
+    },
+  };
   readonly images = new FakeImages(this.world);
   readonly imageBucket = fakeImageBucket();
   readonly replications = fakeReplications(this.world);
@@ -340,7 +349,8 @@ export class FakePlatform implements Platform {
     }),
   };
   floatingAddresses: Platform['floatingAddresses'] = async () => ({ items: [] });
-  forwards = {} as Platform['forwards'];
+  withForwardProgress: Platform['withForwardProgress'] = async (forwards) =>
+    forwards.map((each) => ({ ...each, hosts: [], missing: [] }));
   stackDefaults = () => readStackDefaults(this.world);
   accessLog: Platform['accessLog'] = async function* () {};
   searchLogs: Platform['searchLogs'] = (...args) => this.logs(...args);

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { SmtpSettings } from '../../protocol/schemas/health/notification-settings.ts';
+import type { SendMail } from '../../agent/health/notifications/send-mail.ts';
 
 const LOGIN = { username: 'shoal', password: 'correct "horse" $täple' };
 
@@ -19,7 +19,7 @@ export interface ReceivedMail {
 
 interface Options {
   /** Default: starttls. */
-  readonly security?: SmtpSettings['security'];
+  readonly security?: Parameters<SendMail>[0];
   /** Default: true. */
   readonly hasLogin?: boolean;
   /** A process in whose network namespace the server listens, at `ip`. Default: loopback. */
@@ -47,7 +47,7 @@ export class SmtpServer implements AsyncDisposable {
     return server;
   }
 
-  /** The body of `setSmtp` for this server. */
+  /** The body of `putSmtp` for this server. */
   get settings(): SmtpSettings & { readonly caPem: string; readonly password?: string } {
     const { ip: host, security, hasLogin } = this.#options;
     const caPem = readFileSync(join(this.#folder, 'server.pem'), 'utf8');

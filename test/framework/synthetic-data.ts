@@ -35,24 +35,24 @@ function forwardsOf(mesh: SyntheticMesh): readonly LogForward[] {
     waitingBytes: 0,
     detail: '',
   }));
-  const changed = { updatedAt: new Date(Date.now() - 7_200_000).toISOString(), updatedBy: 'admin', verify: true };
+  const updatedAt = new Date(Date.now() - 7_200_000).toISOString();
+  const changed = { createdAt: updatedAt, updatedAt, updatedBy: 'admin', isVerified: true };
   return [
     {
       name: 'shop',
       url: 'https://logs.example.com/ingest',
-      scope: { stack: 'shop' },
+      stack: 'shop',
       ...changed,
       headerName: 'Authorization',
-      hasSecret: true,
+      secrets: ['headerValue'],
       hosts,
       missing: [],
     },
     {
       name: 'siem',
       url: 'syslog+tls://siem.example.com:6514',
-      scope: {},
       ...changed,
-      hasSecret: false,
+      secrets: [],
       hosts: hosts.map((host, index) =>
         index === 1
           ? { ...host, state: 'behind', waitingBytes: 3 * MiB, detail: 'connect ECONNREFUSED 10.0.4.9:6514' }
@@ -99,7 +99,8 @@ export function addSampleData(mesh: SyntheticMesh): void {
     ],
   });
   mesh.world.do({ kind: 'stack.put', stack: 'pay' });
-  mesh.forwards = { list: async () => forwardsOf(mesh), names: () => ['shop', 'siem'], encrypt: () => 'sealed' };
+  for (const { name, url } of forwardsOf(mesh)) mesh.world.do({ kind: 'log-forward.put', name, url });
+  mesh.withForwardProgress = async () => forwardsOf(mesh);
   mesh.world.do({ kind: 'namespace.put', namespace: 'shop', quotaBytes: 20 * GiB });
   mesh.world.do({ kind: 'upstream.put', host: 'registry.example.com', username: 'ci', sealedPassword: 'c2VhbGVk' });
   mesh.world.do({ kind: 'images.set', originBytesPerS: 40 * MiB });

@@ -6,6 +6,7 @@ import { stackRecords } from '../../agent/workloads/apps/records.ts';
 import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import type { MemoryMesh } from '../framework/memory-mesh.ts';
 import { newerBuild } from '../framework/newer-build.ts';
+import { webhookChannel } from '../framework/put-command.ts';
 import {
   begin,
   deployed,
@@ -116,9 +117,7 @@ describe.each(['older', 'newer'])('a simulated mesh of both builds, with a stewa
     scenario('notifications', async (mesh, roles) => {
       const bodies: { readonly incidents: readonly { readonly kind: string }[] }[] = [];
       mesh.postWebhook = async (_url, body) => void bodies.push(JSON.parse(body));
-      const encryptedUrl = mesh.host(roles.other).platform.notifications.encrypt('ops', 'https://hooks.test');
-      const channel = { channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl } as const;
-      await mesh.run(roles.other, { kind: 'notification.put', ...channel });
+      await mesh.run(roles.other, webhookChannel(mesh.host(roles.other).platform));
       const lost = () => bodies.flatMap(({ incidents }) => incidents).filter(({ kind }) => kind === 'host.lost').length;
       await mesh.stopAgent(roles.other);
       await mesh.until('the first message', () => lost() === 1, 120_000);

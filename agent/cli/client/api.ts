@@ -65,6 +65,11 @@ export class Api {
     return (await this.send(name, ...args)).body;
   }
 
+  /** Works like `call`, for helpers whose own signatures check the types. */
+  async callUntyped(name: RouteName, request: Request): Promise<unknown> {
+    return (await this.#json(name, request)).body;
+  }
+
   /** Sends a request and returns the response body with its status, ETag and operation id. */
   send<N extends CallRoute>(name: N, ...[request]: Args<N>): Promise<ApiResult<ApiResponse<N>>> {
     return this.#json(name, request);

@@ -15,10 +15,11 @@ import { loginCommands } from './foundation/login.ts';
 import { meshCommands } from './foundation/mesh.ts';
 import { oidcCommands } from './foundation/oidc.ts';
 import { operationCommands } from './foundation/operation.ts';
+import { resourceCommands } from './foundation/resources.ts';
 import { tokenCommands } from './foundation/token.ts';
 import { userCommands } from './foundation/user.ts';
+import { notifyCommands } from './health/alerts.ts';
 import { doctorCommands } from './health/doctor.ts';
-import { notifyCommands } from './health/notify.ts';
 import { statusCommands } from './health/status.ts';
 import { imageCommands } from './images/image.ts';
 import { namespaceCommands } from './images/namespace.ts';
@@ -26,7 +27,6 @@ import { upstreamCommands } from './images/upstream.ts';
 import { cpCommands } from './inspection/cp.ts';
 import { execCommands } from './inspection/exec.ts';
 import { jobCommands } from './inspection/job.ts';
-import { logForwardCommands } from './inspection/log-forward.ts';
 import { logsCommands } from './inspection/logs.ts';
 import { portForwardCommands } from './inspection/port-forward.ts';
 import { runCommands } from './inspection/run.ts';
@@ -68,7 +68,6 @@ export const commandModules: readonly CommandModule[] = [
   ingressCommands,
   containerCommands,
   logsCommands,
-  logForwardCommands,
   notifyCommands,
   cpCommands,
   execCommands,
@@ -109,4 +108,5 @@ export const commandModules: readonly CommandModule[] = [
   doctorCommands,
   completionCommands,
   shoalVersionCommands,
+  resourceCommands,
 ];

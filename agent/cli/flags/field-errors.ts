@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 import { settingAt, settingErrors } from '../../../protocol/build-settings.ts';
 import { closestName } from '../../../protocol/closest-name.ts';
 import { optionNames } from '../../../protocol/container-options.ts';
@@ -113,6 +113,7 @@ function describeFieldError(field: NonNullable<Problem['errors']>[number], comma
   }
   const key = code === 'http.field-unknown' && closestName(pointer.replace(/^\/spec\//, ''), SPEC_FILE_KEYS);
   if (key) return `${pointer} ${formatMessage({ code: 'http.field-misspelled', params: { key } })}`;
+  if (pointer === '/name' && flag === undefined) return `the name ${detail}`;
   if (flag === undefined) return `${pointer || 'the request'} ${detail}`;
   if (!RANGE_ERROR_CODES.includes(code) || typeof params.limit !== 'number') return `${flag} ${detail}`;
   return `${flag} ${formatMessage({ code, params: { limit: writeLimit(pointer, params.limit) } })}`;
@@ -125,10 +126,20 @@ function writeLimit(pointer: string, limit: number): string {
   return pointer.endsWith('Milli') ? writeCores(limit) : String(limit);
 }
 
+const declaredFields = new WeakMap<Option, string>();
+
+/** Says that a flag is the only way to set a field, so errors name the flag even if it is missing. */
+export function setsField(flag: Option, field: string): Option {
+  declaredFields.set(flag, field);
+  return flag;
+}
+
 const isGiven = (command: Command, name: string): boolean => command.getOptionValueSource(name) === 'cli';
 
 /** Finds the flag that set a field. `/spec/health/intervalMs` may come from `--health-interval` or `--health`. */
 function flagFor(pointer: string, command: Command): string | undefined {
+  const declared = command.options.find((flag) => declaredFields.get(flag) === (pointerKeys(pointer)[0] ?? ''));
+  if (declared !== undefined) return declared.long;
   const [outer = '', inner = ''] = pointerKeys(pointer.replace(/^\/(spec|rollout|retention)(?=\/)/, '')).map((key) =>
     key.replace(/(BytesPerS|Bytes|Milli|Ms)$/, ''),
   );

@@ -17,7 +17,6 @@ import { RestoreController, type RestoreControllerDeps } from './restore-control
 import { backupRoutes } from './routes.ts';
 
 const finishCommand = defineCommand('restore.finish', {
-  action: 'restore.finish',
   resource: meshResource,
   stewardKey: () => restoreRecord.key(),
   references: () => [],

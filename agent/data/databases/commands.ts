@@ -33,25 +33,21 @@ const eventOf =
 export const databaseCommands = [
   defineCommand('database.create', {
     ...onDatabase,
-    action: 'database.create',
     decide: createDatabase,
     event: eventOf('database.created', 'databases.event-create'),
   }),
   defineCommand('database.delete', {
     ...onDatabase,
-    action: 'database.delete',
     decide: deleteDatabase,
     event: eventOf('database.deleting', 'databases.event-delete'),
   }),
   defineCommand('database.import', {
     ...onDatabase,
-    action: 'database.import',
     decide: replaceData,
     event: eventOf('database.import', 'databases.event-import'),
   }),
   defineCommand('database.upgrade', {
     ...onDatabase,
-    action: 'database.upgrade',
     decide: replaceData,
     event: eventOf('database.upgrade', 'databases.event-upgrade'),
   }),

@@ -12,55 +12,37 @@ import { Name, OperationIdSchema } from '../../../protocol/schemas/foundation/co
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { actorOf, idempotencyKeyOf } from '../../foundation/http/command.ts';
-import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
-import type { Routes } from '../../foundation/http/route-context.ts';
-import { flag, pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../foundation/http/define-routes.ts';
+import { inReadableStacks } from '../../foundation/http/permission.ts';
+import { flag } from '../../foundation/http/schemas.ts';
 import { UPLOAD_TYPE, untilClosed, uploadOf } from '../../foundation/http/upload.ts';
 import { runOperation } from '../../foundation/operations/run-operation.ts';
 import type { DatabasesPlatform } from './api.ts';
 
-const tags = ['databases'];
 const path = '/v1/stacks/:stack/databases/:database';
 const params = Type.Object({ stack: Name, database: DatabaseName });
-const started = responses({ 202: ref(Operation) });
 
-export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, streams }) => {
-  app.get(
-    '/v1/databases',
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        operationId: 'listDatabases',
-        tags,
-        querystring: query({ ...pageQuery, stack: Type.Optional(Name) }),
-        response: responses({ 200: pageOf(Database) }),
-      },
-    },
-    (request) =>
-      pageOfItems(
-        inReadableStacks(request, platform.databases.list(request.query.stack)),
-        ({ stack, name }) => `${stack}/${name}`,
-        request.query,
-      ),
-  );
+export const databaseRoutes = defineRoutes<DatabasesPlatform>('databases', (api, { platform, streams }) => {
+  api.list('/v1/databases', {
+    id: 'listDatabases',
+    needs: ['read', 'stack'],
+    query: { stack: Type.Optional(Name) },
+    item: Database,
+    handle: (request) => inReadableStacks(request, platform.databases.list(request.query.stack)),
+    keyOf: ({ stack, name }) => `${stack}/${name}`,
+  });
 
-  app.post(
-    '/v1/stacks/:stack/databases',
-    {
-      config: requires('database.create', 'stack'),
-      schema: {
-        operationId: 'createDatabase',
-        description:
-          'Creates an app with a volume, a health check and a generated password, and returns its deploy. ' +
-          'A removed database starts again with its data and its password.',
-        tags,
-        params: Type.Object({ stack: Name }),
-        body: ref(DatabaseRequest),
-        response: started,
-      },
-    },
-    async (request, reply) => {
+  api.post('/v1/stacks/:stack/databases', {
+    id: 'createDatabase',
+    needs: ['database.create', 'stack'],
+    description:
+      'Creates an app with a volume, a health check and a generated password, and returns its deploy. ' +
+      'A removed database starts again with its data and its password.',
+    params: Type.Object({ stack: Name }),
+    body: DatabaseRequest,
+    example: { name: 'db', engine: 'postgres', version: '18' },
+    returns: { 202: Operation },
+    async handle(request, reply) {
       const idempotencyKey = idempotencyKeyOf(request);
       const context = {
         actor: actorOf(request),
@@ -73,78 +55,57 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
         .header('location', `/v1/operations/${operationId}`)
         .send(platform.operation(operationId) ?? (body as Operation));
     },
-  );
+  });
 
-  app.get(
-    path,
-    {
-      config: requires('read', 'stack'),
-      schema: { operationId: 'getDatabase', tags, params, response: responses({ 200: ref(Database) }) },
-    },
-    ({ params: { stack, database } }) => {
+  api.get(path, {
+    id: 'getDatabase',
+    needs: ['read', 'stack'],
+    params,
+    returns: Database,
+    handle({ params: { stack, database } }) {
       const found = platform.databases.get(stack, database);
       if (found !== undefined) return found;
       throw new ShoalError('not-found', msg('databases.not-found', { database: `${stack}/${database}` }));
     },
-  );
+  });
 
-  app.delete(
-    path,
-    {
-      config: requires('database.delete', 'stack'),
-      schema: {
-        operationId: 'deleteDatabase',
-        description: 'Removes the app of a database. Its volumes and its password stay, unless `volumes` is set.',
-        tags,
-        params,
-        querystring: query({ volumes: flag('Also deletes all of its data, and its password.') }),
-        response: started,
-      },
-    },
-    (request, reply) =>
+  api.delete(path, {
+    id: 'deleteDatabase',
+    needs: ['database.delete', 'stack'],
+    description: 'Removes the app of a database. Its volumes and its password stay, unless `volumes` is set.',
+    params,
+    query: { volumes: flag('Also deletes all of its data, and its password.') },
+    returns: { 202: Operation },
+    handle: (request, reply) =>
       runOperation(platform, request, reply, {
         kind: 'database.delete',
         ...request.params,
         volumes: request.query.volumes === 'true',
       }),
-  );
+  });
 
-  app.get(
-    `${path}/connection`,
-    {
-      config: requires('shell.open', 'stack'),
-      schema: {
-        operationId: 'getDatabaseConnection',
-        summary: "Get a database's password and connection string",
-        tags,
-        params,
-        response: responses({ 200: ref(DatabaseConnection) }),
-      },
-    },
-    ({ params: { stack, database }, signal }, reply) => {
+  api.get(`${path}/connection`, {
+    id: 'getDatabaseConnection',
+    needs: ['shell.open', 'stack'],
+    summary: "Get a database's password and connection string",
+    params,
+    returns: DatabaseConnection,
+    handle({ params: { stack, database }, signal }, reply) {
       reply.header('cache-control', 'no-store');
       return platform.databases.connection(stack, database, signal);
     },
-  );
+  });
 
-  app.get(
-    `${path}/dump`,
-    {
-      config: requires('shell.open', 'stack'),
-      schema: {
-        operationId: 'dumpDatabase',
-        summary: 'Dump a database',
-        description:
-          "Streams all data of the server in the engine's own format, compressed with gzip. " +
-          'A dump that breaks off has no gzip trailer, so `gzip -t` and an import refuse it.',
-        tags,
-        params,
-        response: responses({
-          200: { description: 'The dump', content: { [UPLOAD_TYPE]: { schema: Type.String() } } },
-        }),
-      },
-    },
-    async (request, reply) => {
+  api.get(`${path}/dump`, {
+    id: 'dumpDatabase',
+    needs: ['shell.open', 'stack'],
+    summary: 'Dump a database',
+    description:
+      "Streams all data of the server in the engine's own format, compressed with gzip. " +
+      'A dump that breaks off has no gzip trailer, so `gzip -t` and an import refuse it.',
+    params,
+    returns: { description: 'The dump', content: { [UPLOAD_TYPE]: { schema: Type.String() } } },
+    async handle(request, reply) {
       const { stack, database } = request.params;
       const dump = await platform.databases.dump(stack, database, {
         actor: actorOf(request),
@@ -152,42 +113,31 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
       });
       return streams.sendText(reply, UPLOAD_TYPE, () => dump);
     },
-  );
+  });
 
-  app.post(
-    `${path}/imports`,
-    {
-      config: requires('database.import', 'stack'),
-      schema: {
-        operationId: 'importDatabase',
-        summary: 'Start an import',
-        description:
-          'Starts an empty server on a new volume. When the phase is `waiting`, send the dump with `uploadDatabaseDump`. ' +
-          'The database switches to the new volume only if the whole dump has loaded, and keeps the old one.',
-        tags,
-        params,
-        body: ref(NoRequest),
-        response: started,
-      },
-    },
-    (request, reply) => runOperation(platform, request, reply, { kind: 'database.import', ...request.params }),
-  );
+  api.post(`${path}/imports`, {
+    id: 'importDatabase',
+    needs: ['database.import', 'stack'],
+    summary: 'Start an import',
+    description:
+      'Starts an empty server on a new volume. When the phase is `waiting`, send the dump with `uploadDatabaseDump`. ' +
+      'The database switches to the new volume only if the whole dump has loaded, and keeps the old one.',
+    params,
+    body: NoRequest,
+    returns: { 202: Operation },
+    handle: (request, reply) => runOperation(platform, request, reply, { kind: 'database.import', ...request.params }),
+  });
 
-  app.post(
-    `${path}/imports/:operation`,
-    {
-      config: { ...requires('database.import', 'stack'), isNoCommand: true, isUpload: true },
-      schema: {
-        operationId: 'uploadDatabaseDump',
-        summary: 'Send the dump of an import',
-        description:
-          'Takes a dump that is compressed with gzip, as `application/gzip`. The operation continues after the response.',
-        tags,
-        params: Type.Object({ ...params.properties, operation: OperationIdSchema }),
-        response: started,
-      },
-    },
-    async (request, reply) => {
+  api.post(`${path}/imports/:operation`, {
+    id: 'uploadDatabaseDump',
+    needs: ['database.import', 'stack'],
+    config: { isNoCommand: true, isUpload: true },
+    summary: 'Send the dump of an import',
+    description:
+      'Takes a dump that is compressed with gzip, as `application/gzip`. The operation continues after the response.',
+    params: Type.Object({ ...params.properties, operation: OperationIdSchema }),
+    returns: { 202: Operation },
+    async handle(request, reply) {
       const { stack, database, operation: id } = request.params;
       const context = { actor: actorOf(request), signal: untilClosed(reply) };
       await platform.databases.upload(stack, database, id, uploadOf(request, reply), context);
@@ -195,25 +145,20 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
       if (operation === undefined) throw new ShoalError('not-found', msg('operations.not-found', { id }));
       return reply.code(202).header('location', `/v1/operations/${id}`).send(operation);
     },
-  );
+  });
 
-  app.post(
-    `${path}/upgrade`,
-    {
-      config: requires('database.upgrade', 'stack'),
-      schema: {
-        operationId: 'upgradeDatabase',
-        summary: 'Move a database to a new major version',
-        description:
-          'Copies the data into a new volume by dump and import, and keeps the old one. Clients cannot connect meanwhile, ' +
-          'so no write is lost. After a failure, the old version serves again.',
-        tags,
-        params,
-        body: ref(DatabaseUpgradeRequest),
-        response: started,
-      },
-    },
-    async (request, reply) => {
+  api.post(`${path}/upgrade`, {
+    id: 'upgradeDatabase',
+    needs: ['database.upgrade', 'stack'],
+    summary: 'Move a database to a new major version',
+    description:
+      'Copies the data into a new volume by dump and import, and keeps the old one. Clients cannot connect meanwhile, ' +
+      'so no write is lost. After a failure, the old version serves again.',
+    params,
+    body: DatabaseUpgradeRequest,
+    example: { version: '18' },
+    returns: { 202: Operation },
+    async handle(request, reply) {
       const { stack, database } = request.params;
       const context = { actor: actorOf(request), signal: request.signal };
       return runOperation(
@@ -223,5 +168,5 @@ export const databaseRoutes: Routes<DatabasesPlatform> = (app, { platform, strea
         await platform.databases.upgradeCommand(stack, database, request.body, context),
       );
     },
-  );
-};
+  });
+});

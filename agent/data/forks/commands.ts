@@ -7,7 +7,6 @@ import { setLimits, startFork } from './core/forks.ts';
 export const forkCommands = [
   defineCommand('stack.fork', {
     // The permission is on the source, because that is whose data is read. The fork belongs to the same team.
-    action: 'stack.fork',
     resource: ({ origin }) => ({ type: 'stack', stack: origin.source }),
     stewardKey: ({ stack }) => stackRecords.key(stack),
     references: ({ stack, origin }) => [
@@ -23,7 +22,6 @@ export const forkCommands = [
     }),
   }),
   defineCommand('fork.set-limits', {
-    action: 'fork.set-limits',
     resource: ({ stack }) => ({ type: 'stack', stack }),
     stewardKey: ({ stack }) => stackRecords.key(stack),
     references: ({ stack }) => [stackRecords.key(stack)],

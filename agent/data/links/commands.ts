@@ -27,7 +27,6 @@ const onLink = {
 export const linkCommands = [
   defineCommand('database.link', {
     ...onLink,
-    action: 'database.link',
     decide: link,
     event: (command) => ({
       kind: 'database.linked',
@@ -37,7 +36,6 @@ export const linkCommands = [
   }),
   defineCommand('database.unlink', {
     ...onLink,
-    action: 'database.unlink',
     decide: unlink,
     event: (command) => ({
       kind: 'database.unlinked',

@@ -7,52 +7,38 @@ import { DatabaseLink, LinkRequest, LinkResult, UnlinkRequest } from '../../../p
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { type Authenticator, bearerToken } from '../../foundation/http/auth.ts';
 import { actorOf } from '../../foundation/http/command.ts';
-import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
-import type { Routes } from '../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../foundation/http/define-routes.ts';
+import { inReadableStacks } from '../../foundation/http/permission.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
 import type { LinksApi } from './api.ts';
 
-const tags = ['databases'];
 const path = '/v1/stacks/:stack/databases/:database';
 const params = Type.Object({ stack: Name, database: DatabaseName });
-const response = responses({ 200: ref(LinkResult) });
 
 /** Registers the routes for the links of databases. A change takes no idempotency key, because repeating it does nothing. */
-export const linkRoutes: Routes<LinksApi & Authenticator> = (app, { platform }) => {
-  app.get(
-    '/v1/database-links',
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        operationId: 'listDatabaseLinks',
-        description: '`stack` is the stack that uses the databases.',
-        tags,
-        querystring: query({ ...pageQuery, stack: Type.Optional(Name) }),
-        response: responses({ 200: pageOf(DatabaseLink) }),
-      },
-    },
-    (request) =>
-      pageOfItems(inReadableStacks(request, platform.links.list(request.query.stack)), linkRecords.key, request.query),
-  );
+export const linkRoutes = defineRoutes<LinksApi & Authenticator>('databases', (api, { platform }) => {
+  api.list('/v1/database-links', {
+    id: 'listDatabaseLinks',
+    needs: ['read', 'stack'],
+    description: '`stack` is the stack that uses the databases.',
+    query: { stack: Type.Optional(Name) },
+    item: DatabaseLink,
+    handle: (request) => inReadableStacks(request, platform.links.list(request.query.stack)),
+    keyOf: linkRecords.key,
+  });
 
-  app.post(
-    `${path}/link`,
-    {
-      config: { ...requires('database.link', 'stack'), isNoCommand: true },
-      schema: {
-        operationId: 'linkDatabase',
-        description:
-          'Gives an app or a stack of the same team the connection string in a variable, and network access to the database.',
-        tags,
-        params,
-        body: ref(LinkRequest),
-        response,
-      },
-    },
-    async (request) => {
+  api.post(`${path}/link`, {
+    id: 'linkDatabase',
+    needs: ['database.link', 'stack'],
+    config: { isNoCommand: true },
+    description:
+      'Gives an app or a stack of the same team the connection string in a variable, and network access to the database.',
+    params,
+    body: LinkRequest,
+    example: { stack: 'shop', env: 'DATABASE_URL' },
+    returns: LinkResult,
+    async handle(request) {
       const database = { stack: request.params.stack, name: request.params.database };
       const { wait, ...link } = request.body;
       const linkNow = () =>
@@ -69,22 +55,18 @@ export const linkRoutes: Routes<LinksApi & Authenticator> = (app, { platform }) 
         throw error;
       }
     },
-  );
+  });
 
-  app.post(
-    `${path}/unlink`,
-    {
-      config: { ...requires('database.unlink', 'stack'), isNoCommand: true },
-      schema: {
-        operationId: 'unlinkDatabase',
-        description: 'Removes a link. The database keeps its data and its password.',
-        tags,
-        params,
-        body: ref(UnlinkRequest),
-        response,
-      },
-    },
-    (request) => {
+  api.post(`${path}/unlink`, {
+    id: 'unlinkDatabase',
+    needs: ['database.unlink', 'stack'],
+    config: { isNoCommand: true },
+    description: 'Removes a link. The database keeps its data and its password.',
+    params,
+    body: UnlinkRequest,
+    example: { stack: 'shop' },
+    returns: LinkResult,
+    handle(request) {
       const context = { actor: actorOf(request), signal: deadlineAfter(limits.apiCommandMs) };
       return platform.links.unlink(
         { stack: request.params.stack, name: request.params.database },
@@ -92,5 +74,5 @@ export const linkRoutes: Routes<LinksApi & Authenticator> = (app, { platform }) 
         context,
       );
     },
-  );
-};
+  });
+});

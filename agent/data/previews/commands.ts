@@ -35,7 +35,6 @@ const onNames = {
 export const previewCommands = [
   defineCommand('stack-forge.set', {
     ...onParent(setForge),
-    action: 'stack-forge.set',
     references: ({ stack, tokenSecret }) => [
       forgeRecords.key(stack),
       gitStackRecords.key(stack),
@@ -45,12 +44,10 @@ export const previewCommands = [
   }),
   defineCommand('previews.set', {
     ...onParent(setPreviews),
-    action: 'previews.set',
     event: ({ stack }) => ({ kind: 'previews.set', message: msg('previews.event-set', { stack }), stack }),
   }),
   defineCommand('previews.refresh', {
     ...onParent(refreshPreviews),
-    action: 'previews.refresh',
     event: ({ stack }) => ({
       kind: 'previews.refresh',
       message: msg('previews.event-refresh', { stack }),
@@ -59,7 +56,6 @@ export const previewCommands = [
   }),
   defineCommand('preview.approve', {
     ...onParent(approve),
-    action: 'preview.approve',
     event: ({ stack, number, commit }) => ({
       kind: 'preview.approved',
       message: msg('previews.event-approved', { number: String(number), commit }),
@@ -68,7 +64,6 @@ export const previewCommands = [
   }),
   defineCommand('preview.create', {
     ...onNames,
-    action: 'preview.create',
     decide: createStack,
     event: ({ stack, number }) => ({
       kind: 'preview.created',
@@ -78,7 +73,6 @@ export const previewCommands = [
   }),
   defineCommand('preview.release', {
     ...onNames,
-    action: 'preview.release',
     decide: releaseStack,
     event: ({ stack }) => ({
       kind: 'preview.removed',

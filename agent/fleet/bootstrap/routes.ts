@@ -8,9 +8,10 @@ import type { CatalogApi } from '../../foundation/catalog/api.ts';
 import { tokenCommandOf } from '../../foundation/hosts/routes/token-command.ts';
 import { bearerToken } from '../../foundation/http/auth.ts';
 import { run } from '../../foundation/http/command.ts';
-import { publicRoute, requires } from '../../foundation/http/permission.ts';
+import { defineRoutes } from '../../foundation/http/define-routes.ts';
+import { publicRoute } from '../../foundation/http/permission.ts';
 import type { Routes } from '../../foundation/http/route-context.ts';
-import { flag, query, ref, responses } from '../../foundation/http/schemas.ts';
+import { flag, query, responses } from '../../foundation/http/schemas.ts';
 import type { BootstrapApi } from './api.ts';
 
 const tags = ['tokens'];
@@ -22,28 +23,23 @@ const file = (type: string, description: string) =>
   responses({ 200: { description, content: { [type]: { schema: Type.String({ format: 'binary' }) } } } });
 
 /** Serves the route that creates a join command. */
-export const joinCommandRoutes: Routes<BootstrapApi & CatalogApi & AccessApi> = (app, { platform }) => {
-  app.post(
-    '/v1/join/commands',
-    {
-      config: requires('token.create', 'team'),
-      schema: {
-        operationId: 'createJoinCommand',
-        description:
-          'Creates a join token, and returns a shell command that installs Shoal from this member and joins with it.',
-        tags,
-        body: ref(TokenRequest),
-        response: responses({ 201: ref(JoinCommand) }),
-      },
-    },
-    async (request, reply) => {
+export const joinCommandRoutes = defineRoutes<BootstrapApi & CatalogApi & AccessApi>('tokens', (api, { platform }) => {
+  api.post('/v1/join/commands', {
+    id: 'createJoinCommand',
+    needs: ['token.create', 'team'],
+    description:
+      'Creates a join token, and returns a shell command that installs Shoal from this member and joins with it.',
+    body: TokenRequest,
+    example: { zone: 'eu-1', expiresInMs: 3_600_000, maxUses: 3 },
+    returns: { 201: JoinCommand },
+    async handle(request, reply) {
       const command = tokenCommandOf(platform, request, request.body);
       const createToken = async () => (await run(platform, request, reply, command)).body as CreatedToken;
       const created = await platform.bootstrap.createCommand(createToken, request.signal);
       return reply.code(201).header('cache-control', 'no-store').send(created);
     },
-  );
-};
+  });
+});
 
 /** Serves the downloads of a join command. They take no API token: each checks a value from the command instead. */
 export const joinDownloadRoutes: Routes<BootstrapApi> = (app, { platform }) => {

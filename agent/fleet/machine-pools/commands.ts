@@ -10,14 +10,12 @@ const onMesh = { resource: meshResource, stewardKey: () => STEWARD_KEY };
 export const poolCommands = [
   defineCommand('machine-pool.put', {
     ...onMesh,
-    action: 'machine-pool.put',
     references: ({ name, cluster }) => [poolRecords.key(name), ...(cluster ? [clusterRecords.key(cluster)] : [])],
     decide: putPool,
     event: ({ name, min, max }) => ({ kind: 'pool.set', message: msg('machine-pools.set', { pool: name, min, max }) }),
   }),
   defineCommand('machine-pool.delete', {
     ...onMesh,
-    action: 'machine-pool.delete',
     references: ({ name }) => [poolRecords.key(name)],
     decide: deletePool,
     event: ({ name }) => ({ kind: 'pool.deleting', message: msg('machine-pools.deleting', { pool: name }) }),

@@ -9,7 +9,6 @@ const common = { resource: meshResource, stewardKey: () => STEWARD_KEY, referenc
 export const rebootCommands = [
   defineCommand('reboot.start', {
     ...common,
-    action: 'reboot.start',
     decide: startReboot,
     event: ({ hosts, outages }) => {
       const count = hosts.filter(({ notRebooted }) => !notRebooted).length;
@@ -23,7 +22,6 @@ export const rebootCommands = [
   }),
   defineCommand('reboot-window.set', {
     ...common,
-    action: 'reboot-window.set',
     decide: setWindow,
     event: ({ day, time, timeZone = 'UTC' }) => ({
       kind: 'reboot-window.set',
@@ -32,7 +30,6 @@ export const rebootCommands = [
   }),
   defineCommand('reboot-window.delete', {
     ...common,
-    action: 'reboot-window.delete',
     decide: deleteWindow,
     event: () => ({ kind: 'reboot-window.deleted', message: msg('reboots.event-window-deleted') }),
   }),

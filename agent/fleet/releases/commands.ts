@@ -15,7 +15,6 @@ const common = { resource: meshResource, stewardKey: () => STEWARD_KEY, referenc
 export const releaseCommands = [
   defineCommand('release.add', {
     ...common,
-    action: 'release.add',
     decide: addArchive,
     event: ({ archive: { id, platform } }) => ({
       kind: 'release.added',
@@ -24,14 +23,12 @@ export const releaseCommands = [
   }),
   defineCommand('release.verify', {
     ...common,
-    action: 'release.verify',
     references: ({ archives }) => archives.map((sha256) => archiveRecords.key(sha256)),
     decide: recordSigner,
     event: ({ signedBy }) => ({ kind: 'release.verified', message: msg('releases.event-verified', { key: signedBy }) }),
   }),
   defineCommand('release-key.set', {
     ...common,
-    action: 'release-key.set',
     decide: setReleaseKey,
     event: ({ publicKey: key }) => ({
       kind: 'release-key.changed',
@@ -40,7 +37,6 @@ export const releaseCommands = [
   }),
   defineCommand('mesh-upgrade.start', {
     ...common,
-    action: 'mesh-upgrade.start',
     decide: startUpgrade,
     event: ({ release, unverified }) => ({
       kind: 'mesh-upgrade.started',
@@ -51,7 +47,6 @@ export const releaseCommands = [
   }),
   defineCommand('mesh-upgrade.control', {
     ...common,
-    action: 'mesh-upgrade.control',
     references: ({ operationId }) => [operationRecords.key(operationId)],
     decide: controlUpgrade,
     event: ({ action }) => ({ kind: `mesh-upgrade.${action}`, message: msg(controlEvents[action]) }),

@@ -9,7 +9,6 @@ const stewardKey = () => credentialRecords.key('all');
 
 export const accessCommands = [
   defineCommand('credential.create', {
-    action: 'credential.create',
     resource: meshResource,
     stewardKey,
     references: ({ credential }) => [credentialRecords.key(credential)],
@@ -20,7 +19,6 @@ export const accessCommands = [
     }),
   }),
   defineCommand('credential.revoke', {
-    action: 'credential.revoke',
     resource: meshResource,
     stewardKey,
     references: ({ credential }) => [credentialRecords.key(credential)],

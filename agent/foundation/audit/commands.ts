@@ -7,7 +7,6 @@ const key = auditSettingsRecord.key();
 
 export const auditCommands = [
   defineCommand('audit.set', {
-    action: 'audit.set',
     resource: meshResource,
     stewardKey: () => key,
     references: () => [key],

@@ -14,15 +14,13 @@ import { Cursor, type Search } from '../../../protocol/schemas/foundation/audit-
 import type { CatalogApi } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import { actorOf, run } from '../http/command.ts';
-import { requires } from '../http/permission.ts';
+import { defineRoutes } from '../http/define-routes.ts';
 import { resolveTime } from '../http/resolve-time.ts';
-import type { Routes } from '../http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
+import { pageOf, pageQuery } from '../http/schemas.ts';
 import type { AuditApi } from './api.ts';
 import { csvHeader, csvLine } from './core/csv.ts';
 import { cursorOf } from './core/search.ts';
 
-const tags = ['audit'];
 const time = (which: string) =>
   Type.Optional(
     Type.String({
@@ -32,46 +30,31 @@ const time = (which: string) =>
   );
 const filters = { ...auditFilters, since: time('at or after'), until: time('before') };
 
-export const auditRoutes: Routes<AuditApi & CatalogApi> = (app, { platform, streams }) => {
-  app.get(
-    '/v1/audit',
-    {
-      config: requires('audit.read', 'team'),
-      schema: {
-        operationId: 'listAudit',
-        summary: 'Search the audit log',
-        description:
-          'Searches the audit log of all hosts, newest first. Team admins get only the entries of their teams.',
-        tags,
-        querystring: query({ ...filters, limit: pageQuery.limit, cursor: Type.Optional(Cursor) }),
-        response: responses({ 200: Type.Object({ ...pageOf(AuditEntry).properties, missing: AuditMissingHosts }) }),
-      },
-    },
-    (request) => readPage(platform, searchOf(request.query), actorOf(request)),
-  );
+export const auditRoutes = defineRoutes<AuditApi & CatalogApi>('audit', (api, { platform, streams }) => {
+  api.get('/v1/audit', {
+    id: 'listAudit',
+    needs: ['audit.read', 'team'],
+    summary: 'Search the audit log',
+    description: 'Searches the audit log of all hosts, newest first. Team admins get only the entries of their teams.',
+    query: { ...filters, limit: pageQuery.limit, cursor: Type.Optional(Cursor) },
+    returns: Type.Object({ ...pageOf(AuditEntry).properties, missing: AuditMissingHosts }),
+    handle: (request) => readPage(platform, searchOf(request.query), actorOf(request)),
+  });
 
-  app.get(
-    '/v1/audit/export',
-    {
-      config: requires('audit.read', 'team'),
-      schema: {
-        operationId: 'exportAudit',
-        summary: 'Export the audit log',
-        description: 'Returns all matching audit entries, newest first, as JSON Lines (the default) or CSV.',
-        tags,
-        querystring: query({
-          ...filters,
-          format: Type.Optional(Type.Union([Type.Literal('jsonl'), Type.Literal('csv')])),
-        }),
-        response: responses({
-          200: {
-            description: 'One entry per line',
-            content: { 'application/x-ndjson': { schema: Type.String() }, 'text/csv': { schema: Type.String() } },
-          },
-        }),
-      },
+  api.get('/v1/audit/export', {
+    id: 'exportAudit',
+    needs: ['audit.read', 'team'],
+    summary: 'Export the audit log',
+    description: 'Returns all matching audit entries, newest first, as JSON Lines (the default) or CSV.',
+    query: {
+      ...filters,
+      format: Type.Optional(Type.Union([Type.Literal('jsonl'), Type.Literal('csv')])),
     },
-    async (request, reply) => {
+    returns: {
+      description: 'One entry per line',
+      content: { 'application/x-ndjson': { schema: Type.String() }, 'text/csv': { schema: Type.String() } },
+    },
+    async handle(request, reply) {
       const { format, ...filter } = request.query;
       const search = searchOf(filter);
       const read = async (from: Pick<Search, 'cursor'>) => {
@@ -90,54 +73,37 @@ export const auditRoutes: Routes<AuditApi & CatalogApi> = (app, { platform, stre
         }
       });
     },
-  );
+  });
 
-  app.get(
-    '/v1/audit/verification',
-    {
-      config: requires('audit.verify', 'mesh'),
-      schema: {
-        operationId: 'verifyAudit',
-        summary: 'Verify the audit log',
-        description:
-          "Checks the hash chains of each host's audit log, and compares them with the copies on other hosts.",
-        tags,
-        querystring: query({ host: auditFilters.host }),
-        response: responses({ 200: ref(AuditVerification) }),
-      },
-    },
-    (request) => platform.audit.verify(request.query.host, request.signal),
-  );
+  api.get('/v1/audit/verification', {
+    id: 'verifyAudit',
+    needs: ['audit.verify', 'mesh'],
+    summary: 'Verify the audit log',
+    description: "Checks the hash chains of each host's audit log, and compares them with the copies on other hosts.",
+    query: { host: auditFilters.host },
+    returns: AuditVerification,
+    handle: (request) => platform.audit.verify(request.query.host, request.signal),
+  });
 
-  app.get(
-    '/v1/audit/settings',
-    {
-      config: requires('audit.read', 'team'),
-      schema: {
-        operationId: 'getAuditSettings',
-        description: 'Returns how long audit entries are kept.',
-        tags,
-        response: responses({ 200: ref(AuditSettings) }),
-      },
-    },
-    () => platform.audit.settings(),
-  );
+  api.get('/v1/audit/settings', {
+    id: 'getAuditSettings',
+    needs: ['audit.read', 'team'],
+    description: 'Returns how long audit entries are kept.',
+    returns: AuditSettings,
+    handle: () => platform.audit.settings(),
+  });
 
-  app.put(
-    '/v1/audit/settings',
-    {
-      config: requires('audit.set', 'mesh'),
-      schema: {
-        operationId: 'setAuditSettings',
-        description: 'Sets how long audit entries are kept. Every host deletes older entries within an hour.',
-        tags,
-        body: ref(AuditSettingsRequest),
-        response: responses({ 200: ref(AuditSettings) }),
-      },
-    },
-    async (request, reply) => (await run(platform, request, reply, { kind: 'audit.set', ...request.body })).body,
-  );
-};
+  api.put('/v1/audit/settings', {
+    id: 'setAuditSettings',
+    needs: ['audit.set', 'mesh'],
+    description: 'Sets how long audit entries are kept. Every host deletes older entries within an hour.',
+    body: AuditSettingsRequest,
+    example: { retentionDays: 365 },
+    returns: AuditSettings,
+    handle: async (request, reply) =>
+      (await run(platform, request, reply, { kind: 'audit.set', ...request.body })).body,
+  });
+});
 
 async function readPage({ audit }: AuditApi, search: Search, actor: Actor) {
   const { limit } = search;

@@ -10,11 +10,11 @@ import {
 } from '../../../protocol/schemas/foundation/common.ts';
 import { Event, eventSeverities } from '../../../protocol/schemas/foundation/event.ts';
 import type { CatalogApi } from '../catalog/api.ts';
+import { defineRoutes } from '../http/define-routes.ts';
 import type { EventStream } from '../http/event-stream.ts';
 import type { Page } from '../http/pages.ts';
 import { requires } from '../http/permission.ts';
 import { resolveTime } from '../http/resolve-time.ts';
-import type { Routes } from '../http/route-context.ts';
 import { eventStream, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
 import type { EventsApi } from './api.ts';
 import { matchesEvent } from './event-filter.ts';
@@ -46,27 +46,21 @@ const filters = {
 const tags = ['events'];
 type Filter = Parameters<EventsApi['events']>[0];
 
-export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, streams }) => {
-  app.get(
-    '/v1/events',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'listEvents',
-        description:
-          'Lists the events that match all filters, oldest first. Returns the most recent events, unless `after` or `before` gives an event id to page from.',
-        tags,
-        querystring: query({
-          ...filters,
-          limit: pageQuery.limit,
-          cursor: Type.Optional(EventIdSchema),
-          after: Type.Optional(EventIdSchema),
-          before: Type.Optional(EventIdSchema),
-        }),
-        response: responses({ 200: pageOf(Event) }),
-      },
+export const eventRoutes = defineRoutes<EventsApi & CatalogApi>('events', (api, { platform, streams }) => {
+  api.get('/v1/events', {
+    id: 'listEvents',
+    needs: ['read', 'app'],
+    description:
+      'Lists the events that match all filters, oldest first. Returns the most recent events, unless `after` or `before` gives an event id to page from.',
+    query: {
+      ...filters,
+      limit: pageQuery.limit,
+      cursor: Type.Optional(EventIdSchema),
+      after: Type.Optional(EventIdSchema),
+      before: Type.Optional(EventIdSchema),
     },
-    (request): Page<Event> => {
+    returns: pageOf(Event),
+    handle: (request): Page<Event> => {
       const { limit = limits.pageItems, cursor, after, before, ...filterQuery } = request.query;
       const filter = filterOf(request, filterQuery);
       const from = cursor ?? after;
@@ -81,9 +75,9 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
       const last = items.at(-1);
       return { items, ...(found.length > limit && last !== undefined ? { nextCursor: last.id } : {}) };
     },
-  );
+  });
 
-  app.get(
+  api.app.get(
     '/v1/events/stream',
     {
       config: requires('read', 'app'),
@@ -103,7 +97,7 @@ export const eventRoutes: Routes<EventsApi & CatalogApi> = (app, { platform, str
       return streams.sendEvents(reply, (stream) => follow(platform, filterOf(request, filterQuery), from, stream));
     },
   );
-};
+});
 
 const withSeverity = (event: Event): Event => ({ ...event, severity: eventSeverity(event) });
 

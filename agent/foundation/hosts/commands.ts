@@ -35,13 +35,11 @@ export const onCluster = {
 export const hostCommands = [
   defineCommand('host.set', {
     ...onHost,
-    action: 'host.set',
     decide: setHost,
     event: (command, hostName) => ({ ...hostChangeEvent(command, hostName(command.hostId)), host: command.hostId }),
   }),
   defineCommand('host.remove', {
     ...onHost,
-    action: 'host.remove',
     decide: removeHost,
     event: ({ hostId }, hostName) => ({
       kind: 'host.removed',
@@ -51,7 +49,6 @@ export const hostCommands = [
   }),
   defineCommand('member.evict', {
     ...onHost,
-    action: 'member.evict',
     decide: evictMember,
     excludedMember: ({ hostId }) => hostId,
     event: ({ hostId }, hostName) => ({
@@ -75,7 +72,6 @@ export const hostCommands = [
     }),
   }),
   defineCommand('token.create', {
-    action: 'token.create',
     resource: ({ team, cluster }) => (team && cluster ? { type: 'cluster', cluster } : meshResource()),
     stewardKey: () => tokenRecords.key('new'),
     references: ({ cluster = 'default' }) => (cluster === 'default' ? [] : [clusterRecords.key(cluster)]),
@@ -83,7 +79,6 @@ export const hostCommands = [
     event: ({ maxUses }) => ({ kind: 'token.created', message: msg('hosts.event-token-created', { count: maxUses }) }),
   }),
   defineCommand('token.revoke', {
-    action: 'token.revoke',
     resource: ({ team }) => (team ? { type: 'team', team } : meshResource()),
     stewardKey: ({ tokenId }) => tokenRecords.key(tokenId),
     references: ({ tokenId }) => [tokenRecords.key(tokenId)],
@@ -92,7 +87,6 @@ export const hostCommands = [
   }),
   defineCommand('cluster.put', {
     ...onCluster,
-    action: 'cluster.put',
     decide: putCluster,
     event: ({ cluster }) => ({ kind: 'cluster.set', message: msg('hosts.event-cluster-set', { cluster }) }),
   }),

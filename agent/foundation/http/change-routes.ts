@@ -3,31 +3,25 @@ import { Mesh } from '../../../protocol/schemas/foundation/member.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import type { Topic } from '../catalog/core/topics.ts';
 import { topics } from '../catalog/core/topics.ts';
+import { defineRoutes } from './define-routes.ts';
 import type { EventStream } from './event-stream.ts';
-import { requires } from './permission.ts';
-import type { RouteContext, Routes, ServingMember } from './route-context.ts';
-import { eventStream, responses } from './schemas.ts';
+import type { RouteContext, ServingMember } from './route-context.ts';
+import { eventStream } from './schemas.ts';
 
 const { protocolVersion: _unused, ...meshProperties } = Mesh.properties;
 const Changes = Type.Object({ topics: Type.Array(Type.String()), ...meshProperties });
 
-export const changeRoutes: Routes<ServingMember & Pick<CatalogApi, 'watch'>> = (app, context) => {
-  app.get(
-    '/v1/changes',
-    {
-      config: requires('read', 'self'),
-      schema: {
-        operationId: 'watchChanges',
-        description:
-          'Streams change notifications as server-sent events named `changes`, at most 20 per second. Each has the `topics` ' +
-          "that may have changed and this member's view of the mesh. The first lists all topics. Reload the data of a listed topic.",
-        tags: ['mesh'],
-        response: responses({ 200: eventStream({ changes: Changes }) }),
-      },
-    },
-    (_request, reply) => context.streams.sendEvents(reply, (stream) => follow(context, stream)),
-  );
-};
+export const changeRoutes = defineRoutes<ServingMember & Pick<CatalogApi, 'watch'>>('mesh', (api, context) => {
+  api.get('/v1/changes', {
+    id: 'watchChanges',
+    needs: ['read', 'self'],
+    description:
+      'Streams change notifications as server-sent events named `changes`, at most 20 per second. Each has the `topics` ' +
+      "that may have changed and this member's view of the mesh. The first lists all topics. Reload the data of a listed topic.",
+    returns: eventStream({ changes: Changes }),
+    handle: (_request, reply) => context.streams.sendEvents(reply, (stream) => follow(context, stream)),
+  });
+});
 
 /** Streams changed topics. For a slow client, missed topics are merged into one event, so none is lost and no backlog grows. */
 function follow(

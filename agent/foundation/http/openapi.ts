@@ -1,7 +1,5 @@
 import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 import type { RouteOptions } from 'fastify';
-import type { RouteName } from '../../../protocol/api-client.ts';
-import { exampleBodies } from './example-bodies.ts';
 
 /** Options for generating the OpenAPI document from the routes. Schemas keep their names instead of `def-0`. */
 export const openApiOptions: FastifyDynamicSwaggerOptions = {
@@ -25,6 +23,7 @@ export const openApiOptions: FastifyDynamicSwaggerOptions = {
     schema: {
       summary: defaultSummary(schema?.operationId),
       ...schema,
+      ...(route.config?.example !== undefined && { 'x-example': route.config.example }),
       'x-codeSamples': [{ lang: 'Shell', source: exampleRequest(route) }],
       ...(route.config?.isNoCommand === true ? {} : changeHeaders(route.method)),
     },
@@ -45,7 +44,7 @@ function exampleRequest({ method, url, config, schema = {} }: RouteOptions): str
     const login = required.includes('ticket') ? '' : " -H='Authorization: Bearer TOKEN'";
     return `websocat --binary${login} 'wss://ADDRESS:7443${path}'`;
   }
-  const body = exampleBodies[schema.operationId as RouteName] ?? {};
+  const body = config?.example ?? {};
   return [
     method === 'GET' ? 'curl' : `curl -X ${method}`,
     ...(schema.security?.length === 0 ? [] : ['-H @auth-header.txt']),

@@ -21,7 +21,7 @@ export interface Page<T> {
  */
 export function pageOfItems<T>(
   items: readonly T[],
-  keyOf: (item: T) => string,
+  keyOf: (item: T, index: number) => string,
   page: PageQuery,
   order: 'ascending' | 'descending' = 'ascending',
 ): Page<T> {
@@ -29,7 +29,7 @@ export function pageOfItems<T>(
   const after = page.cursor === undefined ? undefined : decodeCursor(page.cursor);
   const limit = page.limit ?? limits.pageItems;
   const rest = items
-    .map((item) => ({ item, key: keyOf(item) }))
+    .map((item, index) => ({ item, key: keyOf(item, index) }))
     .filter(({ key }) => after === undefined || compareText(key, after) * sign > 0)
     .sort((a, b) => compareText(a.key, b.key) * sign);
   const shown = rest.slice(0, limit);
@@ -39,6 +39,9 @@ export function pageOfItems<T>(
     ...(rest.length > limit && last !== undefined ? { nextCursor: encodeCursor(last.key) } : {}),
   };
 }
+
+/** Returns a key that keeps an item at its position, for a list whose items have no key that sorts them. */
+export const positionKey = (index: number): string => String(index).padStart(6, '0');
 
 const encodeCursor = (key: string): string => Buffer.from(key).toString('base64url');
 

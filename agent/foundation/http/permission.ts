@@ -45,6 +45,8 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** Required on every route: the server does not start otherwise. */
     permission?: RoutePermission;
+    /** A request body for the API reference. */
+    example?: unknown;
   }
 }
 

@@ -22,12 +22,15 @@ const AJV_ERRORS_MAX = 200;
 const POINTER_LENGTH_MAX = 128;
 
 /** Converts a failed schema validation into an `invalid-request` error with a coded message for each field. */
-export function validationError(error: FastifyError): ShoalError {
-  const fieldErrors = fieldErrorsOf(error.validation ?? []).slice(0, FIELD_ERRORS_MAX);
+export const validationError = (error: FastifyError): ShoalError =>
+  invalidInput(error.validationContext, fieldErrorsOf(error.validation ?? []).slice(0, FIELD_ERRORS_MAX));
+
+/** Returns the error for invalid fields in one part of a request. Each detail continues the name of its field. */
+export function invalidInput(part: FastifyError['validationContext'], fieldErrors: readonly FieldError[]): ShoalError {
   const errors = fieldErrors.map(({ pointer, detail: reason }) =>
     pointer === '' ? msg('http.root-error', { reason }) : msg('http.field-error', { pointer, reason }),
   );
-  return new ShoalError('invalid-request', summaryOf(error.validationContext, errors), { fieldErrors });
+  return new ShoalError('invalid-request', summaryOf(part, errors), { fieldErrors });
 }
 
 /** Returns the error for a JSON body with a string or key that is not valid Unicode, if it has one. */

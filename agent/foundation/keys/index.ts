@@ -17,7 +17,6 @@ import { rotateAfterPartitions, rotateKey } from './rotate-key.ts';
 import { keyRoutes } from './routes.ts';
 
 const rotateCommand = defineCommand('key.rotate', {
-  action: 'key.rotate',
   resource: meshResource,
   stewardKey: () => STEWARD_KEY,
   references: () => [],

@@ -37,7 +37,6 @@ function cancel({ operationId: id, stack, hostId }: CommandOf<'operation.cancel'
 
 export const operationCommands = [
   defineCommand('operation.cancel', {
-    action: 'operation.cancel',
     resource: ({ stack, hostId }) =>
       stack ? { type: 'stack', stack } : hostId ? { type: 'host', host: hostId } : { type: 'mesh' },
     stewardKey: ({ stewardKey }) => stewardKey,

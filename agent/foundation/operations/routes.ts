@@ -11,11 +11,11 @@ import {
 } from '../../../protocol/schemas/foundation/operation.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { actorOf } from '../http/command.ts';
+import { defineRoutes } from '../http/define-routes.ts';
 import type { EventStream } from '../http/event-stream.ts';
-import { pageOfItems } from '../http/pages.ts';
-import { requires } from '../http/permission.ts';
-import type { RouteContext, Routes } from '../http/route-context.ts';
-import { eventStream, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
+import { pageOfItems, positionKey } from '../http/pages.ts';
+import type { RouteContext } from '../http/route-context.ts';
+import { eventStream, pageOf, pageQuery, ref } from '../http/schemas.ts';
 import type { OperationsPlatform } from './api.ts';
 import type { ReadChild } from './core/children.ts';
 import { decisionsUnder, runningChildrenOf } from './core/children.ts';
@@ -26,30 +26,23 @@ type Context = RouteContext<OperationsPlatform>;
 
 const params = Type.Object({ operation: OperationIdSchema });
 const PROGRESS_TOPICS = ['operations', 'apps', 'containers', 'hosts'] as const;
-const tags = ['operations'];
 
-export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
+export const operationRoutes = defineRoutes<OperationsPlatform>('operations', (api, context) => {
   const { platform, streams } = context;
 
-  app.get(
-    '/v1/operations',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'listOperations',
-        description: 'Lists operations, newest first. Filtering by stack or app excludes image operations.',
-        tags,
-        querystring: query({
-          ...pageQuery,
-          stack: Type.Optional(Name),
-          app: Type.Optional(AppName),
-          state: Type.Optional(OperationState),
-          kind: Type.Optional(OperationKindName),
-        }),
-        response: responses({ 200: pageOf(Operation) }),
-      },
+  api.get('/v1/operations', {
+    id: 'listOperations',
+    needs: ['read', 'app'],
+    description: 'Lists operations, newest first. Filtering by stack or app excludes image operations.',
+    query: {
+      ...pageQuery,
+      stack: Type.Optional(Name),
+      app: Type.Optional(AppName),
+      state: Type.Optional(OperationState),
+      kind: Type.Optional(OperationKindName),
     },
-    (request) => {
+    returns: pageOf(Operation),
+    handle(request) {
       const { limit: _limit, cursor: _cursor, state, kind, ...filter } = request.query;
       const found = platform
         .operations(filter)
@@ -58,96 +51,70 @@ export const operationRoutes: Routes<OperationsPlatform> = (app, context) => {
         .filter((operation) => kind === undefined || operation.kind === kind);
       return pageOfItems(found, ({ id }) => id, request.query, 'descending');
     },
-  );
+  });
 
-  app.get(
-    '/v1/operations/:operation',
-    {
-      config: requires('read', 'operation'),
-      schema: { operationId: 'getOperation', tags, params, response: responses({ 200: ref(Operation) }) },
-    },
-    (request) => withChildren(context, request, find(context, request.params.operation)),
-  );
+  api.get('/v1/operations/:operation', {
+    id: 'getOperation',
+    needs: ['read', 'operation'],
+    params,
+    returns: Operation,
+    handle: (request) => withChildren(context, request, find(context, request.params.operation)),
+  });
 
-  app.get(
-    '/v1/operations/:operation/decisions',
-    {
-      config: requires('read', 'operation'),
-      schema: {
-        operationId: 'listDecisions',
-        summary: "List an operation's placement decisions",
-        description:
-          'Explains placement: returns the offers, refusals and awards of each auction, also of child operations.',
-        tags,
-        params,
-        querystring: query(pageQuery),
-        response: responses({ 200: pageOf(OperationDecision) }),
-      },
-    },
-    (request) => {
+  api.list('/v1/operations/:operation/decisions', {
+    id: 'listDecisions',
+    needs: ['read', 'operation'],
+    summary: "List an operation's placement decisions",
+    description:
+      'Explains placement: returns the offers, refusals and awards of each auction, also of child operations.',
+    params,
+    item: OperationDecision,
+    handle(request) {
       const operation = find(context, request.params.operation);
-      const decisions = decisionsUnder(operation, childReader(context, request, operation));
-      const keys = new Map(decisions.map((each, at) => [each, `${each.operationId} ${String(at).padStart(6, '0')}`]));
-      return pageOfItems(decisions, (each) => keys.get(each) ?? '', request.query);
+      return decisionsUnder(operation, childReader(context, request, operation));
     },
-  );
+    keyOf: ({ operationId }, index) => `${operationId} ${positionKey(index)}`,
+  });
 
-  app.get(
-    '/v1/operations/:operation/events',
-    {
-      config: requires('read', 'operation'),
-      schema: {
-        operationId: 'watchOperation',
-        description:
-          'Streams server-sent events: `operation` with the full operation and its running children, immediately and on every change, and `end` when it finishes.',
-        tags,
-        params,
-        response: responses({ 200: eventStream({ operation: ref(Operation), end: Type.Object({}) }) }),
-      },
-    },
-    (request, reply) => {
+  api.get('/v1/operations/:operation/events', {
+    id: 'watchOperation',
+    needs: ['read', 'operation'],
+    description:
+      'Streams server-sent events: `operation` with the full operation and its running children, immediately and on every change, and `end` when it finishes.',
+    params,
+    returns: eventStream({ operation: ref(Operation), end: Type.Object({}) }),
+    handle(request, reply) {
       const { id } = find(context, request.params.operation);
       return streams.sendEvents(reply, (stream) => follow(context, request, id, stream));
     },
-  );
+  });
 
-  app.post(
-    '/v1/operations/:operation/cancel',
-    {
-      config: requires('operation.cancel', 'operation'),
-      schema: {
-        operationId: 'cancelOperation',
-        description:
-          'Cancels an operation, which undoes its changes where it can. Containers that have already moved stay on their new hosts.',
-        tags,
-        params,
-        body: ref(NoRequest),
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    (request, reply) => runOperation(platform, request, reply, platform.cancellationOf(request.params.operation)),
-  );
+  api.post('/v1/operations/:operation/cancel', {
+    id: 'cancelOperation',
+    needs: ['operation.cancel', 'operation'],
+    description:
+      'Cancels an operation, which undoes its changes where it can. Containers that have already moved stay on their new hosts.',
+    params,
+    body: NoRequest,
+    returns: { 202: Operation },
+    handle: (request, reply) =>
+      runOperation(platform, request, reply, platform.cancellationOf(request.params.operation)),
+  });
 
-  app.post(
-    '/v1/operations/:operation/retry',
-    {
-      config: requires('operation.retry', 'operation'),
-      schema: {
-        operationId: 'retryOperation',
-        description:
-          'Tries a failed or cancelled operation again, and returns the new operation. It needs the same permission as the original request.',
-        tags,
-        params,
-        body: ref(NoRequest),
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    async (request, reply) => {
+  api.post('/v1/operations/:operation/retry', {
+    id: 'retryOperation',
+    needs: ['operation.retry', 'operation'],
+    description:
+      'Tries a failed or cancelled operation again, and returns the new operation. It needs the same permission as the original request.',
+    params,
+    body: NoRequest,
+    returns: { 202: Operation },
+    async handle(request, reply) {
       const sender = { actor: actorOf(request), signal: request.signal };
       return runOperation(platform, request, reply, await platform.retryOf(request.params.operation, sender));
     },
-  );
-};
+  });
+});
 
 function find({ platform }: Context, id: string): Operation {
   const operation = platform.operation(id);

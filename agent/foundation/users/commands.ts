@@ -51,37 +51,31 @@ const signIn = {
 export const usersCommands = [
   defineCommand('session.create', {
     ...signIn,
-    action: 'session.create',
     references: ({ user, userId }) => [userRecords.key(user), passwordRecords.key(userId)],
     decide: createSession,
   }),
-  defineCommand('session.create-oidc', { ...signIn, action: 'session.create-oidc', decide: createOidcSession }),
+  defineCommand('session.create-oidc', { ...signIn, decide: createOidcSession }),
   defineCommand('invitation.accept', {
     ...signIn,
-    action: 'invitation.accept',
     references: ({ user, invitation }) => [userRecords.key(user), invitationRecords.key(invitation)],
     decide: acceptInvitation,
   }),
   defineCommand('user.update', {
     ...onUser,
-    action: 'user.update',
     decide: updateUser,
     event: ({ user, role }) => ({ kind: 'user.updated', message: msg('users.updated', { user, role }) }),
   }),
   defineCommand('user.delete', {
     ...onUser,
-    action: 'user.delete',
     decide: deleteUser,
     event: ({ user }) => ({ kind: 'user.removed', message: msg('users.removed', { user }) }),
   }),
   defineCommand('user.reset-password', {
     ...onUser,
-    action: 'user.reset-password',
     decide: resetPassword,
     event: ({ user }) => ({ kind: 'user.reset-requested', message: msg('users.reset-requested', { user }) }),
   }),
   defineCommand('password.change', {
-    action: 'password.change',
     resource: self,
     stewardKey,
     references: ({ session }) => [accessTokenRecords.key(session)],
@@ -89,7 +83,6 @@ export const usersCommands = [
     event: () => ({ kind: 'user.password-changed', message: msg('users.password-changed') }),
   }),
   defineCommand('invitation.create', {
-    action: 'invitation.create',
     resource: invitationResource,
     stewardKey,
     references: teamKeys,
@@ -97,7 +90,6 @@ export const usersCommands = [
     event: ({ role = 'member' }) => ({ kind: 'user.invited', message: msg('users.invited', { role }) }),
   }),
   defineCommand('invitation.revoke', {
-    action: 'invitation.revoke',
     resource: invitationResource,
     stewardKey,
     references: ({ invitation }) => [invitationRecords.key(invitation)],
@@ -108,7 +100,6 @@ export const usersCommands = [
     }),
   }),
   defineCommand('access-token.create', {
-    action: 'access-token.create',
     resource: self,
     stewardKey,
     references: (command) => [accessTokenRecords.key(command.session), ...teamKeys(command)],
@@ -116,7 +107,6 @@ export const usersCommands = [
     event: ({ name }) => ({ kind: 'access-token.created', message: msg('users.token-created', { name }) }),
   }),
   defineCommand('robot.create', {
-    action: 'robot.create',
     resource: ({ team }) => ({ type: 'team', team }),
     stewardKey,
     references: teamKeys,
@@ -127,7 +117,6 @@ export const usersCommands = [
     }),
   }),
   defineCommand('access-token.revoke', {
-    action: 'access-token.revoke',
     resource: self,
     stewardKey,
     references: ({ accessToken }) => [accessTokenRecords.key(accessToken)],
@@ -136,14 +125,12 @@ export const usersCommands = [
   }),
   defineCommand('second-factor.enable', {
     ...onFactor,
-    action: 'second-factor.enable',
     references: ({ userId, session }) => [secondFactorRecords.key(userId), accessTokenRecords.key(session)],
     decide: enableFactor,
     event: ({ user }) => ({ kind: 'user.second-factor-enabled', message: msg('users.factor-enabled', { user }) }),
   }),
   defineCommand('second-factor.use', {
     ...signIn,
-    action: 'second-factor.use',
     references: ({ userId, factorId, codeHash }) => [
       secondFactorRecords.key(userId),
       codeAttemptRecords.key(userId, factorId),
@@ -153,25 +140,21 @@ export const usersCommands = [
   }),
   defineCommand('second-factor.renew-codes', {
     ...onFactor,
-    action: 'second-factor.renew-codes',
     decide: renewCodes,
     event: ({ user }) => ({ kind: 'user.recovery-codes-renewed', message: msg('users.codes-renewed', { user }) }),
   }),
   defineCommand('second-factor.disable', {
     ...onFactor,
-    action: 'second-factor.disable',
     decide: disableFactor,
     event: ({ user }) => ({ kind: 'user.second-factor-disabled', message: msg('users.factor-disabled', { user }) }),
   }),
   defineCommand('second-factor.reset', {
     ...onFactor,
-    action: 'second-factor.reset',
     resource: meshResource,
     decide: resetFactor,
     event: ({ user }) => ({ kind: 'user.second-factor-reset', message: msg('users.factor-reset', { user }) }),
   }),
   defineCommand('sign-in-policy.set', {
-    action: 'sign-in-policy.set',
     resource: meshResource,
     stewardKey,
     references: () => [signInPolicyRecord.key()],
@@ -180,13 +163,11 @@ export const usersCommands = [
   }),
   defineCommand('oidc.set', {
     ...onOidc,
-    action: 'oidc.set',
     decide: ({ kind: _kind, ...value }) => accept({}, { key: oidcRecord.key(), value }),
     event: ({ issuer }) => ({ kind: 'oidc.set', message: msg('users.oidc-set', { issuer }) }),
   }),
   defineCommand('oidc.delete', {
     ...onOidc,
-    action: 'oidc.delete',
     decide: () => accept({}, { key: oidcRecord.key(), value: undefined }),
     event: () => ({ kind: 'oidc.deleted', message: msg('users.oidc-deleted') }),
   }),

@@ -1,4 +1,3 @@
-import type { NotificationChannel } from '../../../protocol/schemas/health/notification.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { hostReport } from '../../workloads/runtime/extension-points.ts';
@@ -7,12 +6,9 @@ import { listAlerts } from './alerts/list-alerts.ts';
 import { alertRoutes } from './alerts/routes.ts';
 import type { NotificationsApi } from './api.ts';
 import { type ChannelsDeps, createChannels } from './channels/create-channels.ts';
-import { notificationSettingsRoutes } from './channels/settings-routes.ts';
-import { channelCommands } from './commands.ts';
 import { deliveryRecords } from './delivery/records.ts';
 import { Notifier, type NotifierDeps } from './notifier.ts';
-import { channelRecords, heartbeatRecord, smtpRecord } from './records.ts';
-import { notificationRoutes } from './routes.ts';
+import { notificationResources } from './resources.ts';
 import type { SilencesApi } from './silences/api.ts';
 import { silenceCommands } from './silences/commands.ts';
 import { activeSilences } from './silences/core/silences.ts';
@@ -20,9 +16,10 @@ import { silenceRecords } from './silences/records.ts';
 import { silenceRoutes } from './silences/routes.ts';
 
 export const notificationsModule = {
-  records: [channelRecords, smtpRecord, heartbeatRecord, deliveryRecords, silenceRecords],
-  commands: [...channelCommands, ...silenceCommands],
-  routes: [alertRoutes, silenceRoutes, notificationRoutes, notificationSettingsRoutes],
+  resources: notificationResources,
+  records: [deliveryRecords, silenceRecords],
+  commands: silenceCommands,
+  routes: [alertRoutes, silenceRoutes],
   adds: { alertReport: hostReport('alerts') },
 };
 
@@ -30,11 +27,12 @@ export type NotificationsAdapters = Pick<ChannelsDeps, 'postWebhook' | 'sendMail
 
 /** Reports incidents to channels. */
 export function createNotificationsModule(deps: Omit<NotifierDeps, 'send'> & ChannelsDeps & HostMonitorDeps) {
-  const { send, api } = createChannels(deps);
+  const { send, tests, mailInvitation } = createChannels(deps);
   const notifier = new Notifier({ ...deps, send });
-  const list = (): readonly NotificationChannel[] =>
-    api.notifications.list().map((channel) => ({ ...channel, delivery: notifier.statusOf(channel) }));
-  const notifications: NotificationsApi['notifications'] = { ...api.notifications, list };
+  const notifications: NotificationsApi['notifications'] = {
+    ...tests,
+    deliveryOf: (channel) => notifier.statusOf(channel),
+  };
   const silences: SilencesApi['silences'] = {
     list: () => activeSilences(catalogViewOf(deps.catalog), deps.clock.nowMs()),
   };
@@ -43,7 +41,7 @@ export function createNotificationsModule(deps: Omit<NotifierDeps, 'send'> & Cha
     alertReport: () => monitor.report,
   };
   return {
-    api: { ...api, notifications, silences, alerts: () => listAlerts(deps) },
+    api: { mailInvitation, notifications, silences, alerts: () => listAlerts(deps) },
     adds,
     stop: () => notifier.stop(),
     init: () => monitor.load(),

@@ -1,11 +1,8 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { toDetail } from '../../../protocol/messages/message.ts';
+import { pathOf } from '../../../protocol/resources/resource.ts';
 import type { DeliveryRecord, DeliveryState, DeliveryStatus } from '../../../protocol/schemas/health/delivery.ts';
-import {
-  type ChannelRecord,
-  type NotificationChannel,
-  notificationLimits,
-} from '../../../protocol/schemas/health/notification.ts';
+import { type ChannelRecord, notificationLimits } from '../../../protocol/schemas/health/notification.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -18,7 +15,7 @@ import { advance } from './delivery/core/advance.ts';
 import { dequeue, emptyState, newestOf, nextOf, summaryOf } from './delivery/core/queue.ts';
 import { channelIdIn, deliveryRecords, segmentOf } from './delivery/records.ts';
 import { readSituations } from './delivery/situations.ts';
-import { channelIdOf, channelRecords, STEWARD_KEY } from './records.ts';
+import { channelRecords, STEWARD_KEY } from './records.ts';
 import type { Send } from './send.ts';
 import { type TrackerDeps, trackIncidents } from './track-incidents.ts';
 
@@ -89,19 +86,19 @@ export class Notifier {
     await Promise.allSettled(this.#attempts);
   }
 
-  statusOf(channel: NotificationChannel): DeliveryStatus {
+  statusOf(channel: Pick<ChannelRecord, 'name' | 'team' | 'createdAt'>): DeliveryStatus {
     const { queue, failure } = this.#recordOf(channel)?.state ?? emptyState;
     return { queued: queue.length, ...(failure && { failure }) };
   }
 
-  #recordOf(channel: NotificationChannel): DeliveryRecord | undefined {
-    const records = this.#deps.catalog.list(deliveryRecords.prefix(segmentOf(channelIdOf(channel))));
+  #recordOf(channel: Pick<ChannelRecord, 'name' | 'team' | 'createdAt'>): DeliveryRecord | undefined {
+    const records = this.#deps.catalog.list(deliveryRecords.prefix(segmentOf(pathOf(channel))));
     return newestOf(records.flatMap(({ value }) => (value.channelCreatedAt === channel.createdAt ? value : [])));
   }
 
   async #reconcile(id: string, signal: AbortSignal): Promise<Result> {
     const { catalog, clock, steward } = this.#deps;
-    const stored = catalog.get(channelRecords.key(id));
+    const stored = catalog.get(channelRecords.key({ name: id }));
     if (stored === undefined) {
       this.#senders.delete(id);
       const keys = catalog.keys(deliveryRecords.prefix(segmentOf(id)));
@@ -124,7 +121,7 @@ export class Notifier {
 
   #senderOf(channel: ChannelRecord, revision: string): Sender {
     const { clock, view } = this.#deps;
-    const [id, nowMs, { majority }] = [channelIdOf(channel), clock.monotonicMs(), view.conditions()];
+    const [id, nowMs, { majority }] = [pathOf(channel), clock.monotonicMs(), view.conditions()];
     const hadOtherSender = elapsedMs(clock, channel.createdAt) > nowMs - this.#startedMs;
     const sender: Sender = this.#senders.get(id) ?? {
       waitsUntilMs: Math.max(nowMs + TAKEOVER_MS, hadOtherSender ? this.#startedMs + HANDOVER_MS : 0),
@@ -183,10 +180,10 @@ export class Notifier {
   /** Stores a change of a channel's state on two members. */
   #update(channel: ChannelRecord, change: (state: DeliveryState) => DeliveryState): Promise<void> {
     const { catalog, steward, view, hostId } = this.#deps;
-    const id = channelIdOf(channel);
+    const id = pathOf(channel);
     const prefix = deliveryRecords.prefix(segmentOf(id));
     return steward.change(prefix, () => {
-      if (catalog.get(channelRecords.key(id))?.value.createdAt !== channel.createdAt) return [];
+      if (catalog.get(channelRecords.key(channel))?.value.createdAt !== channel.createdAt) return [];
       const { state: before = emptyState, majorityWrites = 0, writes = 0 } = this.#recordOf(channel) ?? {};
       const state = change(before);
       if (canonicalJson(state) === canonicalJson(before)) return [];

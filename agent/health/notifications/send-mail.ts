@@ -2,7 +2,8 @@ import { connect, isIPv6 } from 'node:net';
 import { rootCertificates } from 'node:tls';
 import { type AllowList, allowsDestination } from '../../../protocol/egress.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import type { SmtpSettings } from '../../../protocol/schemas/health/notification-settings.ts';
+import type { TypeOf } from '../../../protocol/resources/resource.ts';
+import type { smtp } from '../../../protocol/schemas/health/notification-settings.ts';
 import { addressesOf } from '../../foundation/access/destination.ts';
 
 const STEP_TIMEOUT_MS = 10_000;
@@ -24,10 +25,7 @@ interface MailFailure {
 }
 
 /** Hands one e-mail to an SMTP server. Returns undefined if it was accepted for all recipients. */
-export type SendMail = (
-  server: SmtpSettings & { readonly password?: string },
-  mail: Mail,
-) => Promise<MailFailure | undefined>;
+export type SendMail = (server: TypeOf<typeof smtp, 'values'>, mail: Mail) => Promise<MailFailure | undefined>;
 
 /** The fields that nodemailer adds to an error. */
 interface SmtpError {

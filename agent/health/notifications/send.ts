@@ -1,17 +1,19 @@
 import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { pathOf } from '../../../protocol/resources/resource.ts';
 import type { ChannelRecord } from '../../../protocol/schemas/health/notification.ts';
+import { notificationChannels } from '../../../protocol/schemas/health/notification.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import { isOrphanItem } from '../../foundation/resources/core/items.ts';
+import { decryptSecrets } from '../../foundation/resources/secrets.ts';
 import type { Mailer } from './channels/mailer.ts';
-import { webhookFormats } from './channels/webhook-formats.ts';
-import { isOrphan } from './core/channels.ts';
+import { TELEGRAM_URL, webhookFormats } from './channels/webhook-formats.ts';
 import type { Notification } from './core/incidents.ts';
 import { headlineOf, type Origin, textOf } from './core/layout.ts';
 import { readResponse } from './core/read-response.ts';
 import type { PostWebhook } from './post-webhook.ts';
-import { channelIdOf } from './records.ts';
 
 const MAIL_LENGTH_MAX = 50_000;
 
@@ -38,9 +40,6 @@ export interface SendDeps extends Pick<CatalogServices, 'catalog' | 'cipher'> {
   readonly postWebhook: PostWebhook;
 }
 
-/** Returns the purpose for which the URL and the secret of a channel are encrypted. */
-export const channelPurpose = (channelId: string): string => `notification channel ${channelId}`;
-
 export function createSend(
   { catalog, cipher, clock, postWebhook }: SendDeps,
   mailer: Mailer,
@@ -49,16 +48,17 @@ export function createSend(
   const view = catalogViewOf(catalog);
 
   async function attempt(channel: ChannelRecord, notification: Notification): ReturnType<Mailer> {
-    const { team, format, recipients = [], encryptedUrl, encryptedSecret } = channel;
-    if (isOrphan(view, channel)) return { reason: msg('access.not-found', { kind: 'team', name: team ?? '' }) };
+    const { team, format, recipients = [] } = channel;
+    if (isOrphanItem(view, channel)) return { reason: msg('access.not-found', { kind: 'team', name: team ?? '' }) };
     const allowList = allowListOf(view, 'team', team);
     const origin = originOf();
     if (format === 'email') {
       const text = textOf(notification, origin, { max: MAIL_LENGTH_MAX });
       return await mailer({ to: recipients, subject: headlineOf(notification, origin), text, allowList }, team);
     }
-    const decrypt = (encrypted: string) => cipher.decrypt(encrypted, channelPurpose(channelIdOf(channel)));
-    const [url, secret] = [decrypt(encryptedUrl), encryptedSecret && decrypt(encryptedSecret)];
+    const secrets = decryptSecrets(cipher, notificationChannels, channel);
+    const url = secrets.url ?? secrets.botServer ?? TELEGRAM_URL;
+    const secret = secrets.botToken ?? secrets.accessToken ?? secrets.signingSecret;
     const nowMs = clock.nowMs();
     const request = webhookFormats[format].request({ ...channel, url, secret, notification, origin, nowMs });
     const response = await postWebhook({ ...request, ...(team !== undefined && { team: { allowList } }) });
@@ -69,7 +69,7 @@ export function createSend(
     const failure = await attempt(channel, notification);
     if (failure === undefined) return undefined;
     const { reason, ...rest } = failure;
-    const params = { name: channelIdOf(channel), reason };
+    const params = { name: pathOf(channel), reason };
     return {
       ...rest,
       message: rest.isPartial ? msg('channels.partly-delivered', params) : msg('channels.failed', params),

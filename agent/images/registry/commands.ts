@@ -59,7 +59,6 @@ const onUpstream = {
 export const imageCommands = [
   defineCommand('image.push', {
     ...onRepository,
-    action: 'image.push',
     references: ({ repository, tag, manifest }) => [
       repositoryRecords.key(repository),
       manifestRecords.key(repository, manifest.digest),
@@ -77,14 +76,12 @@ export const imageCommands = [
   }),
   defineCommand('image.untag', {
     ...onRepository,
-    action: 'image.untag',
     references: ({ repository, tag }) => [repositoryRecords.key(repository), tagRecords.key(repository, tag)],
     decide: untagImage,
     event: ({ repository, tag }) => ({ kind: 'image.untagged', message: msg('images.untagged', { repository, tag }) }),
   }),
   defineCommand('image.delete', {
     ...onRepository,
-    action: 'image.delete',
     references: ({ repository, digest }) => [
       repositoryRecords.key(repository),
       manifestRecords.key(repository, digest),
@@ -97,13 +94,11 @@ export const imageCommands = [
   }),
   defineCommand('repository.put', {
     ...onRepository,
-    action: 'repository.put',
     decide: putRepository,
     event: ({ repository }) => ({ kind: 'repository.set', message: msg('images.repository-updated', { repository }) }),
   }),
   defineCommand('repository.delete', {
     ...onRepository,
-    action: 'repository.delete',
     decide: deleteRepository,
     event: ({ repository }) => ({
       kind: 'repository.deleted',
@@ -111,7 +106,6 @@ export const imageCommands = [
     }),
   }),
   defineCommand('namespace.put', {
-    action: 'namespace.put',
     // A team must not raise its own quota.
     resource: ({ namespace, quotaBytes }) =>
       quotaBytes === undefined ? { type: 'namespace', namespace } : meshResource(),
@@ -122,7 +116,6 @@ export const imageCommands = [
   }),
   defineCommand('image.preheat', {
     ...onAllImages,
-    action: 'image.preheat',
     resource: onRepository.resource,
     references: ({ repository, digest }) => [manifestRecords.key(repository, digest)],
     decide: preheat,
@@ -133,44 +126,37 @@ export const imageCommands = [
   }),
   defineCommand('image.verify', {
     ...onAllImages,
-    action: 'image.verify',
     decide: verify,
     event: ({ hosts }) => ({ kind: 'image.verify', message: msg('images.verify-requested', { count: hosts.length }) }),
   }),
   defineCommand('image.gc', {
     ...onAllImages,
-    action: 'image.gc',
     decide: collect,
     event: ({ hosts }) => ({ kind: 'image.gc', message: msg('images.gc-requested', { count: hosts.length }) }),
   }),
   defineCommand('images.set', {
     ...onAllImages,
-    action: 'images.set',
     references: () => [imageSettingsRecord.key()],
     decide: setImages,
     event: () => ({ kind: 'images.set', message: msg('images.limits-updated') }),
   }),
   defineCommand('bucket.set', {
     ...onBuckets,
-    action: 'bucket.set',
     decide: setBucket,
     event: ({ name }) => ({ kind: 'bucket.set', message: msg('storage.bucket-set', { name }) }),
   }),
   defineCommand('bucket.retire', {
     ...onBuckets,
-    action: 'bucket.retire',
     decide: retireBucket,
     event: () => ({ kind: 'bucket.retired', message: msg('storage.bucket-retired') }),
   }),
   defineCommand('bucket.forget', {
     ...onBuckets,
-    action: 'bucket.forget',
     decide: forgetBuckets,
     event: () => ({ kind: 'bucket.forgotten', message: msg('storage.buckets-forgotten') }),
   }),
   defineCommand('replication.put', {
     ...onReplication,
-    action: 'replication.put',
     decide: putReplication,
     event: ({ repository, url, targetRepository }) => ({
       kind: 'replication.set',
@@ -179,7 +165,6 @@ export const imageCommands = [
   }),
   defineCommand('replication.delete', {
     ...onReplication,
-    action: 'replication.delete',
     decide: deleteReplication,
     event: ({ repository }) => ({
       kind: 'replication.deleted',
@@ -188,13 +173,11 @@ export const imageCommands = [
   }),
   defineCommand('upstream.put', {
     ...onUpstream,
-    action: 'upstream.put',
     decide: putUpstream,
     event: ({ host }) => ({ kind: 'upstream.set', message: msg('images.upstream-updated', { host }) }),
   }),
   defineCommand('upstream.delete', {
     ...onUpstream,
-    action: 'upstream.delete',
     decide: deleteUpstream,
     event: ({ host }) => ({ kind: 'upstream.deleted', message: msg('images.upstream-deleted', { host }) }),
   }),

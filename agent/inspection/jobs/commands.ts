@@ -6,7 +6,6 @@ import { stopRun } from './core/run-writes.ts';
 
 export const jobCommands = [
   defineCommand('job.stop', {
-    action: 'job.stop',
     resource: appResource,
     stewardKey: ({ stack, app }) => appRecords.key(stack, app),
     references: ({ stack, app, run }) => [

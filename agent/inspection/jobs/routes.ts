@@ -10,10 +10,10 @@ import { logQuery } from '../../../protocol/schemas/inspection/logs.ts';
 import { Run, RunId } from '../../../protocol/schemas/workloads/run.ts';
 import { RunRequest } from '../../../protocol/schemas/workloads/run-request.ts';
 import { actorOf, run as runCommand } from '../../foundation/http/command.ts';
+import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
 import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
-import type { Routes } from '../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
+import { pageOf, pageQuery, query } from '../../foundation/http/schemas.ts';
 import { logResponse, sendLogs } from '../logs/routes/logs.ts';
 import type { JobsPlatform } from './api.ts';
 import { startCommand } from './start-command.ts';
@@ -24,87 +24,69 @@ const tags = ['jobs'];
 const path = '/v1/stacks/:stack/apps/:app/runs';
 const { previous: _previous, history: _history, ...runLogQuery } = logQuery;
 
-export const runRoutes: Routes<JobsPlatform> = (app, { platform, streams }) => {
+export const runRoutes = defineRoutes<JobsPlatform>('jobs', (api, { platform, streams }) => {
   const find = ({ stack, app: name, run: id }: Type.Static<typeof params>): Run => {
     const found = platform.runs({ stack, app: name }).find((run) => run.id === id);
     if (found === undefined) throw new ShoalError('not-found', msg('jobs.run-not-found', { stack, app: name, id }));
     return found;
   };
 
-  app.get(
-    '/v1/runs',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'listRuns',
-        description: 'Lists the active and kept runs of jobs and cron jobs, newest first.',
-        tags,
-        querystring: query({ ...pageQuery, stack: Type.Optional(Name), app: Type.Optional(AppName) }),
-        response: responses({ 200: pageOf(Run) }),
-      },
-    },
-    (request) => {
+  api.get('/v1/runs', {
+    id: 'listRuns',
+    needs: ['read', 'app'],
+    description: 'Lists the active and kept runs of jobs and cron jobs, newest first.',
+    query: { ...pageQuery, stack: Type.Optional(Name), app: Type.Optional(AppName) },
+    returns: pageOf(Run),
+    handle(request) {
       const keyOf = (run: Run) => `${runOrder(run)} ${run.appUid}`;
       return pageOfItems(inReadableStacks(request, platform.runs(request.query)), keyOf, request.query, 'descending');
     },
-  );
+  });
 
-  app.post(
-    path,
-    {
-      config: requires('app.deploy', 'app'),
-      bodyLimit: limits.apiSpecBodyBytes,
-      schema: {
-        operationId: 'startRun',
-        summary: 'Run a job',
-        description:
-          'Starts a run of a job or cron job, and creates the job if it does not exist. Unlike `deploy`, every request starts a ' +
-          'new run, so send an `Idempotency-Key` if you retry it.',
-        tags,
-        params: ofJob,
-        body: ref(RunRequest),
-        response: responses({ 201: ref(Run) }),
-      },
-    },
-    async (request, reply) => {
+  api.post(path, {
+    id: 'startRun',
+    needs: ['app.deploy', 'app'],
+    bodyLimit: limits.apiSpecBodyBytes,
+    summary: 'Run a job',
+    description:
+      'Starts a run of a job or cron job, and creates the job if it does not exist. Unlike `deploy`, every request starts a ' +
+      'new run, so send an `Idempotency-Key` if you retry it.',
+    params: ofJob,
+    body: RunRequest,
+    example: { spec: { image: 'alpine', command: ['echo', 'hello'] } },
+    returns: { 201: Run },
+    async handle(request, reply) {
       const command = await startCommand(platform, request.params, request.body, actorOf(request), request.signal);
       const { body } = await runCommand(platform, request, reply, command);
       const run = find({ ...request.params, run: (body as AppOperationRecord).runId ?? '' });
       reply.removeHeader('etag');
       return reply.code(201).header('location', `/v1/stacks/${run.stack}/apps/${run.app}/runs/${run.id}`).send(run);
     },
-  );
+  });
 
-  app.get(
-    `${path}/:run`,
-    {
-      config: requires('read', 'app'),
-      schema: { operationId: 'getRun', tags, params, response: responses({ 200: ref(Run) }) },
-    },
-    (request) => find(request.params),
-  );
+  api.get(`${path}/:run`, {
+    id: 'getRun',
+    needs: ['read', 'app'],
+    params,
+    returns: Run,
+    handle: (request) => find(request.params),
+  });
 
-  app.post(
-    `${path}/:run/stop`,
-    {
-      config: requires('job.stop', 'app'),
-      schema: {
-        operationId: 'stopRun',
-        description:
-          'Cancels a run. Its container gets the stop signal and the grace period, and is not retried. Has no effect on a finished run.',
-        tags,
-        params,
-        body: ref(NoRequest),
-        response: responses({ 200: ref(Run) }),
-      },
-    },
-    async (request, reply) => {
+  api.post(`${path}/:run/stop`, {
+    id: 'stopRun',
+    needs: ['job.stop', 'app'],
+    description:
+      'Cancels a run. Its container gets the stop signal and the grace period, and is not retried. Has no effect on a finished run.',
+    params,
+    body: NoRequest,
+    returns: Run,
+    async handle(request, reply) {
       await runCommand(platform, request, reply, { kind: 'job.stop', ...request.params });
       return find(request.params);
     },
-  );
+  });
 
-  app.get(
+  api.app.get(
     `${path}/:run/logs`,
     {
       config: requires('read', 'app'),
@@ -124,4 +106,4 @@ export const runRoutes: Routes<JobsPlatform> = (app, { platform, streams }) => {
       return sendLogs(streams, reply, request.query, (options, signal) => platform.runLogs(run, options, signal));
     },
   );
-};
+});

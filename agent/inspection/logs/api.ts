@@ -1,5 +1,5 @@
 import type { AccessLogEntry } from '../../../protocol/schemas/inspection/access-log.ts';
-import type { LogForward } from '../../../protocol/schemas/inspection/log-forward.ts';
+import type { LogForward, LogForwardSummary } from '../../../protocol/schemas/inspection/log-forward.ts';
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
 import type { HostsPlatform } from '../../foundation/hosts/api.ts';
 import type { AppsApi } from '../../workloads/apps/api.ts';
@@ -13,15 +13,6 @@ export type LogTarget =
 
 /** Selects the containers of several apps of one stack. */
 export type StackLogTarget = { readonly stack: string; readonly apps: readonly string[] };
-
-/** The destinations that logs are forwarded to. */
-export interface ForwardPlatform {
-  /** Lists the destinations, with the progress of every host that responds. */
-  list(): Promise<readonly LogForward[]>;
-  names(): readonly string[];
-  /** Encrypts an HTTP header value with the mesh key. @throws ShoalError not-ready */
-  encrypt(headerValue: string, name: string): string;
-}
 
 /** What routes use of the logs module. */
 export interface LogsApi {
@@ -48,7 +39,8 @@ export interface LogsApi {
   ): Promise<AsyncIterable<readonly LogEntry[]>>;
   /** Streams the requests to an app's HTTP routes on all hosts. A host that cannot be reached is reported in the stream. */
   accessLog(options: AccessLogOptions, signal: AbortSignal): AsyncIterable<readonly AccessLogEntry[]>;
-  readonly forwards: ForwardPlatform;
+  /** Adds the progress of every host that responds. */
+  withForwardProgress(forwards: readonly LogForwardSummary[]): Promise<readonly LogForward[]>;
 }
 
 /** What the routes of this module need. */

@@ -23,10 +23,9 @@ import { AccessSource } from './access/access-source.ts';
 import type { AccessWriterDeps } from './access/access-writer.ts';
 import { AccessWriter } from './access/access-writer.ts';
 import type { LogsApi, LogTarget, StackLogTarget } from './api.ts';
-import { logCommands } from './commands.ts';
 import type { Collectors } from './forwarding/collector.ts';
+import { serveForwardProgress } from './forwarding/forward-progress.ts';
 import { LogForwarding } from './forwarding/log-forwarding.ts';
-import { MeshForwards } from './forwarding/mesh-forwards.ts';
 import { createLogHistory } from './history/log-history.ts';
 import type { LogStorage } from './history/segment-store.ts';
 import { SegmentStore } from './history/segment-store.ts';
@@ -34,17 +33,15 @@ import type { LogOptions } from './log-reader.ts';
 import { LogReader } from './log-reader.ts';
 import { LogSource } from './log-source.ts';
 import { asHistory, MergedLogs } from './merged-logs.ts';
-import { logForwardRecords } from './records.ts';
+import { logResources } from './resources.ts';
 import { accessLogRoutes } from './routes/access-logs.ts';
-import { logForwardRoutes } from './routes/log-forwards.ts';
 import { logRoutes } from './routes/logs.ts';
 import type { LogSourceAdapters } from './sources/log-sources.ts';
 import { LogSources } from './sources/log-sources.ts';
 
 export const logsModule = {
-  records: [logForwardRecords],
-  commands: logCommands,
-  routes: [logRoutes, accessLogRoutes, logForwardRoutes],
+  resources: logResources,
+  routes: [logRoutes, accessLogRoutes],
   adds: {
     saveLastLines: beforeContainerRemoval,
     containerLogs,
@@ -169,7 +166,7 @@ export function createLogsModule(deps: LogsModuleDeps) {
       return reader.previous({ ...app, scope, ...(containerName && { containerId: containerName }) }, options, signal);
     },
     accessLog: (options, signal) => access.reader.read(options, signal),
-    forwards: new MeshForwards({ ...deps, own: forwarding }),
+    withForwardProgress: serveForwardProgress({ ...deps, own: forwarding }),
   };
   const adds: Implementations<typeof logsModule.adds> = {
     saveLastLines: async (identity, engineId, extra) => {

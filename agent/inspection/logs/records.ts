@@ -1,11 +1,5 @@
-import { LogForwardRecord } from '../../../protocol/schemas/inspection/log-forward.ts';
-import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import { logForwards } from '../../../protocol/schemas/inspection/log-forward.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
 /** Destinations that container logs are forwarded to. */
-export const logForwardRecords = defineRecordKind({
-  name: 'forwards',
-  schema: LogForwardRecord,
-  path: (name: string) => name,
-  idOf: (forward) => [forward.name] as const,
-  topics: ['hosts'],
-});
+export const logForwardRecords = resourceRecords(logForwards);

@@ -16,18 +16,15 @@ const onKey = {
 export const sshCommands = [
   defineCommand('ssh-key.add', {
     ...onKey,
-    action: 'ssh-key.add',
     decide: addKey,
     event: ({ id, fingerprint }) => ({ kind: 'ssh-key.added', message: msg('ssh.key-added', { id, fingerprint }) }),
   }),
   defineCommand('ssh-key.revoke', {
     ...onKey,
-    action: 'ssh-key.revoke',
     decide: ({ id }) => accept({}, { key: sshKeyRecords.key(id), value: undefined }),
     event: ({ id }) => ({ kind: 'ssh-key.revoked', message: msg('ssh.key-revoked', { id }) }),
   }),
   defineCommand('ssh-host-key.set', {
-    action: 'ssh-host-key.set',
     resource: meshResource,
     stewardKey: () => hostKeyRecord.key(),
     references: () => [hostKeyRecord.key()],

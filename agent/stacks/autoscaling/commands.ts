@@ -6,7 +6,6 @@ import { deletePolicy, setPolicy } from './core/writes.ts';
 export const autoscalingCommands = [
   defineCommand('autoscale.set', {
     ...onDeployment,
-    action: 'autoscale.set',
     decide: setPolicy,
     event: ({ stack, app, cluster, policy: { min = 1, max } }) => {
       const message = msg('autoscaling.event-set', { app: `${stack}/${app}`, cluster, min, max });
@@ -15,7 +14,6 @@ export const autoscalingCommands = [
   }),
   defineCommand('autoscale.delete', {
     ...onDeployment,
-    action: 'autoscale.delete',
     decide: deletePolicy,
     event: ({ stack, app, cluster }) => {
       const message = msg('autoscaling.event-deleted', { app: `${stack}/${app}`, cluster });

@@ -30,7 +30,6 @@ const settingKeys = (
 
 export const buildCommands = [
   defineCommand('build-definition.put', {
-    action: 'build-definition.put',
     resource,
     stewardKey: definitionKey,
     references: (command) => [
@@ -45,7 +44,6 @@ export const buildCommands = [
     }),
   }),
   defineCommand('build-definition.delete', {
-    action: 'build-definition.delete',
     resource,
     stewardKey: definitionKey,
     references: (command) => [definitionKey(command)],
@@ -58,7 +56,6 @@ export const buildCommands = [
   }),
   defineCommand('build.start', {
     ...onQueue,
-    action: 'build.start',
     references: (command) => [stackRecords.key(command.stack), queueKey(command)],
     decide: startBuild,
     event: ({ stack, definition, commit }) => ({
@@ -69,7 +66,6 @@ export const buildCommands = [
   }),
   defineCommand('build.upload', {
     ...onQueue,
-    action: 'build.upload',
     references: (command) => settingKeys(command.stack, command, command.recipe.secrets),
     decide: uploadBuild,
     event: ({ stack, repository }) => ({
@@ -91,14 +87,12 @@ export const buildCommands = [
   }),
   defineCommand('build.cancel', {
     ...onQueue,
-    action: 'build.cancel',
     references: (command) => [buildRecords.key(command)],
     decide: cancelBuild,
     event: ({ stack, id }) => ({ kind: 'build.cancelled', message: msg('builds.event-cancel', { id }), stack }),
   }),
   defineCommand('build.rerun', {
     ...onQueue,
-    action: 'build.rerun',
     references: (command) => [stackRecords.key(command.stack), queueKey(command), buildRecords.key(command)],
     decide: rerunBuild,
     event: ({ stack, id }) => ({ kind: 'build.queued', message: msg('builds.event-rerun', { id }), stack }),

@@ -18,7 +18,6 @@ const onStack = {
 export const stackCommands = [
   defineCommand('stack.deploy', {
     ...onStack,
-    action: 'stack.deploy',
     decide: deployStack,
     event: ({ stack, isRollback }) => ({
       kind: 'stack.deploy',
@@ -34,7 +33,6 @@ export const stackCommands = [
   }),
   defineCommand('stack.delete', {
     ...onStack,
-    action: 'stack.delete',
     decide: deleteStack,
     event: ({ stack, isExpiry }) => ({
       kind: 'stack.delete',

@@ -30,7 +30,6 @@ const deletionOf = (key: string) => ({ key, value: undefined });
 export const templateCommands = [
   defineCommand('template-library.put', {
     ...onLibrary,
-    action: 'template-library.put',
     decide({ kind: _, library: name, packed, ...fields }, view, context) {
       const key = libraryRecords.key(name);
       const max = templateLimits.libraries;
@@ -53,7 +52,6 @@ export const templateCommands = [
   }),
   defineCommand('template-library.delete', {
     ...onLibrary,
-    action: 'template-library.delete',
     decide({ library: name }, view) {
       const key = libraryRecords.key(name);
       if (view.get(key) === undefined) return refuse('not-found', msg('templates.library-not-found', { name }));

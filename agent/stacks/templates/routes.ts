@@ -10,105 +10,65 @@ import {
 import { matchesSearch } from '../../../protocol/templates/matches-search.ts';
 import type { CatalogApi } from '../../foundation/catalog/api.ts';
 import { run } from '../../foundation/http/command.ts';
-import { pageOfItems } from '../../foundation/http/pages.ts';
-import { requires } from '../../foundation/http/permission.ts';
-import type { Routes } from '../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import type { TemplatesApi } from './api.ts';
 
-const tags = ['stacks'];
 const params = Type.Object({ library: Name });
 
-export const templateRoutes: Routes<TemplatesApi & Pick<CatalogApi, 'run'>> = (app, { platform }) => {
-  app.get(
-    '/v1/templates',
-    {
-      config: requires('read', 'self'),
-      schema: {
-        operationId: 'listTemplates',
-        tags,
-        querystring: query({
-          ...pageQuery,
-          search: Type.Optional(
-            Type.String({ maxLength: 256, description: 'Words of the name, description, category or tags.' }),
-          ),
-        }),
-        response: responses({ 200: pageOf(TemplateSummary) }),
-      },
-    },
-    async (request) =>
-      pageOfItems(
-        (await platform.templates.list()).filter((template) => matchesSearch(template, request.query.search ?? '')),
-        ({ name, library }) => `${name} ${library}`,
-        request.query,
+export const templateRoutes = defineRoutes<TemplatesApi & Pick<CatalogApi, 'run'>>('stacks', (api, { platform }) => {
+  api.list('/v1/templates', {
+    id: 'listTemplates',
+    needs: ['read', 'self'],
+    query: {
+      search: Type.Optional(
+        Type.String({ maxLength: 256, description: 'Words of the name, description, category or tags.' }),
       ),
-  );
-
-  app.get(
-    '/v1/templates/:library/:template',
-    {
-      config: requires('read', 'self'),
-      schema: {
-        operationId: 'getTemplate',
-        description: 'To install it, send its `id` and `text` as `template` to `deployStack`.',
-        tags,
-        params: Type.Object({ library: Name, template: TemplateName }),
-        response: responses({ 200: ref(Template) }),
-      },
     },
-    (request) => platform.templates.get(request.params.library, request.params.template),
-  );
+    item: TemplateSummary,
+    handle: async (request) =>
+      (await platform.templates.list()).filter((template) => matchesSearch(template, request.query.search ?? '')),
+    keyOf: ({ name, library }) => `${name} ${library}`,
+  });
 
-  app.get(
-    '/v1/template-libraries',
-    {
-      config: requires('read', 'mesh'),
-      schema: {
-        operationId: 'listTemplateLibraries',
-        tags,
-        querystring: query(pageQuery),
-        response: responses({ 200: pageOf(TemplateLibrary) }),
-      },
-    },
-    async (request) => pageOfItems(platform.templates.libraries(), ({ name }) => name, request.query),
-  );
+  api.get('/v1/templates/:library/:template', {
+    id: 'getTemplate',
+    needs: ['read', 'self'],
+    description: 'To install it, send its `id` and `text` as `template` to `deployStack`.',
+    params: Type.Object({ library: Name, template: TemplateName }),
+    returns: Template,
+    handle: (request) => platform.templates.get(request.params.library, request.params.template),
+  });
 
-  app.put(
-    '/v1/template-libraries/:library',
-    {
-      config: requires('template-library.put', 'mesh'),
-      schema: {
-        operationId: 'putTemplateLibrary',
-        summary: 'Add or update a template library',
-        description: "Stores the templates of the branch's latest commit. Installed stacks do not change.",
-        tags,
-        params,
-        body: ref(TemplateLibraryChange),
-        response: responses({ 200: ref(TemplateLibrary), 201: ref(TemplateLibrary) }),
-      },
-    },
-    async (request, reply) => {
+  api.list('/v1/template-libraries', {
+    id: 'listTemplateLibraries',
+    needs: ['read', 'mesh'],
+    item: TemplateLibrary,
+    handle: async () => platform.templates.libraries(),
+    keyOf: ({ name }) => name,
+  });
+
+  api.put('/v1/template-libraries/:library', {
+    id: 'putTemplateLibrary',
+    needs: ['template-library.put', 'mesh'],
+    summary: 'Add or update a template library',
+    description: "Stores the templates of the branch's latest commit. Installed stacks do not change.",
+    params,
+    body: TemplateLibraryChange,
+    example: { url: 'https://git.example.com/platform/templates.git' },
+    returns: { 200: TemplateLibrary, 201: TemplateLibrary },
+    async handle(request, reply) {
       const command = await platform.templates.libraryCommand(request.params.library, request.body, request.signal);
       const { body, isNew } = await run(platform, request, reply, command);
       return reply.code(isNew ? 201 : 200).send(body);
     },
-  );
+  });
 
-  app.delete(
-    '/v1/template-libraries/:library',
-    {
-      config: requires('template-library.delete', 'mesh'),
-      schema: {
-        operationId: 'deleteTemplateLibrary',
-        description: 'Stacks that were installed from it keep running.',
-        tags,
-        params,
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'template-library.delete', library: request.params.library });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
-};
+  api.delete('/v1/template-libraries/:library', {
+    id: 'deleteTemplateLibrary',
+    needs: ['template-library.delete', 'mesh'],
+    description: 'Stacks that were installed from it keep running.',
+    params,
+    handle: (request, reply) =>
+      run(platform, request, reply, { kind: 'template-library.delete', library: request.params.library }),
+  });
+});

@@ -26,7 +26,6 @@ const inStack = {
 export const snapshotCommands = [
   defineCommand('snapshot.create', {
     ...inStack,
-    action: 'snapshot.create',
     decide: createSnapshot,
     event: ({ stack, volume }) => ({
       kind: 'snapshot.requested',
@@ -36,7 +35,6 @@ export const snapshotCommands = [
   }),
   defineCommand('snapshot.add', {
     ...inStack,
-    action: 'snapshot.add',
     decide: addSnapshot,
     event: ({ stack, record: { id, volume } }) => ({
       kind: 'snapshot.added',
@@ -46,7 +44,6 @@ export const snapshotCommands = [
   }),
   defineCommand('snapshot.restore', {
     ...inStack,
-    action: 'snapshot.restore',
     decide: restoreSnapshot,
     event: ({ stack, volume, toHostId }, hostName) => ({
       kind: 'snapshot.restore-requested',
@@ -56,7 +53,6 @@ export const snapshotCommands = [
   }),
   defineCommand('snapshot.delete', {
     ...inStack,
-    action: 'snapshot.delete',
     decide: deleteSnapshot,
     event: ({ stack, snapshot: id }) => ({
       kind: 'snapshot.deleted',
@@ -66,7 +62,6 @@ export const snapshotCommands = [
   }),
   defineCommand('snapshot.schedule', {
     ...inStack,
-    action: 'snapshot.schedule',
     decide: setSchedule,
     event: ({ stack, volume }) => ({
       kind: 'snapshot.scheduled',
@@ -76,7 +71,6 @@ export const snapshotCommands = [
   }),
   defineCommand('snapshot.unschedule', {
     ...inStack,
-    action: 'snapshot.unschedule',
     decide: deleteSchedule,
     event: ({ stack, volume }) => ({
       kind: 'snapshot.unscheduled',

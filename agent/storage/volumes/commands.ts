@@ -30,7 +30,6 @@ const onPlugins = {
 export const volumeCommands = [
   defineCommand('volume-plugin.allow', {
     ...onPlugins,
-    action: 'volume-plugin.allow',
     decide: allowPlugin,
     event: ({ driver }) => ({
       kind: 'volume-plugin.allowed',
@@ -39,7 +38,6 @@ export const volumeCommands = [
   }),
   defineCommand('volume-plugin.disallow', {
     ...onPlugins,
-    action: 'volume-plugin.disallow',
     decide: disallowPlugin,
     event: ({ driver }) => ({
       kind: 'volume-plugin.disallowed',
@@ -48,32 +46,27 @@ export const volumeCommands = [
   }),
   defineCommand('volume.create', {
     ...onVolume,
-    action: 'volume.create',
     references: (command) => [...onVolume.references(command), ...(command.plugin ? onPlugins.references() : [])],
     decide: createVolume,
     event: eventOf('volume.created', 'volumes.event-created'),
   }),
   defineCommand('volume.update', {
     ...onVolume,
-    action: 'volume.update',
     decide: updateVolume,
     event: eventOf('volume.updated', 'volumes.event-updated'),
   }),
   defineCommand('volume.delete', {
     ...onVolume,
-    action: 'volume.delete',
     decide: deleteVolume,
     event: eventOf('volume.deleted', 'volumes.event-deleted'),
   }),
   defineCommand('volume.reset', {
     ...onVolume,
-    action: 'volume.reset',
     decide: resetVolume,
     event: eventOf('volume.reset', 'volumes.event-reset'),
   }),
   defineCommand('volume.move', {
     ...onVolume,
-    action: 'volume.move',
     decide: moveVolume,
     event: ({ stack, volume, toHostId }, hostName) => ({
       kind: 'volume.move',

@@ -11,21 +11,20 @@ import {
   VolumeResetRequest,
 } from '../../../protocol/schemas/storage/volume.ts';
 import { run } from '../../foundation/http/command.ts';
+import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
-import type { Routes } from '../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
+import { inReadableStacks } from '../../foundation/http/permission.ts';
+import { pageOf, pageQuery } from '../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import { runOperation } from '../../foundation/operations/run-operation.ts';
 import type { VolumesPlatform } from './api.ts';
 
-const tags = ['volumes'];
 const path = '/v1/stacks/:stack/volumes/:volume';
 const params = Type.Object({ stack: Name, volume: VolumeName });
 type Params = Type.Static<typeof params>;
 const CHOOSE_HOST_MS = 15_000;
 
-export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
+export const volumeRoutes = defineRoutes<VolumesPlatform>('volumes', (api, { platform }) => {
   const find = ({ stack, volume }: Params): Volume => {
     const found = platform.volumes.list(stack).find(({ name }) => name === volume);
     if (found !== undefined) return found;
@@ -34,23 +33,17 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
   const chooseHost = ({ stack, volume }: Params, wanted: string | undefined, { canBeSlow = false } = {}) =>
     platform.volumes.chooseHost(stack, volume, wanted, deadlineAfter(CHOOSE_HOST_MS), { canBeSlow });
 
-  app.get(
-    '/v1/volumes',
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        operationId: 'listVolumes',
-        tags,
-        querystring: query({
-          ...pageQuery,
-          stack: Type.Optional(Name),
-          app: Type.Optional(AppName),
-          host: Type.Optional(Type.String({ maxLength: 128 })),
-        }),
-        response: responses({ 200: pageOf(Volume) }),
-      },
+  api.get('/v1/volumes', {
+    id: 'listVolumes',
+    needs: ['read', 'stack'],
+    query: {
+      ...pageQuery,
+      stack: Type.Optional(Name),
+      app: Type.Optional(AppName),
+      host: Type.Optional(Type.String({ maxLength: 128 })),
     },
-    (request) => {
+    returns: pageOf(Volume),
+    handle(request) {
       const { query } = request;
       const volumes = platform.volumes
         .list(query.stack)
@@ -58,32 +51,26 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
         .filter(({ hostId, hostName }) => query.host === undefined || [hostId, hostName].includes(query.host));
       return pageOfItems(inReadableStacks(request, volumes), ({ stack, name }) => `${stack}/${name}`, query);
     },
-  );
+  });
 
-  app.get(
-    path,
-    {
-      config: requires('read', 'stack'),
-      schema: { operationId: 'getVolume', tags, params, response: responses({ 200: ref(Volume) }) },
-    },
-    (request) => find(request.params),
-  );
+  api.get(path, {
+    id: 'getVolume',
+    needs: ['read', 'stack'],
+    params,
+    returns: Volume,
+    handle: (request) => find(request.params),
+  });
 
-  app.post(
-    '/v1/stacks/:stack/volumes',
-    {
-      config: requires('volume.create', 'stack'),
-      schema: {
-        operationId: 'createVolume',
-        description:
-          'Creates a volume, and its stack if needed. With `host`, an operation creates or adopts the Docker volume.',
-        tags,
-        params: Type.Object({ stack: Name }),
-        body: ref(VolumeRequest),
-        response: responses({ 201: ref(Volume) }),
-      },
-    },
-    async (request, reply) => {
+  api.post('/v1/stacks/:stack/volumes', {
+    id: 'createVolume',
+    needs: ['volume.create', 'stack'],
+    description:
+      'Creates a volume, and its stack if needed. With `host`, an operation creates or adopts the Docker volume.',
+    params: Type.Object({ stack: Name }),
+    body: VolumeRequest,
+    example: { name: 'data', host: 'h1' },
+    returns: { 201: Volume },
+    async handle(request, reply) {
       const { name, host, plugin: given, ...fields } = request.body;
       const volume = { stack: request.params.stack, volume: name };
       const location = host === undefined ? {} : { hostId: await chooseHost(volume, host) };
@@ -92,81 +79,56 @@ export const volumeRoutes: Routes<VolumesPlatform> = (app, { platform }) => {
       await run(platform, request, reply, command, { ...request.body, ...(plugin && { plugin: plugin.dockerName }) });
       return reply.code(201).send(find(volume));
     },
-  );
+  });
 
-  app.patch(
-    path,
-    {
-      config: requires('volume.update', 'stack'),
-      schema: {
-        operationId: 'updateVolume',
-        tags,
-        params,
-        body: ref(VolumeChange),
-        response: responses({ 200: ref(Volume) }),
-      },
-    },
-    async (request, reply) => {
+  api.patch(path, {
+    id: 'updateVolume',
+    needs: ['volume.update', 'stack'],
+    params,
+    body: VolumeChange,
+    example: { multiWriter: true },
+    returns: Volume,
+    async handle(request, reply) {
       await run(platform, request, reply, { kind: 'volume.update', ...request.params, ...request.body });
       return find(request.params);
     },
-  );
+  });
 
-  app.delete(
-    path,
-    {
-      config: requires('volume.delete', 'stack'),
-      schema: {
-        operationId: 'deleteVolume',
-        description:
-          'Deletes a volume and its data. It fails with 409 while an app uses the volume. Snapshots, and data on an NFS server or behind a plugin, are kept.',
-        tags,
-        params,
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'volume.delete', ...request.params });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
+  api.delete(path, {
+    id: 'deleteVolume',
+    needs: ['volume.delete', 'stack'],
+    description:
+      'Deletes a volume and its data. It fails with 409 while an app uses the volume. Snapshots, and data on an NFS server or behind a plugin, are kept.',
+    params,
+    handle: (request, reply) => run(platform, request, reply, { kind: 'volume.delete', ...request.params }),
+  });
 
-  app.post(
-    `${path}/move`,
-    {
-      config: requires('volume.move', 'stack'),
-      schema: {
-        operationId: 'moveVolume',
-        description: 'Moves a volume to another host, with the replicas that mount it and their other volumes.',
-        tags,
-        params,
-        body: ref(VolumeMoveRequest),
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    async (request, reply) => {
+  api.post(`${path}/move`, {
+    id: 'moveVolume',
+    needs: ['volume.move', 'stack'],
+    description: 'Moves a volume to another host, with the replicas that mount it and their other volumes.',
+    params,
+    body: VolumeMoveRequest,
+    example: { to: 'h2' },
+    returns: { 202: Operation },
+    async handle(request, reply) {
       const toHostId = await chooseHost(request.params, request.body.to, { canBeSlow: true });
       return runOperation(platform, request, reply, { kind: 'volume.move', ...request.params, toHostId });
     },
-  );
+  });
 
-  app.post(
-    `${path}/reset`,
-    {
-      config: requires('volume.reset', 'stack'),
-      schema: {
-        operationId: 'resetVolume',
-        description:
-          'Replaces a volume with an empty one, so that replicas that wait for lost data can start. The old copy is kept.',
-        tags,
-        params,
-        body: ref(VolumeResetRequest),
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    async (request, reply) => {
+  api.post(`${path}/reset`, {
+    id: 'resetVolume',
+    needs: ['volume.reset', 'stack'],
+    description:
+      'Replaces a volume with an empty one, so that replicas that wait for lost data can start. The old copy is kept.',
+    params,
+    body: VolumeResetRequest,
+    example: { to: 'h2' },
+    returns: { 202: Operation },
+    async handle(request, reply) {
       const toHostId = await chooseHost(request.params, request.body.to);
       return runOperation(platform, request, reply, { kind: 'volume.reset', ...request.params, toHostId });
     },
-  );
-};
+  });
+});

@@ -8,7 +8,6 @@ import { pricesRecord } from './records.ts';
 
 export const quotaCommands = [
   defineCommand('quota.set', {
-    action: 'quota.set',
     resource: meshResource,
     stewardKey: ({ team }) => teamRecords.key(team),
     references: ({ team }) => [teamRecords.key(team), quotaRecords.key(team)],
@@ -16,7 +15,6 @@ export const quotaCommands = [
     event: ({ team }) => ({ kind: 'quota.set', message: msg('quotas.event-set', { team }) }),
   }),
   defineCommand('prices.set', {
-    action: 'prices.set',
     resource: meshResource,
     stewardKey: () => pricesRecord.key(),
     references: () => [pricesRecord.key()],

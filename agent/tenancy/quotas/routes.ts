@@ -15,74 +15,55 @@ import {
   UsageReport,
 } from '../../../protocol/schemas/tenancy/quota.ts';
 import { run } from '../../foundation/http/command.ts';
+import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { requires } from '../../foundation/http/permission.ts';
-import type { Routes } from '../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
+import { pageOf, pageQuery, query } from '../../foundation/http/schemas.ts';
 import type { QuotasPlatform } from './api.ts';
 import { reportCsv, reportRows } from './core/report.ts';
 
-const tags = ['quotas'];
 const params = Type.Object({ team: Name });
 
 const visibleTeams = ({ quotas }: QuotasPlatform, request: Pick<FastifyRequest, 'may'>) =>
   quotas.teams().filter((team) => request.may('read', { type: 'team', team }));
 
-export const quotaRoutes: Routes<QuotasPlatform> = (app, { platform }) => {
-  app.get(
-    '/v1/quotas',
-    {
-      config: requires('read', 'team'),
-      schema: {
-        operationId: 'listQuotas',
-        description: 'Lists your teams with their quotas and what they use now. Teams without a quota are included.',
-        tags,
-        querystring: query(pageQuery),
-        response: responses({ 200: pageOf(QuotaStatus) }),
-      },
-    },
-    async (request) => {
+export const quotaRoutes = defineRoutes<QuotasPlatform>('quotas', (api, { platform }) => {
+  api.get('/v1/quotas', {
+    id: 'listQuotas',
+    needs: ['read', 'team'],
+    description: 'Lists your teams with their quotas and what they use now. Teams without a quota are included.',
+    query: pageQuery,
+    returns: pageOf(QuotaStatus),
+    async handle(request) {
       const page = pageOfItems(visibleTeams(platform, request), (team) => team, request.query);
       return { ...page, items: await platform.quotas.statusOf(page.items) };
     },
-  );
+  });
 
-  app.get(
-    '/v1/teams/:team/quota',
-    {
-      config: requires('read', 'team'),
-      schema: {
-        operationId: 'getQuota',
-        description: "Returns a team's quotas and what it uses now.",
-        tags,
-        params,
-        response: responses({ 200: ref(QuotaStatus) }),
-      },
-    },
-    async ({ params: { team } }) => {
+  api.get('/v1/teams/:team/quota', {
+    id: 'getQuota',
+    needs: ['read', 'team'],
+    description: "Returns a team's quotas and what it uses now.",
+    params,
+    returns: QuotaStatus,
+    async handle({ params: { team } }) {
       if (!platform.quotas.teams().includes(team))
         throw new ShoalError('not-found', msg('quotas.team-not-found', { team }));
       return (await platform.quotas.statusOf([team]))[0];
     },
-  );
+  });
 
-  app.put(
-    '/v1/teams/:team/quota',
-    {
-      config: requires('quota.set', 'mesh'),
-      schema: {
-        operationId: 'putQuota',
-        description: "Changes a team's quotas. A quota below the current use stops nothing, but prevents growth.",
-        tags,
-        params,
-        body: ref(QuotaChange),
-        response: responses({ 200: ref(Quota) }),
-      },
-    },
-    async (request, reply) =>
+  api.put('/v1/teams/:team/quota', {
+    id: 'putQuota',
+    needs: ['quota.set', 'mesh'],
+    description: "Changes a team's quotas. A quota below the current use stops nothing, but prevents growth.",
+    params,
+    body: QuotaChange,
+    example: { memoryBytes: 16 * 1024 ** 3, containers: 50 },
+    returns: Quota,
+    handle: async (request, reply) =>
       (await run(platform, request, reply, { kind: 'quota.set', ...request.body, ...request.params })).body,
-  );
-};
+  });
+});
 
 const reportQuery = query({ month: Type.Optional(Month), team: Type.Optional(Name), by: Type.Optional(UsageDetail) });
 
@@ -104,67 +85,45 @@ async function reportFor(
   return { month, prices, rows: reportRows(days.flat(), by, prices) };
 }
 
-export const usageReportRoutes: Routes<QuotasPlatform> = (app, { platform }) => {
-  app.get(
-    '/v1/usage-report',
-    {
-      config: requires('read', 'team'),
-      schema: {
-        operationId: 'getUsageReport',
-        description:
-          'Returns what your teams used in one month, up to 5 minutes ago. Image storage is in the row without an app.',
-        tags,
-        querystring: reportQuery,
-        response: responses({ 200: ref(UsageReport) }),
-      },
-    },
-    (request) => reportFor(platform, request),
-  );
+export const usageReportRoutes = defineRoutes<QuotasPlatform>('quotas', (api, { platform }) => {
+  api.get('/v1/usage-report', {
+    id: 'getUsageReport',
+    needs: ['read', 'team'],
+    description:
+      'Returns what your teams used in one month, up to 5 minutes ago. Image storage is in the row without an app.',
+    query: { month: Type.Optional(Month), team: Type.Optional(Name), by: Type.Optional(UsageDetail) },
+    returns: UsageReport,
+    handle: (request) => reportFor(platform, request),
+  });
 
-  app.get(
-    '/v1/usage-report/csv',
-    {
-      config: requires('read', 'team'),
-      schema: {
-        operationId: 'exportUsageReport',
-        description: 'Returns the usage report as CSV.',
-        tags,
-        querystring: reportQuery,
-        response: responses({ 200: { description: 'CSV', content: { 'text/csv': { schema: Type.String() } } } }),
-      },
-    },
-    async (request, reply) => {
+  api.get('/v1/usage-report/csv', {
+    id: 'exportUsageReport',
+    needs: ['read', 'team'],
+    description: 'Returns the usage report as CSV.',
+    query: { month: Type.Optional(Month), team: Type.Optional(Name), by: Type.Optional(UsageDetail) },
+    returns: { description: 'CSV', content: { 'text/csv': { schema: Type.String() } } },
+    async handle(request, reply) {
       const csv = reportCsv(await reportFor(platform, request));
       return reply.type('text/csv; charset=utf-8').send(csv);
     },
-  );
+  });
 
-  app.get(
-    '/v1/prices',
-    {
-      config: requires('read', 'team'),
-      schema: {
-        operationId: 'getPrices',
-        description: 'Returns the prices that usage reports apply.',
-        tags,
-        response: responses({ 200: ref(Prices) }),
-      },
-    },
-    async () => platform.quotas.prices(),
-  );
+  api.get('/v1/prices', {
+    id: 'getPrices',
+    needs: ['read', 'team'],
+    description: 'Returns the prices that usage reports apply.',
+    returns: Prices,
+    handle: async () => platform.quotas.prices(),
+  });
 
-  app.put(
-    '/v1/prices',
-    {
-      config: requires('prices.set', 'mesh'),
-      schema: {
-        operationId: 'putPrices',
-        description: 'Changes the prices. They apply to all usage reports, including those of past months.',
-        tags,
-        body: ref(PricesChange),
-        response: responses({ 200: ref(Prices) }),
-      },
-    },
-    async (request, reply) => (await run(platform, request, reply, { kind: 'prices.set', ...request.body })).body,
-  );
-};
+  api.put('/v1/prices', {
+    id: 'putPrices',
+    needs: ['prices.set', 'mesh'],
+    description: 'Changes the prices. They apply to all usage reports, including those of past months.',
+    body: PricesChange,
+    example: { currency: 'EUR', memoryGibHour: 0.005, cpuHour: 0.02 },
+    returns: Prices,
+    handle: async (request, reply) =>
+      (await run(platform, request, reply, { kind: 'prices.set', ...request.body })).body,
+  });
+});

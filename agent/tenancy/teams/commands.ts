@@ -60,7 +60,6 @@ const onClusterHost = {
 export const teamCommands = [
   defineCommand('team.put', {
     ...onTeam,
-    action: 'team.put',
     references: ({ team, owner }) => [
       teamRecords.key(team),
       ...(owner ? [userRecords.key(owner), membershipRecords.key(owner, team)] : []),
@@ -71,13 +70,11 @@ export const teamCommands = [
   }),
   defineCommand('team.delete', {
     ...onTeam,
-    action: 'team.delete',
     decide: deleteTeam,
     event: ({ team }) => ({ kind: 'team.deleted', message: msg('teams.event-deleted', { team }) }),
   }),
   defineCommand('membership.put', {
     ...onMember,
-    action: 'membership.put',
     decide: addOrInvite,
     event: ({ team, user, role }) => ({
       kind: 'team.member-set',
@@ -86,7 +83,6 @@ export const teamCommands = [
   }),
   defineCommand('membership.delete', {
     ...onMember,
-    action: 'membership.delete',
     decide: removeOrWithdraw,
     event: ({ team, user }) => ({
       kind: 'team.member-removed',
@@ -95,7 +91,6 @@ export const teamCommands = [
   }),
   defineCommand('membership.answer', {
     ...onMember,
-    action: 'membership.answer',
     resource: () => ({ type: 'self' }),
     decide: answerInvitation,
     event: ({ team, user, isAccepted }) => ({
@@ -105,7 +100,6 @@ export const teamCommands = [
   }),
   defineCommand('owner.claim', {
     ...onName,
-    action: 'owner.claim',
     decide: acquireName,
     event: ({ type: kind, name, team }) => ({
       kind: 'owner.claimed',
@@ -114,7 +108,6 @@ export const teamCommands = [
   }),
   defineCommand('owner.set', {
     ...onName,
-    action: 'owner.set',
     resource: ({ type, name }) => ({ type, [type]: name }),
     decide: setOwner,
     event: ({ type: kind, name, team }) => ({
@@ -123,7 +116,6 @@ export const teamCommands = [
     }),
   }),
   defineCommand('owner.delete', {
-    action: 'owner.delete',
     resource: meshResource,
     stewardKey: onTeam.stewardKey,
     references: keysOfName,
@@ -135,7 +127,6 @@ export const teamCommands = [
   }),
   defineCommand('grant.set', {
     ...onTeam,
-    action: 'grant.set',
     references: ({ team, cluster }) => [teamRecords.key(team), clusterRecords.key(cluster)],
     decide: setGrant,
     event: (command) => ({
@@ -149,7 +140,6 @@ export const teamCommands = [
   }),
   defineCommand('cluster.request-host', {
     ...onClusterHost,
-    action: 'cluster.request-host',
     decide: requestHost,
     event: ({ cluster, hostId }, hostName) => ({
       kind: 'cluster.host-requested',
@@ -158,7 +148,6 @@ export const teamCommands = [
   }),
   defineCommand('cluster.add-host', {
     ...onClusterHost,
-    action: 'cluster.add-host',
     decide: addHost,
     event: ({ cluster, hostId }, hostName) => ({
       kind: 'cluster.host-added',
@@ -167,7 +156,6 @@ export const teamCommands = [
   }),
   defineCommand('cluster.remove-host', {
     ...onClusterHost,
-    action: 'cluster.remove-host',
     decide: removeHost,
     event: ({ cluster, hostId }, hostName) => ({
       kind: 'cluster.host-removed',

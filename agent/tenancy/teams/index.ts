@@ -1,14 +1,17 @@
+import { teamResourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 import { canAcquire } from '../../foundation/access/extension-points.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
-import { ownerRecords } from '../../foundation/access/records.ts';
+import { ownerRecords, teamRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 import { commandCheck, commandPreparation, extraWrites } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { isOrphanItem } from '../../foundation/resources/core/items.ts';
 import { mayBuildUnconfined } from '../../stacks/builds/extension-points.ts';
 import { stackNeeds } from '../../stacks/deploys/extension-points.ts';
 import { containerConfinement, ownHostRule } from '../../workloads/runtime/extension-points.ts';
@@ -56,6 +59,9 @@ export const teamsModule = {
   },
 };
 
+/** Lets the record of a new team arrive before its resources count as orphans. */
+const ORPHAN_DELAY_MS = 5_000;
+
 type TeamsModuleDeps = CatalogServices &
   AccessServices &
   HostsServices & { readonly commandTable: CommandTable; readonly clock: Clock };
@@ -81,6 +87,20 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
         const ownership = ownerRecords.owns(key) ? records.get(key) : undefined;
         return ownership === undefined ? [] : settleOwnership(records, ownership);
       }),
+  });
+  const ownedRecords = teamResourceKinds.map((kind) => resourceRecords(kind));
+  deps.controllers.define({
+    name: 'team-resources',
+    watches: [watchRecords(catalog, [teamRecords, ...ownedRecords])],
+    stewardKey: () => TEAMS_STEWARD_KEY,
+    requires: ['synced'],
+    debounceMs: ORPHAN_DELAY_MS,
+    reconcile: () =>
+      deps.steward.change(TEAMS_STEWARD_KEY, () =>
+        ownedRecords
+          .flatMap((kind) => records.list(kind.prefix()))
+          .flatMap(({ key, value }) => (isOrphanItem(records, value) ? { key, value: undefined } : [])),
+      ),
   });
   const api: TeamsApi = {
     teams: (isSelected) => listTeams(records, isSelected),

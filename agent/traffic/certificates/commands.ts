@@ -13,7 +13,6 @@ const onUpload = {
 export const certificateCommands = [
   defineCommand('certificate.put', {
     ...onUpload,
-    action: 'certificate.put',
     decide: putUpload,
     event: ({ certificate: name }) => ({
       kind: 'certificate.uploaded',
@@ -22,12 +21,10 @@ export const certificateCommands = [
   }),
   defineCommand('certificate.delete', {
     ...onUpload,
-    action: 'certificate.delete',
     decide: deleteUpload,
     event: ({ certificate: name }) => ({ kind: 'certificate.deleted', message: msg('certificates.deleted', { name }) }),
   }),
   defineCommand('acme.set', {
-    action: 'acme.set',
     resource: meshResource,
     stewardKey: () => acmeRecord.key(),
     references: () => [acmeRecord.key()],
@@ -38,7 +35,6 @@ export const certificateCommands = [
         : { kind: 'acme.disabled', message: msg('certificates.acme-disabled') },
   }),
   defineCommand('console.set', {
-    action: 'console.set',
     resource: meshResource,
     stewardKey: () => consoleRecord.key(),
     references: () => [consoleRecord.key()],
@@ -49,7 +45,6 @@ export const certificateCommands = [
     }),
   }),
   defineCommand('ca.replace', {
-    action: 'ca.replace',
     resource: meshResource,
     stewardKey: () => AUTHORITY_STEWARD_KEY,
     references: () => [acmeRecord.key()],
@@ -57,7 +52,6 @@ export const certificateCommands = [
     event: () => ({ kind: 'ca.replaced', message: msg('trust.ca-replaced') }),
   }),
   defineCommand('ca.create', {
-    action: 'ca.create',
     resource: meshResource,
     stewardKey: () => AUTHORITY_STEWARD_KEY,
     references: () => [],

@@ -12,7 +12,6 @@ const stewardKey = () => ingressSettingsRecord.key();
 
 export const ingressCommands = [
   defineCommand('route.put', {
-    action: 'route.put',
     resource: appResource,
     stewardKey,
     references: ({ stack, app, options }) => [
@@ -32,7 +31,6 @@ export const ingressCommands = [
     },
   }),
   defineCommand('route.delete', {
-    action: 'route.delete',
     resource: appResource,
     stewardKey,
     references: ({ stack, app, route }) => [routeRecords.key(stack, app, route)],
@@ -43,7 +41,6 @@ export const ingressCommands = [
     },
   }),
   defineCommand('ingress.set', {
-    action: 'ingress.set',
     resource: meshResource,
     stewardKey,
     references: () => [stewardKey()],

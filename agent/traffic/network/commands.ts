@@ -19,18 +19,15 @@ const subjectRecords = { team: teamRecords, network: networkRecords };
 export const networkCommands = [
   defineCommand('network.create', {
     ...onNetwork,
-    action: 'network.create',
     decide: createNetwork,
     event: ({ network }) => ({ kind: 'network.created', message: msg('network.event-created', { name: network }) }),
   }),
   defineCommand('network.delete', {
     ...onNetwork,
-    action: 'network.delete',
     decide: deleteNetwork,
     event: ({ network }) => ({ kind: 'network.deleted', message: msg('network.event-deleted', { name: network }) }),
   }),
   defineCommand('egress.set', {
-    action: 'egress.set',
     resource: ({ type, name }) => ({ type, [type]: name }),
     // The steward that would delete the team or the network.
     stewardKey: ({ type }) => subjectRecords[type].prefix(),
@@ -45,7 +42,6 @@ export const networkCommands = [
     }),
   }),
   defineCommand('network-exceptions.set', {
-    action: 'network-exceptions.set',
     resource: appResource,
     stewardKey: ({ stack, app }) => appRecords.key(stack, app),
     references: ({ stack, app }) => [appRecords.key(stack, app), exceptionRecords.key(stack, app)],

@@ -57,12 +57,10 @@ export const onDeployment = {
 const stackRecordCommands = [
   defineCommand('stack.put', {
     ...onStack,
-    action: 'stack.put',
     decide: putStack,
     event: ({ stack }) => ({ kind: 'stack.set', message: msg('apps.event-stack-set', { stack }), stack }),
   }),
   defineCommand('stack-defaults.set', {
-    action: 'stack-defaults.set',
     resource: meshResource,
     stewardKey: () => stackDefaultsRecord.key(),
     references: () => [stackDefaultsRecord.key()],
@@ -72,7 +70,6 @@ const stackRecordCommands = [
   // Declared here and not in `hosts`, because a cluster with deployments cannot be deleted.
   defineCommand('cluster.delete', {
     ...onCluster,
-    action: 'cluster.delete',
     decide: deleteUnusedCluster,
     event: ({ cluster }) => ({ kind: 'cluster.deleted', message: msg('apps.event-cluster-deleted', { cluster }) }),
   }),
@@ -81,7 +78,6 @@ const stackRecordCommands = [
 const deploymentCommands = [
   defineCommand('app.put', {
     ...onApp,
-    action: 'app.put',
     decide: putApp,
     event: (command) => {
       const params = { app: nameOf(command) };
@@ -92,13 +88,11 @@ const deploymentCommands = [
   }),
   defineCommand('app.delete', {
     ...onApp,
-    action: 'app.delete',
     decide: deleteApp,
     event: (command) => appEvent(command, 'app.deleting', msg('apps.event-app-deleting', { app: nameOf(command) })),
   }),
   defineCommand('version.create', {
     ...onApp,
-    action: 'version.create',
     references: (command) => [...onApp.references(command), stackDefaultsRecord.key(), ...fileKeys(command)],
     decide: createVersion,
     event: (command) =>
@@ -110,7 +104,6 @@ const deploymentCommands = [
   }),
   defineCommand('version.delete', {
     ...onApp,
-    action: 'version.delete',
     references: (command) => [
       ...onApp.references(command),
       versionRecords.key(command.stack, command.app, command.version),
@@ -125,7 +118,6 @@ const deploymentCommands = [
   }),
   defineCommand('app.deploy', {
     ...onDeployment,
-    action: 'app.deploy',
     references: (command) => [
       ...onDeployment.references(command),
       ...(command.version === undefined ? [] : [versionRecords.key(command.stack, command.app, command.version)]),
@@ -144,20 +136,17 @@ const deploymentCommands = [
   }),
   defineCommand('app.scale', {
     ...onDeployment,
-    action: 'app.scale',
     decide: scale,
     event: (command) =>
       appEvent(command, 'app.scaled', msg('apps.event-scale', { ...namesOf(command), count: command.replicas })),
   }),
   defineCommand('app.undeploy', {
     ...onDeployment,
-    action: 'app.undeploy',
     decide: undeploy,
     event: (command) => appEvent(command, 'app.undeployed', msg('apps.event-undeploy', namesOf(command))),
   }),
   defineCommand('app.rollback', {
     ...onDeployment,
-    action: 'app.rollback',
     decide: rollback,
     event: (command) => {
       const target = command.to === undefined ? msg('apps.target-previous-version') : `v${command.to}`;
@@ -166,13 +155,11 @@ const deploymentCommands = [
   }),
   defineCommand('app.restart', {
     ...onDeployment,
-    action: 'app.restart',
     decide: restart,
     event: (command) => appEvent(command, 'app.restarted', msg('apps.event-restart', namesOf(command))),
   }),
   defineCommand('app.rollout', {
     ...onDeployment,
-    action: 'app.rollout',
     decide: actOnRollout,
     event: (command) =>
       appEvent(command, `rollout.${command.action}`, msg(rolloutEvents[command.action], namesOf(command))),
@@ -188,7 +175,6 @@ const deploymentCommands = [
 const moveCommands = [
   defineCommand('host.drain', {
     ...onHost,
-    action: 'host.drain',
     decide: drainHost,
     event: ({ hostId }, hostName) => ({
       kind: 'host.draining',
@@ -197,7 +183,6 @@ const moveCommands = [
     }),
   }),
   defineCommand('rebalance.start', {
-    action: 'rebalance.start',
     resource: meshResource,
     stewardKey: () => rebalanceRecord.key(),
     references: () => [],

@@ -13,7 +13,6 @@ const requestedCodes = {
 export const runtimeCommands = [
   // Sent straight to the container's host.
   defineDirectCommand('container.power', {
-    action: 'container.power',
     resource: appResource,
     event: ({ action, stack, app, containerId }) => ({
       kind: `container.${action}`,

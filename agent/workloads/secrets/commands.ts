@@ -19,7 +19,6 @@ const onSecret = {
 export const secretCommands = [
   defineCommand('secret.set', {
     ...onSecret,
-    action: 'secret.set',
     decide: setSecret,
     event: ({ stack, secret: name, fromVersion: version }) => {
       const secret = `${stack}/${name}`;
@@ -32,7 +31,6 @@ export const secretCommands = [
   }),
   defineCommand('secret.delete', {
     ...onSecret,
-    action: 'secret.delete',
     decide: deleteSecret,
     event: ({ stack, secret }) => ({
       kind: 'secret.deleted',

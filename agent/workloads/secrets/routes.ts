@@ -6,66 +6,47 @@ import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { Secret, SecretChange, SecretUpdate } from '../../../protocol/schemas/workloads/secret.ts';
 import { SecretName } from '../../../protocol/schemas/workloads/secret-ref.ts';
 import { actorOf, run } from '../../foundation/http/command.ts';
-import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
-import type { Routes } from '../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../foundation/http/define-routes.ts';
+import { inReadableStacks } from '../../foundation/http/permission.ts';
 import type { SecretsPlatform } from './api.ts';
 import { restartApps } from './restart-apps.ts';
 
-const tags = ['secrets'];
 const path = '/v1/stacks/:stack/secrets/:secret';
 const params = Type.Object({ stack: Name, secret: SecretName });
 
 /** Registers the routes for secrets. No response contains a value. */
-export const secretRoutes: Routes<SecretsPlatform> = (app, { platform }) => {
-  app.get(
-    '/v1/secrets',
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        operationId: 'listSecrets',
-        tags,
-        querystring: query({ ...pageQuery, stack: Type.Optional(Name) }),
-        response: responses({ 200: pageOf(Secret) }),
-      },
-    },
-    (request) =>
-      pageOfItems(
-        inReadableStacks(request, platform.secrets.list(request.query.stack)),
-        ({ stack, name }) => `${stack}/${name}`,
-        request.query,
-      ),
-  );
+export const secretRoutes = defineRoutes<SecretsPlatform>('secrets', (api, { platform }) => {
+  api.list('/v1/secrets', {
+    id: 'listSecrets',
+    needs: ['read', 'stack'],
+    query: { stack: Type.Optional(Name) },
+    item: Secret,
+    handle: (request) => inReadableStacks(request, platform.secrets.list(request.query.stack)),
+    keyOf: ({ stack, name }) => `${stack}/${name}`,
+  });
 
-  app.get(
-    path,
-    {
-      config: requires('read', 'stack'),
-      schema: { operationId: 'getSecret', tags, params, response: responses({ 200: ref(Secret) }) },
-    },
-    ({ params: { stack, secret } }) => {
+  api.get(path, {
+    id: 'getSecret',
+    needs: ['read', 'stack'],
+    params,
+    returns: Secret,
+    handle({ params: { stack, secret } }) {
       const found = platform.secrets.list(stack).find(({ name }) => name === secret);
       if (found !== undefined) return found;
       throw new ShoalError('not-found', msg('secrets.not-found', { secret: `${stack}/${secret}` }));
     },
-  );
+  });
 
-  app.put(
-    path,
-    {
-      config: requires('secret.set', 'stack'),
-      schema: {
-        operationId: 'setSecret',
-        description:
-          'Adds a version to a secret, and creates the secret and its stack if needed. Running containers keep their value until they restart.',
-        tags,
-        params,
-        body: ref(SecretChange),
-        response: responses({ 200: ref(SecretUpdate), 201: ref(SecretUpdate) }),
-      },
-    },
-    async (request, reply) => {
+  api.put(path, {
+    id: 'setSecret',
+    needs: ['secret.set', 'stack'],
+    description:
+      'Adds a version to a secret, and creates the secret and its stack if needed. Running containers keep their value until they restart.',
+    params,
+    body: SecretChange,
+    example: { value: 'SECRET' },
+    returns: { 200: SecretUpdate, 201: SecretUpdate },
+    async handle(request, reply) {
       const { stack, secret } = request.params;
       const value = sourceOf(request.body);
       const source =
@@ -77,26 +58,16 @@ export const secretRoutes: Routes<SecretsPlatform> = (app, { platform }) => {
       const restarts = request.body.restart === true && (await restartApps(platform, changed, actorOf(request)));
       return reply.code(changed.version === 1 ? 201 : 200).send({ ...changed, ...(restarts && { restarts }) });
     },
-  );
+  });
 
-  app.delete(
-    path,
-    {
-      config: requires('secret.delete', 'stack'),
-      schema: {
-        operationId: 'deleteSecret',
-        description: 'Deletes a secret with all its versions. It fails with 409 while an app uses the secret.',
-        tags,
-        params,
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'secret.delete', ...request.params });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
-};
+  api.delete(path, {
+    id: 'deleteSecret',
+    needs: ['secret.delete', 'stack'],
+    description: 'Deletes a secret with all its versions. It fails with 409 while an app uses the secret.',
+    params,
+    handle: (request, reply) => run(platform, request, reply, { kind: 'secret.delete', ...request.params }),
+  });
+});
 
 /** Returns the bytes that a request sets, or the number of the version that it reuses. @throws ShoalError invalid-request */
 function sourceOf({ value, valueBase64, fromVersion }: SecretChange): Buffer | number {

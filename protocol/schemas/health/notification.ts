@@ -1,88 +1,115 @@
 import Type from 'typebox';
-import { type ChannelFormat, channelFormatNames } from '../../channel-formats.ts';
-import { EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
-import { command, requestBody } from '../foundation/request.ts';
+import { field, secret } from '../../resources/fields.ts';
+import { resource, type TypeOf } from '../../resources/resource.ts';
 import { DeliveryStatus } from './delivery.ts';
-import { MailAddress } from './notification-settings.ts';
+import { MailAddress, SecretUrl } from './notification-settings.ts';
 
 export const notificationLimits = { channels: 16, incidents: 300, perRequest: 20, attempts: 8 } as const;
 export const channelLimits = { channelsPerTeam: 4, recipients: 10, teamMailsPerHour: 60 } as const;
 
-const Format = Type.Unsafe<ChannelFormat>(Type.Union(channelFormatNames.map((name) => Type.Literal(name))));
-const team = Type.Optional(
-  Type.String({ ...Name, description: 'The team that owns the channel. Absent for a channel of the mesh admins.' }),
-);
-const options = {
-  recipients: Type.Optional(
-    Type.Array(MailAddress, { minItems: 1, maxItems: channelLimits.recipients, description: 'For e-mail.' }),
-  ),
-  chatId: Type.Optional(
-    Type.String({
-      pattern: '^(-?[0-9]{1,20}|@[A-Za-z0-9_]{1,64})$',
-      description: 'For Telegram: the number of the chat, or `@name` of a public channel.',
+const formats = ['slack', 'email', 'discord', 'telegram', 'ntfy', 'dingtalk', 'feishu', 'json'] as const;
+export type ChannelFormat = (typeof formats)[number];
+
+/** Matches the host and path of each service's own URLs. Discord accepts Slack's format at a URL of its own. */
+const serviceUrls: Partial<Record<ChannelFormat, RegExp>> = {
+  slack: /^hooks\.slack(-gov)?\.com\/services\/|^discord(app)?\.com\/.*\/slack$/,
+  discord: /^(\w+\.)?discord(app)?\.com\/api\//,
+  ntfy: /^ntfy\./,
+  dingtalk: /^oapi\.dingtalk\.(com|io)\//,
+  feishu: /^open\.(feishu\.cn|larksuite\.com)\/open-apis\/bot\//,
+};
+
+const Token = Type.String({ pattern: '^[!-~]+$', maxLength: 512 });
+const telegram = { format: ['telegram'] };
+
+export const notificationChannels = resource('notification-channel', {
+  noun: 'notification channel',
+  purpose:
+    'Sends a message when a host is lost, an app is down, a deploy, build, job, snapshot or backup fails, or a certificate is about to expire.',
+  deletion: 'Shoal stops sending notifications to this channel.',
+  collection: { command: 'notify', max: { mesh: notificationLimits.channels, team: channelLimits.channelsPerTeam } },
+  examples: [
+    'shoal notify set ops --url-file webhook-url.txt',
+    'shoal notify set oncall --to ann@example.com --to bob@example.com',
+    'shoal notify set phone --chat-id=-1001234567890 --bot-token-file bot-token.txt',
+  ],
+  fields: {
+    format: field(Type.Enum(formats), {
+      label: 'Format',
+      help: 'It follows from the recipients, the chat id or a well-known URL.',
+      default: 'json',
+      labels: {
+        slack: 'Slack',
+        email: 'E-mail',
+        discord: 'Discord',
+        telegram: 'Telegram',
+        dingtalk: 'DingTalk',
+        feishu: 'Feishu',
+        json: 'JSON',
+      },
     }),
-  ),
-  topicId: Type.Optional(
-    Type.Integer({ minimum: 1, maximum: 2 ** 31 - 1, description: 'For Telegram: a topic of the chat.' }),
-  ),
-  priority: Type.Optional(
-    Type.Integer({ minimum: 1, maximum: 5, description: 'For ntfy: the priority of alerts. Default: 4.' }),
-  ),
-};
-const settings = {
-  team,
-  format: Format,
-  host: Type.String({ maxLength: 2_048, description: 'The host of the webhook URL. Empty for e-mail.' }),
-  ...options,
-};
-const secrets = {
-  /** An e-mail channel has the empty URL. */
-  encryptedUrl: EncryptedSecret,
-  encryptedSecret: Type.Optional(EncryptedSecret),
-};
-const publicFields = { name: Name, ...settings, createdAt: Timestamp };
-
-export const NotificationChannel = Type.Object(
-  { ...publicFields, delivery: Type.Optional(DeliveryStatus) },
-  { $id: 'NotificationChannel' },
-);
-export type NotificationChannel = Type.Static<typeof NotificationChannel>;
-
-export const ChannelRecord = Type.Object({
-  ...publicFields,
-  ...secrets,
-  /** Keeps a later team with the same name from inheriting the channel. */
-  teamCreatedAt: Type.Optional(Timestamp),
-});
-export type ChannelRecord = Type.Static<typeof ChannelRecord>;
-
-export const NotificationChannelChange = requestBody(
-  'NotificationChannelChange',
-  {
-    url: Type.Optional(
-      Type.String({
-        maxLength: 2_048,
-        description:
-          'The webhook URL. It is stored encrypted and never returned. Telegram needs one only for your own Bot API server.',
-        examples: ['https://hooks.example.com/shoal'],
+    url: secret(
+      field(SecretUrl, {
+        label: 'Webhook URL',
+        help: 'For ntfy, it ends with the topic.',
+        isRequired: true,
+        when: { format: ['slack', 'discord', 'ntfy', 'dingtalk', 'feishu', 'json'] },
+        example: 'https://hooks.example.com/shoal',
       }),
     ),
-    format: Type.Optional(Format),
-    secret: Type.Optional(
-      Type.String({
-        pattern: '^[!-~]+$',
-        maxLength: 512,
-        description:
-          "Telegram's bot token, ntfy's access token, or the signing secret of DingTalk or Feishu. It is stored encrypted and never returned.",
-      }),
+    recipients: field(Type.Array(MailAddress, { minItems: 1, maxItems: channelLimits.recipients }), {
+      label: 'Recipients',
+      flag: 'to',
+      isRequired: true,
+      when: { format: ['email'] },
+      example: ['ops@example.com'],
+    }),
+    chatId: field(Type.String({ pattern: '^(-?[0-9]{1,20}|@[A-Za-z0-9_]{1,64})$' }), {
+      label: 'Chat id',
+      help: 'A number, or @name of a public channel. Add the bot to the chat first.',
+      isRequired: true,
+      when: telegram,
+      example: '-1001234567890',
+    }),
+    topicId: field(Type.Integer({ minimum: 1, maximum: 2 ** 31 - 1 }), {
+      label: 'Topic id',
+      when: telegram,
+      example: 2,
+    }),
+    botServer: secret(
+      field(SecretUrl, { label: 'Your own Bot API server', when: telegram, example: 'https://bots.example.com' }),
     ),
-    ...options,
+    botToken: secret(field(Token, { label: 'Bot token', isRequired: true, when: telegram, example: '123456:TOKEN' }), {
+      sentTo: ['botServer'],
+    }),
+    accessToken: secret(field(Token, { label: 'Access token', when: { format: ['ntfy'] }, example: 'tk_TOKEN' }), {
+      sentTo: ['url'],
+    }),
+    priority: field(Type.Integer({ minimum: 1, maximum: 5 }), {
+      label: 'Priority of alerts',
+      help: 'From 1 to 5.',
+      default: 4,
+      when: { format: ['ntfy'] },
+    }),
+    signingSecret: secret(
+      field(Token, { label: 'Signing secret', when: { format: ['dingtalk', 'feishu'] }, example: 'SIGNING_SECRET' }),
+    ),
   },
-  'Without `format`, it follows from `recipients`, `chatId` or the URL, and is `json` for an unknown URL.',
-);
-export type NotificationChannelChange = Type.Static<typeof NotificationChannelChange>;
+  infer({ url = '', recipients, chatId }) {
+    const { hostname = '', pathname = '' } = URL.parse(url) ?? {};
+    const ofUrl = formats.find((name) => serviceUrls[name]?.test(hostname + pathname));
+    const format = recipients ? 'email' : chatId ? 'telegram' : ofUrl;
+    return format === undefined ? {} : { format };
+  },
+  derived: { host: Type.String({ maxLength: 2_048, description: 'The host of the webhook URL. Empty for e-mail.' }) },
+  status: { delivery: DeliveryStatus },
+  computed: {
+    to: { label: 'To', value: ({ recipients, chatId, host }) => recipients ?? chatId ?? host },
+    queued: { label: 'Queued', value: ({ delivery }) => delivery.queued },
+    problem: { label: 'Problem', value: ({ delivery }) => delivery.failure },
+  },
+  columns: ['format', 'to', 'queued', 'problem'],
+  actions: { test: { label: 'Send test', help: 'Send a test notification.', done: 'test notification delivered' } },
+});
 
-export const notificationCommands = [
-  command('notification.put', { channel: Name, ...settings, ...secrets }),
-  command('notification.delete', { channel: Name, team }),
-] as const;
+export type ChannelRecord = TypeOf<typeof notificationChannels, 'record'>;

@@ -1,7 +1,8 @@
 import Type from 'typebox';
-import { AppName, EncryptedSecret, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
+import { field, secret } from '../../resources/fields.ts';
+import { resource, type TypeOf } from '../../resources/resource.ts';
+import { AppName, HostIdSchema, Name } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
-import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 
 /** Matches the URL of a log collector: syslog over TCP or TLS, or HTTP(S) without credentials. */
 export const COLLECTOR_URL_PATTERN = '^(syslog\\+(tcp|tls)://[^/?#@\\s]+|https?://[^#@\\s]+)$';
@@ -12,43 +13,6 @@ export const logForwardLimits = {
   /** Unsent lines of one log forward on the disk of one host. Above this size, the oldest lines are dropped. */
   spoolBytes: 64 * 1024 * 1024,
 } as const;
-
-/** The collector's URL. `syslog+tcp://` and `syslog+tls://` use RFC 5424. `http://` and `https://` POST JSON lines. */
-const ForwardUrl = Type.String({
-  pattern: COLLECTOR_URL_PATTERN,
-  maxLength: 1_024,
-  description: 'syslog+tcp://HOST:PORT, syslog+tls://HOST:PORT, http://… or https://…',
-});
-const HeaderName = Type.String({ pattern: '^[A-Za-z0-9!#$%&*+.^_|~-]{1,64}$', maxLength: 64 });
-/** PEM certificates to trust in addition to the host's own CA certificates. */
-const CaPem = Type.String({ pattern: '^\\s*-----BEGIN CERTIFICATE-----[\\s\\S]*$', maxLength: 65_536 });
-
-/** Selects the logs to forward: those of one app, of one stack, or (if empty) of all containers. */
-export const ForwardScope = Type.Object(
-  { stack: Type.Optional(Name), app: Type.Optional(AppName) },
-  { additionalProperties: false },
-);
-export type ForwardScope = Type.Static<typeof ForwardScope>;
-
-const publicFields = {
-  name: Name,
-  url: ForwardUrl,
-  scope: ForwardScope,
-  /** HTTP only: the name of a header that carries a secret, such as `Authorization`. */
-  headerName: Type.Optional(HeaderName),
-  caPem: Type.Optional(CaPem),
-  /** Whether to verify the collector's TLS certificate. */
-  verify: Type.Boolean(),
-  updatedAt: Timestamp,
-  updatedBy: Type.String({ maxLength: 128 }),
-};
-
-/** A log forward as stored in the catalog. The header's value is encrypted with the mesh key. */
-export const LogForwardRecord = Type.Object(
-  { ...publicFields, sealedHeader: Type.Optional(EncryptedSecret) },
-  { $id: 'LogForwardRecord' },
-);
-export type LogForwardRecord = Type.Static<typeof LogForwardRecord>;
 
 /** The progress of a log forward on one host. The counters restart when the agent restarts. */
 export const LogForwardState = Type.Object(
@@ -77,37 +41,111 @@ export const LogForwardState = Type.Object(
 );
 export type LogForwardState = Type.Static<typeof LogForwardState>;
 
-/** A log forward as returned by the API, with its progress on each host. */
-export const LogForward = Type.Object(
-  {
-    ...publicFields,
-    hasSecret: Type.Boolean(),
-    hosts: Type.Array(LogForwardState),
-    /** The hosts that did not respond. They keep their unsent lines. */
-    missing: Type.Array(Type.Object({ hostId: HostIdSchema, hostName: Name, code: Type.String({ maxLength: 64 }) })),
-  },
-  { $id: 'LogForward' },
-);
-export type LogForward = Type.Static<typeof LogForward>;
+const states = {
+  dropped: ['bad', 'lines dropped'],
+  behind: ['warn', 'lagging'],
+  unknown: ['warn', 'unknown'],
+  connected: ['ok', 'connected'],
+  idle: ['idle', 'idle'],
+} as const;
+const overTls = { url: /^(https|syslog\+tls):/ };
 
-export const LogForwardChange = requestBody(
-  'LogForwardChange',
-  {
-    url: Type.Optional(ForwardUrl),
-    scope: Type.Optional(ForwardScope),
-    headerName: Type.Optional(orNull(HeaderName)),
-    headerValue: Type.Optional(orNull(Type.String({ minLength: 1, maxLength: 4_096, pattern: '^[\\x20-\\x7e]+$' }))),
-    caPem: Type.Optional(orNull(CaPem)),
-    verify: Type.Optional(
-      Type.Boolean({ description: "Whether to verify the collector's TLS certificate. Default: true." }),
+const total = (hosts: readonly LogForwardState[], of: 'sentLines' | 'droppedLines' | 'waitingBytes'): number =>
+  hosts.reduce((sum, host) => sum + host[of], 0);
+
+export const logForwards = resource('log-forward', {
+  noun: 'log forward',
+  purpose:
+    'Sends container logs to an external collector over syslog or HTTP. Each host forwards the lines that are written from now on, and queues up to 64 MiB of them on disk.',
+  deletion: 'Lines that have not been sent yet are discarded.',
+  collection: { command: 'mesh log-forward', max: { mesh: logForwardLimits.forwards } },
+  examples: ['shoal mesh log-forward set central --to syslog+tls://logs.example.com:6514'],
+  fields: {
+    url: field(Type.String({ pattern: COLLECTOR_URL_PATTERN, maxLength: 1_024 }), {
+      label: 'Destination',
+      help: 'syslog+tls://HOST:6514, syslog+tcp://HOST:514, or an http(s) URL that receives JSON lines.',
+      flag: 'to',
+      isRequired: true,
+      example: 'https://logs.example.com/shoal',
+    }),
+    stack: field(Name, { label: 'Stack', help: 'Forwards only the logs of this stack.', example: 'shop' }),
+    app: field(AppName, {
+      label: 'App',
+      help: 'Forwards only the logs of this app of the stack.',
+      when: { stack: true },
+      example: 'web',
+    }),
+    headerName: field(Type.String({ pattern: '^[A-Za-z0-9!#$%&*+.^_|~-]{1,64}$', maxLength: 64 }), {
+      label: 'HTTP header',
+      help: 'A header that carries a secret, such as Authorization.',
+      when: { url: /^https?:/ },
+      example: 'Authorization',
+    }),
+    headerValue: secret(
+      field(Type.String({ minLength: 1, maxLength: 4_096, pattern: '^[\\x20-\\x7e]+$' }), {
+        label: 'Header value',
+        flag: 'header',
+        isRequired: true,
+        when: { headerName: true },
+        example: 'Bearer TOKEN',
+      }),
+      { sentTo: ['url'] },
     ),
+    isVerified: field(Type.Boolean(), {
+      label: 'Verify the TLS certificate',
+      flag: 'verify',
+      default: true,
+      when: overTls,
+    }),
+    caPem: field(Type.String({ pattern: '^\\s*-----BEGIN CERTIFICATE-----[\\s\\S]*$', maxLength: 65_536 }), {
+      label: 'CA certificate',
+      help: "In PEM format. It is trusted in addition to the hosts' CAs.",
+      isMultiline: true,
+      when: overTls,
+    }),
   },
-  `${NULLABLE_UPDATE} A new log forward requires \`url\`. Without \`scope\`, it forwards all logs.`,
-);
+  status: {
+    hosts: Type.Array(LogForwardState),
+    missing: Type.Array(Type.Object({ hostId: HostIdSchema, hostName: Name, code: Type.String({ maxLength: 64 }) }), {
+      description: 'The hosts that did not respond within 1.5 s.',
+    }),
+  },
+  computed: {
+    state: {
+      label: 'State',
+      states,
+      value: ({ hosts, missing }) =>
+        Object.keys(states).find((worst) =>
+          worst === 'unknown' ? missing.length > 0 : hosts.some(({ state }) => state === worst),
+        ),
+    },
+    sent: { label: 'Sent', value: ({ hosts }) => total(hosts, 'sentLines') },
+    dropped: { label: 'Dropped', value: ({ hosts }) => total(hosts, 'droppedLines') },
+    queued: { label: 'Queued', isBytes: true, value: ({ hosts }) => total(hosts, 'waitingBytes') },
+  },
+  columns: ['url', 'stack', 'app', 'state', 'sent', 'dropped', 'queued'],
+  tables: {
+    hosts: {
+      label: 'Status by host',
+      columns: [
+        { label: 'Host', value: ({ hostName }) => hostName },
+        { label: 'State', states, value: ({ state }) => state },
+        { label: 'Sent', value: ({ sentLines }) => sentLines },
+        { label: 'Dropped', value: ({ droppedLines }) => droppedLines },
+        { label: 'Queued', isBytes: true, value: ({ waitingBytes }) => waitingBytes },
+        { label: 'Error', value: (host) => host },
+      ],
+    },
+    missing: {
+      label: 'Hosts that did not respond, and keep their unsent lines',
+      columns: [
+        { label: 'Host', value: ({ hostName }) => hostName },
+        { label: 'Error', value: ({ code }) => code },
+      ],
+    },
+  },
+});
 
-const { headerValue: _plaintext, ...forwardChange } = LogForwardChange.properties;
-
-export const logForwardCommands = [
-  command('log-forward.put', { forward: Name, ...forwardChange, sealedHeader: Type.Optional(orNull(EncryptedSecret)) }),
-  command('log-forward.delete', { forward: Name }),
-] as const;
+export type LogForwardRecord = TypeOf<typeof logForwards, 'record'>;
+export type LogForwardSummary = TypeOf<typeof logForwards, 'summary'>;
+export type LogForward = TypeOf<typeof logForwards, 'item'>;

@@ -128,7 +128,7 @@ const addBackupsAlertsAndWorker: Step = async (site, reader) => {
     [/to confirm/, 'stored'],
   ]);
   await reader.next('backup schedule');
-  await reader.next('smtp set', [[/Password/, smtp.settings.password ?? '']]);
+  await reader.next('set smtp', [[/Password/, smtp.settings.password ?? '']]);
   await reader.next('notify set');
   await reader.next('notify test');
   await eventually('the test message', async () =>

@@ -29,18 +29,22 @@ it('sets up and tests channels, the SMTP server and the heartbeat, and shows a l
   await page.goto(`${served.url}/#/settings?tab=notifications`);
   await press('Set up', main);
   await submit({ Host: 'smtp.test', 'Sender address': 'shoal@example.com', 'User name': 'shoal', Password: 'sesame' });
-  await main.getByText('smtp.test:587').waitFor();
+  await main.getByText('smtp.test').waitFor();
 
-  await press('Add channel', main);
+  await press('Add notification channel', main);
   await dialog.getByLabel('Owner').selectOption('blue');
   await dialog.getByLabel('Format').selectOption('email');
-  await submit({ Name: 'mail', Recipients: 'ann@example.com, bob@example.com' });
+  const recipients = dialog.getByRole('group', { name: 'Recipients' });
+  await recipients.getByRole('textbox').fill('ann@example.com');
+  await press('Add', recipients);
+  await recipients.getByRole('textbox').last().fill('bob@example.com');
+  await submit({ Name: 'mail' });
   await press('Send test', row('blue'));
   await submit({}, 'Send test');
   expect(sent).toEqual(['sesame ann@example.com,bob@example.com']);
 
   // The URL selects the format, which adds the field for the secret.
-  await press('Add channel', main);
+  await press('Add notification channel', main);
   await submit({
     Name: 'chat',
     'Webhook URL': 'https://oapi.dingtalk.com/robot/send?access_token=1',

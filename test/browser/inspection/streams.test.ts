@@ -201,8 +201,8 @@ it('keeps a shell working after much output, and shows its exit code', async () 
 it('creates, edits and deletes a log forward, and shows its errors per host', async () => {
   const first = cluster.host(1);
   await page.goto(`${url(1)}/#/settings?tab=forwarding`);
-  await page.getByText('No log forwarding configured').waitFor();
-  await page.getByRole('button', { name: 'Forward logs' }).click();
+  await page.getByText('None yet').waitFor();
+  await page.getByRole('button', { name: 'Add log forward' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByRole('textbox', { name: 'Name' }).fill('siem');
   await dialog.getByRole('textbox', { name: 'Destination', exact: true }).fill('http://127.0.0.1:9/in');
@@ -210,7 +210,7 @@ it('creates, edits and deletes a log forward, and shows its errors per host', as
   await dialog.getByRole('textbox', { name: 'HTTP header' }).fill('Authorization');
   await dialog.getByLabel('Header value').fill('Bearer abc');
   await dialog.getByRole('button', { name: 'Save' }).click();
-  const hosts = page.getByRole('region', { name: 'siem: status by host' });
+  const hosts = page.getByRole('region', { name: 'siem', exact: true });
   for (const name of ['h1', 'h2'])
     await hosts
       .getByRole('row')
@@ -219,15 +219,15 @@ it('creates, edits and deletes a log forward, and shows its errors per host', as
       .getByText('ECONNREFUSED')
       .waitFor();
   const made = await first.api<LogForward>('GET', '/v1/log-forwards/siem');
-  expect(made.body).toMatchObject({ scope: { stack: 'team', app: 'talk' }, hasSecret: true });
+  expect(made.body).toMatchObject({ stack: 'team', app: 'talk', secrets: ['headerValue'] });
   await page.getByRole('button', { name: 'Edit' }).click();
   await dialog.getByRole('combobox', { name: 'Logs' }).selectOption('');
   await dialog.getByRole('button', { name: 'Save' }).click();
-  await page.getByRole('row').filter({ hasText: 'siem' }).getByText('all apps').waitFor();
-  expect((await first.api('GET', '/v1/log-forwards/siem')).body).toMatchObject({ scope: {}, hasSecret: true });
+  await page.getByRole('row').filter({ hasText: 'siem' }).filter({ hasNotText: 'talk' }).waitFor();
+  expect((await first.api('GET', '/v1/log-forwards/siem')).body).toMatchObject({ secrets: ['headerValue'] });
   await page.getByRole('button', { name: 'Delete' }).click();
   await dialog.getByRole('button', { name: 'Delete' }).click();
-  await page.getByText('No log forwarding configured').waitFor();
+  await page.getByText('None yet').waitFor();
   expect(await first.api('GET', '/v1/log-forwards/siem')).toMatchObject({ status: 404 });
 });
 

@@ -52,7 +52,7 @@ const buttons = (page: Page) => page.locator('main').locator('button, a.button')
 it.each([
   { place: 'overview', hides: [], keeps: [] },
   { place: 'apps', hides: [], keeps: [] },
-  { place: 'settings?tab=forwarding', hides: ['Forward logs', 'Edit', 'Delete'], keeps: [] },
+  { place: 'settings?tab=forwarding', hides: ['Add log forward', 'Edit', 'Delete'], keeps: [] },
   { place: 'apps/shop/web', hides: ['Add domain', 'Scale', 'Deploy a version'], keeps: [] },
   { place: 'apps/shop/web?tab=configuration', hides: ['Edit policies', 'Delete app'], keeps: [] },
   { place: 'apps/shop/web?tab=variables', hides: ['Import .env'], keeps: [] },

@@ -28,12 +28,12 @@ it('sends e-mail, invitations, webhooks and a heartbeat from real hosts, also af
     waitFor(`an e-mail about ${text}`, () => smtp.mails.find((each) => each.text.includes(text)), 180_000);
 
   const { port, username, password, caPem } = smtp.settings;
-  const setSmtp = `notify smtp set ${h1.ip} --port ${port} --from shoal@example.com --username ${username} --password-file -`;
+  const setSmtp = `setting set smtp --host ${h1.ip} --port ${port} --from shoal@example.com --username ${username} --password-file -`;
   await shoal(setSmtp, password);
-  expect(await shoal('notify smtp test ann@example.com', '', false)).toContain('--ca-file');
+  expect(await shoal('setting test smtp --to ann@example.com', '', false)).toContain('--ca-file');
   await runInCluster(cluster, 'h2', ['tee', '/run/smtp-ca.pem'], caPem);
   await shoal(`${setSmtp} --ca-file /run/smtp-ca.pem`, password);
-  expect(await shoal('notify smtp show')).toContain('starttls, private CA');
+  expect(await shoal('setting show smtp')).toMatch(/Private CA +set/);
   await shoal('notify set mail --to ann@example.com --to unknown@example.com');
   expect(await shoal('notify test mail', '', false)).toContain('refused unknown@example.com');
   expect(await mailAbout('Test message')).toMatchObject({ to: ['ann@example.com'], isEncrypted: true });
@@ -50,7 +50,7 @@ it('sends e-mail, invitations, webhooks and a heartbeat from real hosts, also af
   await waitFor('the message', () => requests.includes('POST /chat?wait=true'));
   expect(await shoal('notify ls')).toMatch(/chat +discord .* blue/);
 
-  await shoal('notify heartbeat set --interval 10s --url-file -', `http://${h1.ip}:5580/ping`);
+  await shoal('setting set heartbeat --interval 10s --url-file -', `http://${h1.ip}:5580/ping`);
   const sender = await waitFor('a heartbeat', () => /GET \/ping (\S+)/.exec(requests)?.[1]);
   const [lost, survivor] = sender === h1.ip ? [h1, h2] : [h2, h1];
   await lost.stop('agent', 'KILL');

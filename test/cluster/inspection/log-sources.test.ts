@@ -34,7 +34,7 @@ beforeAll(async () => {
   collector.stdout.on('data', (data) => (forwarded += data));
   stopCollector = () => collector.kill();
   await host.api('PATCH', '/v1/stacks/team', { body: {} });
-  await shoal('mesh', 'log-forward', 'set', 'siem', '--to', 'syslog+tcp://127.0.0.1:5514', '--all');
+  await shoal('mesh', 'log-forward', 'set', 'siem', '--to', 'syslog+tcp://127.0.0.1:5514');
   const flags = '--dev-log --log-file /log/*.log --log-file /data/db.log -v data:/data --entrypoint sh';
   await shoal('deploy', 'team/web', '--image', 'shoal-test:1', ...flags.split(' '), '--', '-c', START);
 });

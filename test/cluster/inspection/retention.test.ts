@@ -156,10 +156,10 @@ describe('shell sessions and log retention', () => {
     const scope = { stack: 'team', app: 'count' };
     expect(await put('wrong', { url: 'ftp://x' })).toMatchObject({ status: 400 });
     const secret = { headerName: 'Authorization', headerValue: 'Bearer abc' };
-    const made = await put('http', { url: `http://${target}:5580/in`, scope, ...secret });
-    expect(made).toMatchObject({ status: 201, body: { hasSecret: true, verify: true } });
+    const made = await put('http', { url: `http://${target}:5580/in`, ...scope, ...secret });
+    expect(made).toMatchObject({ status: 201, body: { secrets: ['headerValue'] } });
     expect(JSON.stringify(made.body)).not.toContain('abc');
-    await put('syslog', { url: `syslog+tcp://${target}:5514`, scope });
+    await put('syslog', { url: `syslog+tcp://${target}:5514`, ...scope });
     await deployed(cluster.host(1), 'team/count', {
       spec: sh('i=0; while true; do i=$((i+1)); echo "count $i."; sleep 0.1; done'),
     });

@@ -115,7 +115,10 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
     const { source, target, third } = await nextUpdate(cluster.host(1));
     const pid = await cluster.script('pid', third.name);
     await using smtp = await SmtpServer.start({ pid, ip: third.ip, security: 'none', hasLogin: false });
-    await shoal(third, `notify smtp set ${third.ip} --port ${smtp.settings.port} --security none --from a@example.com`);
+    await shoal(
+      third,
+      `setting set smtp --host ${third.ip} --port ${smtp.settings.port} --security none --from a@example.com`,
+    );
     await shoal(third, 'notify set mail --to ops@example.com');
     await shoal(third, 'notify silence add --kind disk.full --for 1h --reason shared-disk');
     // The hosts share the disk and the memory of this machine, which may cause alerts of their own.

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { Check } from 'typebox/value';
 import { expect, it } from 'vitest';
-import { exampleBodies } from '../../../agent/foundation/http/example-bodies.ts';
 import { apiOperations, fieldsOf, typeOf } from '../../../console/screens/foundation/settings/api-operations.ts';
+import { exampleBodyOf } from '../../framework/example-bodies.ts';
 
 const document = JSON.parse(readFileSync(new URL('../../../protocol/openapi.json', import.meta.url), 'utf8'));
 const operations = apiOperations(document, 'http://h1');
@@ -13,10 +13,11 @@ it('gives every operation a summary of several words, and an example', () => {
 });
 
 it('gives every request that has fields an example that matches its schema', () => {
-  const examples: Readonly<Record<string, unknown>> = exampleBodies;
   const invalid = operations
     .filter(({ body = {} }) => fieldsOf(body, document).length > 0)
-    .filter(({ operationId, body }) => !Check({ ...body, components: document.components }, examples[operationId]));
+    .filter(
+      ({ operationId, body }) => !Check({ ...body, components: document.components }, exampleBodyOf(operationId)),
+    );
   expect(invalid.map(({ operationId }) => operationId)).toEqual([]);
 });
 

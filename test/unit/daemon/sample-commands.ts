@@ -1,6 +1,9 @@
 import type { AnyCommand } from '../../../agent/foundation/catalog/core/command.ts';
+import { actionOf } from '../../../protocol/actions.ts';
 import type { Digest } from '../../../protocol/digest.ts';
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
+import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 
 const stored = { certPem: 'certificate', encryptedKey: 'key', issuer: 'CA', notBefore: '', notAfter: '' };
 const hostId = 'HOST' as HostId;
@@ -324,16 +327,13 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'database.upgrade', stack: 'web', database: 'db', image: 'postgres:19' },
   { kind: 'database.link', stack: 'web', env: 'DATABASE_URL', database: { stack: 'data', name: 'db' } },
   { kind: 'database.unlink', stack: 'web', env: 'DATABASE_URL', database: { stack: 'data', name: 'db' } },
-  { kind: 'log-forward.put', forward: 'siem' },
-  { kind: 'log-forward.delete', forward: 'siem' },
+  ...resourceKinds.flatMap((kind) =>
+    (['put', 'delete'] as const).map(
+      (verb) => ({ kind: actionOf(kind, verb), ...(kind.collection && { name: 'a' }) }) as Command,
+    ),
+  ),
   { kind: 'silence.create', stack: 'shop', durationMs: 60_000, reason: 'migration' },
   { kind: 'silence.delete', silence: `sl_${'0'.repeat(26)}` },
-  { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl: 'A'.repeat(64) },
-  { kind: 'notification.delete', channel: 'ops' },
-  { kind: 'smtp.set', host: 'smtp.test', port: 587, security: 'starttls', from: 'shoal@example.com' },
-  { kind: 'smtp.delete' },
-  { kind: 'heartbeat.set', host: 'monitor.test', intervalMs: 60_000, encryptedUrl: 'A'.repeat(64) },
-  { kind: 'heartbeat.delete' },
   {
     kind: 'template-library.put',
     library: 'apps',

@@ -1,10 +1,11 @@
 import type { Command } from 'commander';
 import type { Alert } from '../../../../protocol/schemas/health/alert.ts';
-import type { Handle } from '../../command-module.ts';
+import type { CommandModule, Handle } from '../../command-module.ts';
 import type { Session } from '../../session.ts';
 import { printableLine } from '../../view/format.ts';
+import { addSilences } from './silences.ts';
 
-export function addAlerts(notify: Command, handle: Handle): void {
+function addAlerts(notify: Command, handle: Handle): void {
   handle(notify.command('alerts').description('List the current alerts, which need no channel'), listAlerts);
 }
 
@@ -24,3 +25,12 @@ async function listAlerts(session: Session): Promise<void> {
     'no alerts',
   );
 }
+
+/** The commands for the channels join these, from their declaration. */
+export const notifyCommands: CommandModule = {
+  add(program, handle) {
+    const notify = program.command('notify').description('Send alerts by e-mail, to chat services or to webhooks');
+    addAlerts(notify, handle);
+    addSilences(notify, handle);
+  },
+};

@@ -6,49 +6,42 @@ import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { NoRequest } from '../../../../protocol/schemas/foundation/request.ts';
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
 import { run } from '../../../foundation/http/command.ts';
-import { pageOfItems } from '../../../foundation/http/pages.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { ref, responses } from '../../../foundation/http/schemas.ts';
 import type { DrillsApi } from './api.ts';
 
-const tags = ['backups'];
 const path = '/v1/stacks/:stack/drills';
+const tags = ['backups'];
 const common = { tags, params: Type.Object({ stack: Name }), response: responses({ 200: ref(StackDrills) }) };
 const config = requires('stack.fork', 'stack');
 
 type DrillCommand = CommandOf<`drill.${'start' | 'cancel' | 'schedule' | 'unschedule'}`>;
 
-export const drillRoutes: Routes<DrillsApi & CatalogApi> = (app, { platform }) => {
+export const drillRoutes = defineRoutes<DrillsApi & CatalogApi>('backups', (api, { platform }) => {
   async function change(request: FastifyRequest, reply: FastifyReply, command: DrillCommand): Promise<StackDrills> {
     await run(platform, request, reply, command);
     reply.removeHeader('etag');
     return platform.drills.of(command.stack);
   }
 
-  app.get(
-    '/v1/drills',
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        operationId: 'listDrills',
-        summary: 'List the stacks that have drills',
-        tags,
-        querystring: query(pageQuery),
-        response: responses({ 200: pageOf(StackDrills) }),
-      },
-    },
-    (request) => {
+  api.list('/v1/drills', {
+    id: 'listDrills',
+    needs: ['read', 'stack'],
+    summary: 'List the stacks that have drills',
+    item: StackDrills,
+    handle(request) {
       const items = platform.drills
         .stacks()
         .filter((stack) => request.may('read', { type: 'stack', stack }))
         .map((stack) => platform.drills.of(stack))
         .flatMap((each) => ((each.schedule ?? each.drills[0]) ? { ...each, drills: each.drills.slice(0, 1) } : []));
-      return pageOfItems(items, ({ stack }) => stack, request.query);
+      return items;
     },
-  );
+    keyOf: ({ stack }) => stack,
+  });
 
-  app.get(
+  api.app.get(
     path,
     {
       config: requires('read', 'stack'),
@@ -57,7 +50,7 @@ export const drillRoutes: Routes<DrillsApi & CatalogApi> = (app, { platform }) =
     async (request) => platform.drills.of(request.params.stack),
   );
 
-  app.post(
+  api.app.post(
     path,
     {
       config,
@@ -72,13 +65,13 @@ export const drillRoutes: Routes<DrillsApi & CatalogApi> = (app, { platform }) =
     (request, reply) => change(request, reply, { kind: 'drill.start', ...request.params, ...request.body }),
   );
 
-  app.post(
+  api.app.post(
     `${path}/cancel`,
     { config, schema: { ...common, operationId: 'cancelDrill', summary: 'Cancel a drill', body: ref(NoRequest) } },
     (request, reply) => change(request, reply, { kind: 'drill.cancel', ...request.params }),
   );
 
-  app.put(
+  api.app.put(
     `${path}/schedule`,
     {
       config,
@@ -92,7 +85,7 @@ export const drillRoutes: Routes<DrillsApi & CatalogApi> = (app, { platform }) =
     (request, reply) => change(request, reply, { kind: 'drill.schedule', ...request.params, ...request.body }),
   );
 
-  app.delete(
+  api.app.delete(
     `${path}/schedule`,
     {
       config,
@@ -105,4 +98,4 @@ export const drillRoutes: Routes<DrillsApi & CatalogApi> = (app, { platform }) =
     },
     (request, reply) => change(request, reply, { kind: 'drill.unschedule', ...request.params }),
   );
-};
+});

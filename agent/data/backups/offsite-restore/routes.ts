@@ -5,9 +5,8 @@ import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { VolumeParams } from '../../../../protocol/schemas/storage/snapshot.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
-import { requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { ref } from '../../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { VolumesPlatform } from '../../../storage/volumes/api.ts';
@@ -18,73 +17,58 @@ const LOOKUP_MS = 120_000;
 const CHOOSE_HOST_MS = 15_000;
 const REPORT_MS = 20_000;
 
-export const offsiteRestoreRoutes: Routes<OffsiteRestoreApi & VolumesPlatform> = (app, { platform }) => {
-  app.get(
-    `${path}/backups`,
-    {
-      config: requires('snapshot.restore', 'stack'),
-      schema: {
-        operationId: 'listVolumeBackups',
-        description:
-          'Lists the newest off-site backups of a volume, which may have been deleted. It reads the targets.',
-        tags: ['snapshots'],
-        params: VolumeParams,
-        querystring: query({
-          target: Type.Optional(Name),
-          backup: Type.Optional(Type.String({ maxLength: 64, description: 'Only the backup with this id.' })),
-          count: Type.Optional(Type.String({ pattern: '^[1-9][0-9]?$', description: 'From 1 to 99. Default: 10.' })),
-        }),
-        response: responses({ 200: Type.Object({ backups: Type.Array(ref(VolumeBackup)) }) }),
+export const offsiteRestoreRoutes = defineRoutes<OffsiteRestoreApi & VolumesPlatform>(
+  'snapshots',
+  (api, { platform }) => {
+    api.get(`${path}/backups`, {
+      id: 'listVolumeBackups',
+      needs: ['snapshot.restore', 'stack'],
+      description: 'Lists the newest off-site backups of a volume, which may have been deleted. It reads the targets.',
+      params: VolumeParams,
+      query: {
+        target: Type.Optional(Name),
+        backup: Type.Optional(Type.String({ maxLength: 64, description: 'Only the backup with this id.' })),
+        count: Type.Optional(Type.String({ pattern: '^[1-9][0-9]?$', description: 'From 1 to 99. Default: 10.' })),
       },
-    },
-    async (request) => {
-      const { count = '10', ...filter } = request.query;
-      const [wanted, signal] = [{ ...request.params, ...filter }, deadlineAfter(LOOKUP_MS)];
-      return { backups: await platform.offsiteRestore.backupsOf(wanted, Number(count), actorOf(request), signal) };
-    },
-  );
+      returns: Type.Object({ backups: Type.Array(ref(VolumeBackup)) }),
+      async handle(request) {
+        const { count = '10', ...filter } = request.query;
+        const [wanted, signal] = [{ ...request.params, ...filter }, deadlineAfter(LOOKUP_MS)];
+        return { backups: await platform.offsiteRestore.backupsOf(wanted, Number(count), actorOf(request), signal) };
+      },
+    });
 
-  app.post(
-    `${path}/restore-backup`,
-    {
-      config: requires('snapshot.restore', 'stack'),
-      schema: {
-        operationId: 'restoreVolumeBackup',
-        description: "Replaces a volume's data with an off-site backup. Creates the volume if needed.",
-        tags: ['snapshots'],
-        params: VolumeParams,
-        body: ref(BackupRestoreRequest),
-        response: responses({ 202: ref(Operation) }),
+    api.post(`${path}/restore-backup`, {
+      id: 'restoreVolumeBackup',
+      needs: ['snapshot.restore', 'stack'],
+      description: "Replaces a volume's data with an off-site backup. Creates the volume if needed.",
+      params: VolumeParams,
+      body: BackupRestoreRequest,
+      example: { fromVolume: 'data' },
+      returns: { 202: Operation },
+      async handle(request, reply) {
+        const { stack, volume } = request.params;
+        const { to, fromStack = stack, fromVolume = volume, ...filter } = request.body;
+        const wanted = { stack: fromStack, volume: fromVolume, ...filter };
+        const found = await platform.offsiteRestore.sourceOf(wanted, stack, actorOf(request), deadlineAfter(LOOKUP_MS));
+        const toHostId = await platform.volumes.chooseHost(stack, volume, to, deadlineAfter(CHOOSE_HOST_MS));
+        return runOperation(platform, request, reply, {
+          kind: 'volume.restore-backup',
+          stack,
+          volume,
+          toHostId,
+          ...found,
+        });
       },
-    },
-    async (request, reply) => {
-      const { stack, volume } = request.params;
-      const { to, fromStack = stack, fromVolume = volume, ...filter } = request.body;
-      const wanted = { stack: fromStack, volume: fromVolume, ...filter };
-      const found = await platform.offsiteRestore.sourceOf(wanted, stack, actorOf(request), deadlineAfter(LOOKUP_MS));
-      const toHostId = await platform.volumes.chooseHost(stack, volume, to, deadlineAfter(CHOOSE_HOST_MS));
-      return runOperation(platform, request, reply, {
-        kind: 'volume.restore-backup',
-        stack,
-        volume,
-        toHostId,
-        ...found,
-      });
-    },
-  );
+    });
 
-  app.get(
-    '/v1/restore/report',
-    {
-      config: requires('restore.finish', 'mesh'),
-      schema: {
-        operationId: 'getRestoreReport',
-        summary: 'Get the report of a restore from an off-site backup',
-        description: 'Lists what does not run yet and why, and the DNS records to change.',
-        tags: ['members'],
-        response: responses({ 200: ref(RestoreReport) }),
-      },
-    },
-    () => platform.offsiteRestore.report(deadlineAfter(REPORT_MS)),
-  );
-};
+    api.get('/v1/restore/report', {
+      id: 'getRestoreReport',
+      needs: ['restore.finish', 'mesh'],
+      summary: 'Get the report of a restore from an off-site backup',
+      description: 'Lists what does not run yet and why, and the DNS records to change.',
+      returns: RestoreReport,
+      handle: () => platform.offsiteRestore.report(deadlineAfter(REPORT_MS)),
+    });
+  },
+);

@@ -14,35 +14,30 @@ const referencesOf = (target: string | undefined) => [
 export const offsiteCommands = [
   defineCommand('backup-target.put', {
     ...onBackups,
-    action: 'backup-target.put',
     references: ({ name }) => referencesOf(name),
     decide: putTarget,
     event: ({ name }) => ({ kind: 'backup-target.set', message: msg('offsite.event-target-set', { name }) }),
   }),
   defineCommand('backup-target.delete', {
     ...onBackups,
-    action: 'backup-target.delete',
     references: ({ name }) => referencesOf(name),
     decide: deleteTarget,
     event: ({ name }) => ({ kind: 'backup-target.deleted', message: msg('offsite.event-target-deleted', { name }) }),
   }),
   defineCommand('backup.schedule', {
     ...onBackups,
-    action: 'backup.schedule',
     references: ({ target }) => referencesOf(target),
     decide: setSchedule,
     event: ({ target }) => ({ kind: 'backup.scheduled', message: msg('offsite.event-scheduled', { target }) }),
   }),
   defineCommand('backup.unschedule', {
     ...onBackups,
-    action: 'backup.unschedule',
     references: () => referencesOf(undefined),
     decide: deleteSchedule,
     event: () => ({ kind: 'backup.unscheduled', message: msg('offsite.event-unscheduled') }),
   }),
   defineCommand('backup.start', {
     ...onBackups,
-    action: 'backup.start',
     references: ({ target }) => referencesOf(target),
     decide: startOperation,
     event: ({ operation }) => ({

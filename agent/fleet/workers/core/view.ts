@@ -3,6 +3,7 @@ import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { appsRunBy } from '../../../foundation/hosts/core/worker-rules.ts';
 import { pastAssignmentRecords } from '../../../foundation/hosts/records.ts';
+import { forwardScopeOf } from '../../../inspection/logs/core/log-forwards.ts';
 import { logForwardRecords } from '../../../inspection/logs/records.ts';
 import { copyRecords, databaseRecords } from '../../../storage/volumes/records.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
@@ -20,10 +21,10 @@ const logsPart: ViewPart = {
   records: ({ catalog, hostId }) =>
     catalog
       .list(logForwardRecords.prefix())
-      .filter(({ value }) => appsRunBy(catalog, hostId, value.scope).length > 0)
-      .map(({ key, value: { name, scope, updatedAt } }) => ({
+      .filter(({ value }) => appsRunBy(catalog, hostId, forwardScopeOf(value)).length > 0)
+      .map(({ key, value: { name, createdAt, updatedAt, ...rest } }) => ({
         key,
-        value: { name, scope, updatedAt, updatedBy: '', url: 'https://uplink.invalid', verify: true },
+        value: { name, ...forwardScopeOf(rest), createdAt, updatedAt, updatedBy: '', url: 'https://uplink.invalid' },
       })),
 };
 

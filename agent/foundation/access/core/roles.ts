@@ -1,4 +1,6 @@
 import type { AccessAction } from '../../../../protocol/actions.ts';
+import { actionOf } from '../../../../protocol/actions.ts';
+import { teamResourceKinds } from '../../../../protocol/schemas/resource-kinds.ts';
 import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 
 /** What each role may do with its team's things, besides what the lower roles may. An unlisted action is for mesh admins only. */
@@ -103,8 +105,7 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'replication.delete',
     'upstream.put',
     'upstream.delete',
-    'notification.put',
-    'notification.delete',
+    ...teamResourceKinds.flatMap((kind) => [actionOf(kind, 'put'), actionOf(kind, 'delete')]),
   ],
 };
 

@@ -1,10 +1,11 @@
+import type { TProperties, TSchema } from 'typebox';
 import type { AccessAction } from '../../../../protocol/actions.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { Message } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { AdmitCommand } from '../../../../protocol/schemas/foundation/admission.ts';
 import type { Event } from '../../../../protocol/schemas/foundation/event.ts';
-import type { Actor, Resource } from './permission.ts';
+import type { Actor, Resource, ResourceType } from './permission.ts';
 import {
   type Accepted,
   type CatalogView,
@@ -26,10 +27,30 @@ export type CommandEvent = Pick<Event, 'kind' | 'host' | 'stack' | 'app' | 'cont
 /** Returns the name of a host, or its id when the name is not known. */
 export type HostNames = (hostId: HostId) => string;
 
+/** A route that only sends its command. The command has the path's parameters, the query's flags and the fields of the body. */
+export interface CommandRoute {
+  /** The OpenAPI `operationId`. */
+  readonly id: string;
+  readonly at: `${'POST' | 'PUT' | 'PATCH' | 'DELETE'} /v1/${string}`;
+  /** The type of the resource that the path names. */
+  readonly on: ResourceType;
+  /** The section of the API reference. */
+  readonly tag: string;
+  readonly summary?: string;
+  readonly description?: string;
+  /** Boolean parameters, made with `flag`. */
+  readonly query?: TProperties;
+  readonly body?: TSchema;
+  readonly example?: object;
+  /** The schema of the command's result, or schemas by status: 201 for a new object, and 202 for an operation. Default: 204. */
+  readonly returns?: TSchema | Readonly<Record<number, TSchema>>;
+}
+
 /** What every command states. */
 interface CommandBasics<C> {
-  /** The permission that the sender needs on `resource`. */
-  readonly action: AccessAction;
+  /** The permission that the sender needs on `resource`. Default: the command's kind. */
+  readonly action?: AccessAction;
+  readonly route?: CommandRoute | undefined;
   resource(command: C): Resource;
   event(command: C, hostName: HostNames): CommandEvent;
 }
@@ -54,6 +75,7 @@ interface StewardRules<C> {
 /** Everything that Shoal knows about one kind of command, apart from its schema in `protocol/`. */
 export interface CommandDefinition<C = AnyCommand> extends CommandBasics<C> {
   readonly kind: AnyCommand['kind'];
+  readonly action: AccessAction;
   /** Absent when the command does not change the catalog. Its module must then add a `commandHandler`. */
   readonly steward?: StewardRules<C>;
 }
@@ -63,9 +85,15 @@ type OfKind<K> = Extract<AnyCommand, { kind: K }>;
 /** Declares a command that a steward decides. List the result in the `commands` of its module. */
 export function defineCommand<K extends AnyCommand['kind']>(
   kind: K,
-  { action, resource, event, ...steward }: CommandBasics<OfKind<K>> & StewardRules<OfKind<K>>,
+  {
+    action = kind as AccessAction,
+    resource,
+    event,
+    route,
+    ...steward
+  }: CommandBasics<OfKind<K>> & StewardRules<OfKind<K>>,
 ): CommandDefinition {
-  return { kind, action, resource, event, steward };
+  return { kind, action, resource, event, route, steward };
 }
 
 /** Declares a command that does not change the catalog, and therefore has no steward. */
@@ -73,7 +101,7 @@ export function defineDirectCommand<K extends AnyCommand['kind']>(
   kind: K,
   basics: CommandBasics<OfKind<K>>,
 ): CommandDefinition {
-  return { kind, ...basics };
+  return { kind, action: kind as AccessAction, ...basics };
 }
 
 /** Rules that apply to the commands of all modules. List them in the `commandGuards` of a module. */

@@ -15,36 +15,25 @@ import {
 import { actionsOf } from '../../access/core/access.ts';
 import type { CatalogApi } from '../../catalog/api.ts';
 import { actorOf, run } from '../../http/command.ts';
-import { pageOfItems } from '../../http/pages.ts';
-import { requires } from '../../http/permission.ts';
-import type { Routes } from '../../http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../http/schemas.ts';
+import { defineRoutes } from '../../http/define-routes.ts';
 import type { UsersApi } from '../api.ts';
 import { issue } from './issue.ts';
 
-const tags = ['users'];
-
 /** Routes for the caller's identity, password and tokens. */
-export const accountRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) => {
+export const accountRoutes = defineRoutes<UsersApi & CatalogApi>('users', (api, { platform }) => {
   const requireSession = (request: FastifyRequest): string => {
     const session = platform.users.sessionOf(actorOf(request));
     if (session === undefined) throw new ShoalError('forbidden', msg('users.session-required'));
     return session.id;
   };
 
-  app.get(
-    '/v1/me',
-    {
-      config: requires('read', 'self'),
-      schema: {
-        operationId: 'getMe',
-        summary: 'Get the current user',
-        description: "Returns the identity, role and teams of the request's token, and the actions that it allows.",
-        tags,
-        response: responses({ 200: ref(Me) }),
-      },
-    },
-    (request): Me => {
+  api.get('/v1/me', {
+    id: 'getMe',
+    needs: ['read', 'self'],
+    summary: 'Get the current user',
+    description: "Returns the identity, role and teams of the request's token, and the actions that it allows.",
+    returns: Me,
+    handle: (request): Me => {
       const actor = actorOf(request);
       const { id, role, teams } = actor;
       const session = platform.users.sessionOf(actor);
@@ -56,110 +45,76 @@ export const accountRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) 
         ...(session && { signedInWith: session.method }),
       };
     },
-  );
+  });
 
-  app.put(
-    '/v1/me/password',
-    {
-      config: requires('password.change', 'self'),
-      schema: {
-        operationId: 'changePassword',
-        description: 'Changes your password and ends your other sessions.',
-        tags,
-        body: ref(PasswordChange),
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
+  api.put('/v1/me/password', {
+    id: 'changePassword',
+    needs: ['password.change', 'self'],
+    description: 'Changes your password and ends your other sessions.',
+    body: PasswordChange,
+    example: { currentPassword: 'YOUR_PASSWORD', password: 'NEW_PASSWORD' },
+    async handle(request, reply) {
       const session = requireSession(request);
       const { currentPassword, password } = request.body;
       const { id } = actorOf(request);
       const passwordHash = await platform.users.signIn.hashNewPassword(id, currentPassword, password, request.ip);
       await run(platform, request, reply, { kind: 'password.change', session, passwordHash });
-      return reply.code(204).removeHeader('etag').send();
     },
-  );
+  });
 
-  app.get(
-    '/v1/access-tokens',
-    {
-      config: requires('read', 'self'),
-      schema: {
-        operationId: 'listAccessTokens',
-        description:
-          'Lists your sessions and personal tokens, and the robots of the teams that you administer. A mesh admin sees all.',
-        tags,
-        querystring: query(pageQuery),
-        response: responses({ 200: pageOf(ListedAccessToken) }),
-      },
-    },
-    (request) =>
-      pageOfItems(
-        platform.users.tokensManagedBy(actorOf(request)),
-        ({ type, createdAt, id }) => `${type} ${createdAt} ${id}`,
-        request.query,
-      ),
-  );
+  api.list('/v1/access-tokens', {
+    id: 'listAccessTokens',
+    needs: ['read', 'self'],
+    description:
+      'Lists your sessions and personal tokens, and the robots of the teams that you administer. A mesh admin sees all.',
+    item: ListedAccessToken,
+    handle: (request) => platform.users.tokensManagedBy(actorOf(request)),
+    keyOf: ({ type, createdAt, id }) => `${type} ${createdAt} ${id}`,
+  });
 
-  app.post(
-    '/v1/access-tokens',
-    {
-      config: { ...requires('access-token.create', 'self'), isNoCommand: true },
-      schema: {
-        operationId: 'createAccessToken',
-        description:
-          'Creates a personal token, which never has more permissions than its user has at the time of a request.',
-        tags,
-        body: ref(PersonalTokenRequest),
-        response: responses({ 201: ref(CreatedAccessToken) }),
-      },
-    },
-    async (request, reply) => {
+  api.post('/v1/access-tokens', {
+    id: 'createAccessToken',
+    needs: ['access-token.create', 'self'],
+    config: { isNoCommand: true },
+    description:
+      'Creates a personal token, which never has more permissions than its user has at the time of a request.',
+    body: PersonalTokenRequest,
+    example: { name: 'laptop', expiresInMs: 720 * 3_600_000 },
+    returns: { 201: CreatedAccessToken },
+    async handle(request, reply) {
       const command = { kind: 'access-token.create', ...request.body, session: requireSession(request) } as const;
       const { item, secret } = await issue(platform, reply, (secretHash) => ({ ...command, secretHash }));
       return { ...item, token: secret };
     },
-  );
+  });
 
-  app.post(
-    '/v1/teams/:team/robots',
-    {
-      config: { ...requires('robot.create', 'team'), isNoCommand: true },
-      schema: {
-        operationId: 'createRobot',
-        description: 'Creates a robot: a token that belongs to a team and has one role in it.',
-        tags,
-        params: Type.Object({ team: Name }),
-        body: ref(RobotRequest),
-        response: responses({ 201: ref(CreatedAccessToken) }),
-      },
-    },
-    async ({ body, params }, reply) => {
+  api.post('/v1/teams/:team/robots', {
+    id: 'createRobot',
+    needs: ['robot.create', 'team'],
+    config: { isNoCommand: true },
+    description: 'Creates a robot: a token that belongs to a team and has one role in it.',
+    params: Type.Object({ team: Name }),
+    body: RobotRequest,
+    example: { name: 'ci', role: 'developer' },
+    returns: { 201: CreatedAccessToken },
+    async handle({ body, params }, reply) {
       const command = { kind: 'robot.create', ...body, team: params.team } as const;
       const { item, secret } = await issue(platform, reply, (secretHash) => ({ ...command, secretHash }));
       return { ...item, token: secret };
     },
-  );
+  });
 
-  app.delete(
-    '/v1/access-tokens/:accessToken',
-    {
-      config: requires('access-token.revoke', 'self'),
-      schema: {
-        operationId: 'revokeAccessToken',
-        description: 'Revokes a session, a personal token or a robot, and closes its streams and shells.',
-        tags,
-        params: Type.Object({ accessToken: HexId }),
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
+  api.delete('/v1/access-tokens/:accessToken', {
+    id: 'revokeAccessToken',
+    needs: ['access-token.revoke', 'self'],
+    description: 'Revokes a session, a personal token or a robot, and closes its streams and shells.',
+    params: Type.Object({ accessToken: HexId }),
+    async handle(request, reply) {
       const { accessToken } = request.params;
       if (!platform.users.tokensManagedBy(actorOf(request)).some(({ id }) => id === accessToken)) {
         throw new ShoalError('not-found', msg('users.token-not-found', { id: accessToken }));
       }
       await run(platform, request, reply, { kind: 'access-token.revoke', accessToken });
-      return reply.code(204).removeHeader('etag').send();
     },
-  );
-};
+  });
+});

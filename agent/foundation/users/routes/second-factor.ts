@@ -13,16 +13,12 @@ import {
 import { UserName } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { CatalogApi } from '../../catalog/api.ts';
 import { actorOf, run } from '../../http/command.ts';
-import { requires } from '../../http/permission.ts';
-import type { Routes } from '../../http/route-context.ts';
-import { ref, responses } from '../../http/schemas.ts';
+import { defineRoutes } from '../../http/define-routes.ts';
 import type { UsersApi } from '../api.ts';
 import { newRecoveryCodes } from '../second-factors.ts';
 
-const tags = ['users'];
-
 /** Routes that set up, turn off and reset second factors. */
-export const secondFactorRoutes: Routes<UsersApi & CatalogApi> = (app, { platform }) => {
+export const secondFactorRoutes = defineRoutes<UsersApi & CatalogApi>('users', (api, { platform }) => {
   const signedIn = (request: FastifyRequest) => {
     const actor = actorOf(request);
     const session = platform.users.sessionOf(actor);
@@ -31,56 +27,39 @@ export const secondFactorRoutes: Routes<UsersApi & CatalogApi> = (app, { platfor
     return { user: actor.id, session: session.id };
   };
 
-  app.get(
-    '/v1/me/second-factor',
-    {
-      config: requires('read', 'self'),
-      schema: {
-        operationId: 'getSecondFactor',
-        summary: 'Get your second factor',
-        description: 'Returns whether you have a second factor, and how many recovery codes are left.',
-        tags,
-        response: responses({ 200: ref(SecondFactorStatus) }),
-      },
-    },
-    (request) => platform.users.secondFactors.status(signedIn(request).user),
-  );
+  api.get('/v1/me/second-factor', {
+    id: 'getSecondFactor',
+    needs: ['read', 'self'],
+    summary: 'Get your second factor',
+    description: 'Returns whether you have a second factor, and how many recovery codes are left.',
+    returns: SecondFactorStatus,
+    handle: (request) => platform.users.secondFactors.status(signedIn(request).user),
+  });
 
-  app.post(
-    '/v1/me/second-factor/secret',
-    {
-      config: { ...requires('second-factor.enable', 'self'), isNoCommand: true },
-      schema: {
-        operationId: 'createTotpSecret',
-        summary: 'Generate a TOTP secret',
-        description:
-          'Returns a new secret for an authenticator app. It has no effect until you set it up as your second factor.',
-        tags,
-        body: ref(NoRequest),
-        response: responses({ 200: ref(TotpSecret) }),
-      },
-    },
-    (request, reply) => {
+  api.post('/v1/me/second-factor/secret', {
+    id: 'createTotpSecret',
+    needs: ['second-factor.enable', 'self'],
+    config: { isNoCommand: true },
+    summary: 'Generate a TOTP secret',
+    description:
+      'Returns a new secret for an authenticator app. It has no effect until you set it up as your second factor.',
+    body: NoRequest,
+    returns: TotpSecret,
+    handle(request, reply) {
       reply.header('cache-control', 'no-store');
       return platform.users.secondFactors.newSecret(signedIn(request).user);
     },
-  );
+  });
 
-  app.put(
-    '/v1/me/second-factor',
-    {
-      config: requires('second-factor.enable', 'self'),
-      schema: {
-        operationId: 'enableSecondFactor',
-        summary: 'Set up a second factor',
-        description:
-          'Makes a TOTP secret your second factor, ends your other sessions, and returns your recovery codes.',
-        tags,
-        body: ref(SecondFactorRequest),
-        response: responses({ 200: ref(RecoveryCodes) }),
-      },
-    },
-    async (request, reply) => {
+  api.put('/v1/me/second-factor', {
+    id: 'enableSecondFactor',
+    needs: ['second-factor.enable', 'self'],
+    summary: 'Set up a second factor',
+    description: 'Makes a TOTP secret your second factor, ends your other sessions, and returns your recovery codes.',
+    body: SecondFactorRequest,
+    example: { password: 'YOUR_PASSWORD', secret: 'X'.repeat(32), code: '123456' },
+    returns: RecoveryCodes,
+    async handle(request, reply) {
       const { user, session } = signedIn(request);
       const { password, secret, code } = request.body;
       await platform.users.signIn.confirmPassword(user, password, request.ip);
@@ -88,66 +67,47 @@ export const secondFactorRoutes: Routes<UsersApi & CatalogApi> = (app, { platfor
       await run(platform, request, reply, command);
       return reply.header('cache-control', 'no-store').send({ recoveryCodes });
     },
-  );
+  });
 
-  app.put(
-    '/v1/me/second-factor/recovery-codes',
-    {
-      config: requires('second-factor.renew-codes', 'self'),
-      schema: {
-        operationId: 'renewRecoveryCodes',
-        summary: 'Replace your recovery codes',
-        description: 'Returns new recovery codes. The earlier ones stop working.',
-        tags,
-        body: ref(CodeRequest),
-        response: responses({ 200: ref(RecoveryCodes) }),
-      },
-    },
-    async (request, reply) => {
+  api.put('/v1/me/second-factor/recovery-codes', {
+    id: 'renewRecoveryCodes',
+    needs: ['second-factor.renew-codes', 'self'],
+    summary: 'Replace your recovery codes',
+    description: 'Returns new recovery codes. The earlier ones stop working.',
+    body: CodeRequest,
+    example: { code: '123456' },
+    returns: RecoveryCodes,
+    async handle(request, reply) {
       const ids = await platform.users.secondFactors.spend(signedIn(request).user, request.body.code);
       const { recoveryCodes, recoveryHashes } = newRecoveryCodes(ids.userId);
       await run(platform, request, reply, { kind: 'second-factor.renew-codes', ...ids, recoveryHashes });
       return reply.header('cache-control', 'no-store').send({ recoveryCodes });
     },
-  );
+  });
 
-  app.post(
-    '/v1/me/second-factor/disable',
-    {
-      config: { ...requires('second-factor.disable', 'self'), isNoCommand: true },
-      schema: {
-        operationId: 'disableSecondFactor',
-        summary: 'Turn off your second factor',
-        description: 'Deletes your second factor. If the mesh requires one, you must then set up another.',
-        tags,
-        body: ref(CodeRequest),
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
+  api.post('/v1/me/second-factor/disable', {
+    id: 'disableSecondFactor',
+    needs: ['second-factor.disable', 'self'],
+    config: { isNoCommand: true },
+    summary: 'Turn off your second factor',
+    description: 'Deletes your second factor. If the mesh requires one, you must then set up another.',
+    body: CodeRequest,
+    example: { code: '123456' },
+    async handle(request, reply) {
       const ids = await platform.users.secondFactors.spend(signedIn(request).user, request.body.code);
       await run(platform, request, reply, { kind: 'second-factor.disable', ...ids });
-      return reply.code(204).removeHeader('etag').send();
     },
-  );
+  });
 
-  app.delete(
-    '/v1/users/:user/second-factor',
-    {
-      config: requires('second-factor.reset', 'mesh'),
-      schema: {
-        operationId: 'resetSecondFactor',
-        summary: "Reset a user's second factor",
-        description: "Deletes a user's second factor and recovery codes, and ends their sessions.",
-        tags,
-        params: Type.Object({ user: UserName }),
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
+  api.delete('/v1/users/:user/second-factor', {
+    id: 'resetSecondFactor',
+    needs: ['second-factor.reset', 'mesh'],
+    summary: "Reset a user's second factor",
+    description: "Deletes a user's second factor and recovery codes, and ends their sessions.",
+    params: Type.Object({ user: UserName }),
+    async handle(request, reply) {
       const owner = platform.users.secondFactors.ownerOf(request.params.user);
       await run(platform, request, reply, { kind: 'second-factor.reset', ...owner });
-      return reply.code(204).removeHeader('etag').send();
     },
-  );
-};
+  });
+});

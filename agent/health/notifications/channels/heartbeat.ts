@@ -1,12 +1,13 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { heartbeat } from '../../../../protocol/schemas/health/notification-settings.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import type { Controllers } from '../../../foundation/lib/controllers/controller.ts';
+import { notFound } from '../../../foundation/resources/core/items.ts';
+import { decryptSecrets } from '../../../foundation/resources/secrets.ts';
 import { readResponse } from '../core/read-response.ts';
 import { heartbeatRecord, STEWARD_KEY } from '../records.ts';
 import type { SendDeps } from '../send.ts';
-
-export const HEARTBEAT_PURPOSE = 'heartbeat URL';
 
 /**
  * Requests the URL of an outside monitor at each interval, from the host that also sends the notifications.
@@ -18,9 +19,9 @@ export function defineHeartbeat(deps: SendDeps & { readonly controllers: Control
   const settings = () => catalog.get(heartbeatRecord.key())?.value;
 
   async function beat(): Promise<void> {
-    const { encryptedUrl } = settings() ?? {};
-    if (encryptedUrl === undefined) throw new ShoalError('not-found', msg('channels.no-heartbeat'));
-    const url = cipher.decrypt(encryptedUrl, HEARTBEAT_PURPOSE);
+    const record = settings();
+    if (record === undefined) throw new ShoalError('not-found', notFound(heartbeat));
+    const { url } = decryptSecrets(cipher, heartbeat, record);
     // This is a GET, because Uptime Kuma 1 accepts no other method.
     const response = await postWebhook({ url });
     const failure = 'reason' in response ? response : readResponse({}, { ...response, url, nowMs: clock.nowMs() });

@@ -3,16 +3,17 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { channelLimits } from '../../../../protocol/schemas/health/notification.ts';
+import { smtp } from '../../../../protocol/schemas/health/notification-settings.ts';
 import { formatDuration } from '../../../../protocol/units.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { defineCall } from '../../../foundation/mesh/define-call.ts';
+import { decryptSecrets } from '../../../foundation/resources/secrets.ts';
 import { STEWARD_KEY, smtpRecord } from '../records.ts';
 import type { Mail, SendMail } from '../send-mail.ts';
 
 const HOUR_MS = 3_600_000;
-export const SMTP_PURPOSE = 'SMTP password';
 
 /** Counts a team's recipients on the steward, or gives them back. The response is 0, or the milliseconds until they fit. */
 const countCall = defineCall('notifications.count-mail', {
@@ -66,14 +67,13 @@ export function createMailer({ catalog, cipher, calls, hostId, view, clock, send
   return async (mail, team) => {
     const record = catalog.get(smtpRecord.key())?.value;
     if (record === undefined) return { reason: msg('channels.no-smtp') };
-    const { encryptedPassword, ...server } = record;
-    const login = encryptedPassword && { password: cipher.decrypt(encryptedPassword, SMTP_PURPOSE) };
+    const server = { ...record, ...decryptSecrets(cipher, smtp, record) };
     const retryAfterMs = await count(team, mail.to.length);
     if (retryAfterMs > 0) {
       const params = { team: team ?? '', max: channelLimits.teamMailsPerHour, wait: formatDuration(retryAfterMs) };
       return { reason: msg('channels.team-mail-limit', params), retryAfterMs };
     }
-    const failure = await sendMail({ ...server, ...login }, mail);
+    const failure = await sendMail(server, mail);
     // Retries during an outage of the server must not use up the limit.
     if (failure?.stage === 'server') await count(team, -mail.to.length);
     if (failure === undefined) return undefined;

@@ -1,12 +1,13 @@
 import { createHmac } from 'node:crypto';
-import type { ChannelFormat } from '../../../../protocol/channel-formats.ts';
-import type { NotificationChannel } from '../../../../protocol/schemas/health/notification.ts';
+import type { ChannelFormat, ChannelRecord } from '../../../../protocol/schemas/health/notification.ts';
 import type { Notification } from '../core/incidents.ts';
 import { headlineOf, type Origin, type TextRules, textOf } from '../core/layout.ts';
 import type { ResponseRules } from '../core/read-response.ts';
 
+export const TELEGRAM_URL = 'https://api.telegram.org';
+
 /** What a request is built from. */
-export interface Outgoing extends Pick<NotificationChannel, 'chatId' | 'topicId' | 'priority'> {
+export interface Outgoing extends Pick<ChannelRecord, 'chatId' | 'topicId' | 'priority'> {
   readonly url: string;
   readonly secret: string | undefined;
   readonly notification: Notification;

@@ -17,7 +17,6 @@ const onSilence = { resource: ownerResource, stewardKey: () => STEWARD_KEY };
 export const silenceCommands = [
   defineCommand('silence.create', {
     ...onSilence,
-    action: 'silence.create',
     references: ({ team, stack, app }) => [
       ...(team ? [teamRecords.key(team)] : []),
       ...(stack ? [stackRecords.key(stack), ownerRecords.key('stack', stack)] : []),
@@ -33,7 +32,6 @@ export const silenceCommands = [
   }),
   defineCommand('silence.delete', {
     ...onSilence,
-    action: 'silence.delete',
     references: ({ silence }) => [silenceRecords.key(silence)],
     decide: deleteSilence,
     event: ({ silence: id }) => ({ kind: 'silence.deleted', message: msg('silences.deleted', { id }) }),

@@ -6,14 +6,9 @@ import { NewSilence, Silence, SilenceId } from '../../../../protocol/schemas/hea
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
 import type { HostsApi } from '../../../foundation/hosts/api.ts';
 import { actorOf, run } from '../../../foundation/http/command.ts';
-import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import type { SilencesApi } from './api.ts';
 import { ownerResource } from './commands.ts';
-
-const tags = ['events'];
 
 /** Returns the team that owns a silence whose request names none. A mesh admin's silence then belongs to the mesh. */
 function defaultTeamOf(request: FastifyRequest): string | undefined {
@@ -26,81 +21,62 @@ function defaultTeamOf(request: FastifyRequest): string | undefined {
 }
 
 /** Registers the routes that manage silences. */
-export const silenceRoutes: Routes<SilencesApi & Pick<CatalogApi, 'run'> & Pick<HostsApi, 'host'>> = (
-  app,
-  { platform },
-) => {
-  /** A team also sees what mesh admins have silenced of its stacks. */
-  const visibleTo = (request: FastifyRequest) =>
-    platform.silences
-      .list()
-      .filter(
-        (silence) =>
-          request.may('read', ownerResource(silence)) ||
-          (!silence.team && silence.stack && request.may('read', { type: 'stack', stack: silence.stack })),
-      );
+export const silenceRoutes = defineRoutes<SilencesApi & Pick<CatalogApi, 'run'> & Pick<HostsApi, 'host'>>(
+  'events',
+  (api, { platform }) => {
+    /** A team also sees what mesh admins have silenced of its stacks. */
+    const visibleTo = (request: FastifyRequest) =>
+      platform.silences
+        .list()
+        .filter(
+          (silence) =>
+            request.may('read', ownerResource(silence)) ||
+            (!silence.team && silence.stack && request.may('read', { type: 'stack', stack: silence.stack })),
+        );
 
-  app.get(
-    '/v1/silences',
-    {
-      config: requires('read', 'team'),
-      schema: {
-        operationId: 'listSilences',
-        summary: 'List the silences that have not ended',
-        tags,
-        querystring: query(pageQuery),
-        response: responses({ 200: pageOf(Silence) }),
-      },
-    },
-    async (request) => pageOfItems(visibleTo(request), ({ id }) => id, request.query),
-  );
+    api.list('/v1/silences', {
+      id: 'listSilences',
+      needs: ['read', 'team'],
+      summary: 'List the silences that have not ended',
+      item: Silence,
+      handle: async (request) => visibleTo(request),
+      keyOf: ({ id }) => id,
+    });
 
-  app.post(
-    '/v1/silences',
-    {
-      config: requires('silence.create', 'team'),
-      schema: {
-        operationId: 'createSilence',
-        summary: 'Silence alerts for a time',
-        tags,
-        body: ref(NewSilence),
-        response: responses({ 201: ref(Silence) }),
+    api.post('/v1/silences', {
+      id: 'createSilence',
+      needs: ['silence.create', 'team'],
+      summary: 'Silence alerts for a time',
+      body: NewSilence,
+      example: { stack: 'shop', app: 'web', durationMs: 7_200_000, reason: 'Migrating the database' },
+      returns: { 201: Silence },
+      async handle(request, reply) {
+        const { host: hostName, team = defaultTeamOf(request), ...scope } = request.body;
+        const host = hostName === undefined ? undefined : platform.host(hostName);
+        if (hostName !== undefined && !(host && request.may('read', { type: 'host', host: host.id })))
+          throw new ShoalError('not-found', msg('access.not-found', { kind: 'host', name: hostName }));
+        const { body } = await run(platform, request, reply, {
+          kind: 'silence.create',
+          ...scope,
+          ...(team && { team }),
+          ...(host && { host: { id: host.id, name: host.name } }),
+        });
+        return reply.code(201).send(body);
       },
-    },
-    async (request, reply) => {
-      const { host: hostName, team = defaultTeamOf(request), ...scope } = request.body;
-      const host = hostName === undefined ? undefined : platform.host(hostName);
-      if (hostName !== undefined && !(host && request.may('read', { type: 'host', host: host.id })))
-        throw new ShoalError('not-found', msg('access.not-found', { kind: 'host', name: hostName }));
-      const { body } = await run(platform, request, reply, {
-        kind: 'silence.create',
-        ...scope,
-        ...(team && { team }),
-        ...(host && { host: { id: host.id, name: host.name } }),
-      });
-      return reply.code(201).send(body);
-    },
-  );
+    });
 
-  app.delete(
-    '/v1/silences/:silence',
-    {
-      config: requires('silence.delete', 'team'),
-      schema: {
-        operationId: 'deleteSilence',
-        summary: 'End a silence',
-        tags,
-        params: Type.Object({ silence: SilenceId }),
-        response: responses({ 204: Type.Null() }),
+    api.delete('/v1/silences/:silence', {
+      id: 'deleteSilence',
+      needs: ['silence.delete', 'team'],
+      summary: 'End a silence',
+      params: Type.Object({ silence: SilenceId }),
+      async handle(request, reply) {
+        const { silence: id } = request.params;
+        const silence = visibleTo(request).find((each) => each.id === id);
+        if (silence === undefined) throw new ShoalError('not-found', msg('silences.not-found', { id }));
+        const { team } = silence;
+        await run(platform, request, reply, { kind: 'silence.delete', silence: id, ...(team && { team }) });
       },
-    },
-    async (request, reply) => {
-      const { silence: id } = request.params;
-      const silence = visibleTo(request).find((each) => each.id === id);
-      if (silence === undefined) throw new ShoalError('not-found', msg('silences.not-found', { id }));
-      const { team } = silence;
-      await run(platform, request, reply, { kind: 'silence.delete', silence: id, ...(team && { team }) });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
-};
+    });
+  },
+);

@@ -3,7 +3,7 @@ import { containerKey } from '../../../../protocol/extra-containers.ts';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../../protocol/schemas/foundation/host.ts';
 import type { LogForwardRecord } from '../../../../protocol/schemas/inspection/log-forward.ts';
-import { logForwardLimits } from '../../../../protocol/schemas/inspection/log-forward.ts';
+import { logForwardLimits, logForwards } from '../../../../protocol/schemas/inspection/log-forward.ts';
 import type { LogRecord } from '../../../../protocol/schemas/inspection/logs.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
@@ -17,10 +17,11 @@ import type { Folder } from '../../../foundation/lib/folder.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import type { Store } from '../../../foundation/mesh/store.ts';
+import { decryptSecrets } from '../../../foundation/resources/secrets.ts';
 import type { AppLines } from '../access/access-writer.ts';
 import { accessLineOf, scanPage } from '../core/access-lines.ts';
 import { type ForwardedLine, forwardedAccessLine } from '../core/forwarded-line.ts';
-import { forwardPurpose, isInScope } from '../core/log-forwards.ts';
+import { isInScope } from '../core/log-forwards.ts';
 import { loggingContainersOf } from '../history/history-collector.ts';
 import type { LoggingContainer } from '../history/log-sink.ts';
 import type { LogSource } from '../log-source.ts';
@@ -148,7 +149,7 @@ export class LogForwarding {
   }
 
   async #applySettings(name: string): Promise<void> {
-    const record = this.#deps.catalog.get(logForwardRecords.key(name))?.value;
+    const record = this.#deps.catalog.get(logForwardRecords.key({ name }))?.value;
     const before = this.#destinations.get(name);
     // A resync deletes the positions of removed containers. If a spool cannot be opened, its forwarder reports the error.
     if (record?.updatedAt === before?.record.updatedAt)
@@ -175,14 +176,12 @@ export class LogForwarding {
     return new Forwarder({ ...this.#deps, name, maxBytes, teamOf, teamCount, open: () => this.#open(record) });
   }
 
-  #open({ name, url, verify, caPem, headerName, sealedHeader }: LogForwardRecord): Collector {
+  #open(record: LogForwardRecord): Collector {
     const { collectors, cipher, view, hostId } = this.#deps;
-    if (view.isWorker(hostId)) return uplinkCollector(this.#deps, name);
-    const header =
-      headerName === undefined || sealedHeader === undefined
-        ? {}
-        : { header: { name: headerName, value: cipher.decrypt(sealedHeader, forwardPurpose(name)) } };
-    return collectors.open({ url, verify, ...(caPem === undefined ? {} : { caPem }), ...header });
+    if (view.isWorker(hostId)) return uplinkCollector(this.#deps, record.name);
+    const { url, isVerified: verify = true, caPem, headerName: name } = record;
+    const { headerValue: value } = decryptSecrets(cipher, logForwards, record);
+    return collectors.open({ url, verify, ...(caPem && { caPem }), ...(name && value && { header: { name, value } }) });
   }
 
   #containers(): readonly LoggingContainer[] {
@@ -211,7 +210,7 @@ export class LogForwarding {
   }
 
   #destinationsOf(app: Pick<LoggingContainer, 'stack' | 'app'>): readonly Destination[] {
-    return [...this.#destinations.values()].filter(({ record }) => isInScope(record.scope, app));
+    return [...this.#destinations.values()].filter(({ record }) => isInScope(record, app));
   }
 
   /** Follows a container's log until the container is removed or the destinations change. */

@@ -10,7 +10,7 @@ import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { defineCall, noBody } from '../../../foundation/mesh/define-call.ts';
 import { type ContainerLine, LOSS_ORIGIN } from '../core/forwarded-line.ts';
-import { isInScope } from '../core/log-forwards.ts';
+import { forwardScopeOf, isInScope } from '../core/log-forwards.ts';
 import { logForwardRecords } from '../records.ts';
 import type { Collector } from './collector.ts';
 
@@ -69,12 +69,12 @@ export function serveWorkerForwards(deps: WorkerForwardsDeps, open: (record: Log
     [...new Map(lines.map(({ stack, app }) => [`${stack}/${app}`, { stack, app }])).values()].every(
       (of) =>
         (of.stack === LOSS_ORIGIN.stack && of.app === LOSS_ORIGIN.app) ||
-        (isInScope(record.scope, of) && view.hasRun(worker, of)),
+        (isInScope(record, of) && view.hasRun(worker, of)),
     );
   calls.serve(
     sendCall,
     async ({ name, lines }, { from, signal }) => {
-      const record = catalog.get(logForwardRecords.key(name))?.value;
+      const record = catalog.get(logForwardRecords.key({ name }))?.value;
       if (record === undefined) return;
       const client = clients.get(`${name}/${from}`) ?? { collector: open(record), isBusy: false };
       clients.set(`${name}/${from}`, client);
@@ -92,8 +92,8 @@ export function serveWorkerForwards(deps: WorkerForwardsDeps, open: (record: Log
     },
     {
       allowWorker({ name, lines }, from) {
-        const record = catalog.get(logForwardRecords.key(name))?.value;
-        return record === undefined || (view.hasRun(from, record.scope) && mayForward(from, record, lines));
+        const record = catalog.get(logForwardRecords.key({ name }))?.value;
+        return record === undefined || (view.hasRun(from, forwardScopeOf(record)) && mayForward(from, record, lines));
       },
     },
   );

@@ -9,39 +9,30 @@ import {
   accessLogQuery,
 } from '../../../../protocol/schemas/inspection/access-log.ts';
 import { parseDuration } from '../../../../protocol/units.ts';
-import { requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { eventStream, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { eventStream, ref } from '../../../foundation/http/schemas.ts';
 import type { IngressApi } from '../../../traffic/ingress/api.ts';
 import type { LogsPlatform } from '../api.ts';
 import { sendEntries } from './logs.ts';
 
 /** Registers the route that reads an app's access log. */
-export const accessLogRoutes: Routes<LogsPlatform & IngressApi> = (app, { platform, streams }) => {
-  app.get(
-    '/v1/stacks/:stack/apps/:app/access-log',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'readAccessLog',
-        description:
-          "Returns the requests to the app's HTTP routes on all hosts as newline-delimited JSON, oldest first. With `follow=true`, " +
-          'streams the server-sent events `line` and `notice`, and `end` when the app is deleted. A notice says which lines are missing.',
-        tags: ['logs'],
-        params: Type.Object({ stack: Name, app: AppName }),
-        querystring: query(accessLogQuery),
-        response: responses({
-          200: {
-            description: 'The access log',
-            content: {
-              'application/x-ndjson': { schema: ref(AccessLogEntry) },
-              ...eventStream({ line: ref(AccessLogLine), notice: ref(AccessLogNotice), end: Type.Object({}) }).content,
-            },
-          },
-        }),
+export const accessLogRoutes = defineRoutes<LogsPlatform & IngressApi>('logs', (api, { platform, streams }) => {
+  api.get('/v1/stacks/:stack/apps/:app/access-log', {
+    id: 'readAccessLog',
+    needs: ['read', 'app'],
+    description:
+      "Returns the requests to the app's HTTP routes on all hosts as newline-delimited JSON, oldest first. With `follow=true`, " +
+      'streams the server-sent events `line` and `notice`, and `end` when the app is deleted. A notice says which lines are missing.',
+    params: Type.Object({ stack: Name, app: AppName }),
+    query: accessLogQuery,
+    returns: {
+      description: 'The access log',
+      content: {
+        'application/x-ndjson': { schema: ref(AccessLogEntry) },
+        ...eventStream({ line: ref(AccessLogLine), notice: ref(AccessLogNotice), end: Type.Object({}) }).content,
       },
     },
-    (request, reply) => {
+    handle(request, reply) {
       const { params } = request;
       const { follow, since, until, ...filters } = request.query;
       const [name, { route }] = [`${params.stack}/${params.app}`, filters];
@@ -62,8 +53,8 @@ export const accessLogRoutes: Routes<LogsPlatform & IngressApi> = (app, { platfo
       };
       return sendEntries(streams, reply, options.follow, (signal) => platform.accessLog(options, signal));
     },
-  );
-};
+  });
+});
 
 /** Converts a time parameter to milliseconds since the epoch, or to a negative number if it is relative to now. */
 function timeOf(field: string, text: string): number {

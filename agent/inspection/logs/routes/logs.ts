@@ -8,17 +8,16 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { appLogQuery, LogEntry, LogLine, LogMissing, logQuery } from '../../../../protocol/schemas/inspection/logs.ts';
 import { parseDuration } from '../../../../protocol/units.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { eventText, HEARTBEAT_MS } from '../../../foundation/http/event-stream.ts';
-import { requires } from '../../../foundation/http/permission.ts';
 import { resolveTime } from '../../../foundation/http/resolve-time.ts';
-import type { RouteContext, Routes } from '../../../foundation/http/route-context.ts';
-import { containerParams, eventStream, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import type { RouteContext } from '../../../foundation/http/route-context.ts';
+import { containerParams, eventStream, type query, ref, responses } from '../../../foundation/http/schemas.ts';
 import { requireContainer } from '../../../workloads/runtime/require-container.ts';
 import type { LogsPlatform, LogTarget, StackLogTarget } from '../api.ts';
 import type { LogOptions } from '../log-reader.ts';
 import type { TimedEntry } from '../merged-logs.ts';
 
-const tags = ['logs'];
 const description =
   'Returns log lines as newline-delimited JSON, oldest first. With `follow=true`, streams the server-sent events `line` and `missing` ' +
   'as new lines are written, and `end` when no more can follow. A slow client slows the stream down and loses no lines.';
@@ -32,23 +31,23 @@ export const logResponse = responses({
   },
 });
 
-export const logRoutes: Routes<LogsPlatform> = (app, context) => {
+export const logRoutes = defineRoutes<LogsPlatform>('logs', (api, context) => {
   const { platform } = context;
 
-  app.get(
-    '/v1/containers/:container/logs',
-    {
-      config: requires('read', 'container'),
-      schema: {
-        operationId: 'readContainerLogs',
-        description,
-        tags,
-        params: containerParams,
-        querystring: query(logQuery),
-        response: logResponse,
+  api.get('/v1/containers/:container/logs', {
+    id: 'readContainerLogs',
+    needs: ['read', 'container'],
+    description,
+    params: containerParams,
+    query: logQuery,
+    returns: {
+      description: 'The log',
+      content: {
+        'application/x-ndjson': { schema: ref(LogEntry) },
+        ...eventStream({ line: ref(LogLine), missing: ref(LogMissing), end: Type.Object({}) }).content,
       },
     },
-    (request, reply) => {
+    handle(request, reply) {
       if (request.query.previous === 'true') {
         return sendPrevious(context, reply, { container: request.params.container }, request.query);
       }
@@ -60,22 +59,22 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
       requireContainer(container, request.query.container);
       return send(context, reply, { container: container.id }, request.query);
     },
-  );
+  });
 
-  app.get(
-    '/v1/stacks/:stack/apps/:app/logs',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'readAppLogs',
-        description: `${description} The logs of all the app's containers are merged by time. Containers on unreachable hosts are reported as missing. The history of a deleted app can be read by mesh admins and the team that owned it, until another app takes its name.`,
-        tags,
-        params: Type.Object({ stack: Name, app: AppName }),
-        querystring: query({ ...logQuery, ...appLogQuery }),
-        response: logResponse,
+  api.get('/v1/stacks/:stack/apps/:app/logs', {
+    id: 'readAppLogs',
+    needs: ['read', 'app'],
+    description: `${description} The logs of all the app's containers are merged by time. Containers on unreachable hosts are reported as missing. The history of a deleted app can be read by mesh admins and the team that owned it, until another app takes its name.`,
+    params: Type.Object({ stack: Name, app: AppName }),
+    query: { ...logQuery, ...appLogQuery },
+    returns: {
+      description: 'The log',
+      content: {
+        'application/x-ndjson': { schema: ref(LogEntry) },
+        ...eventStream({ line: ref(LogLine), missing: ref(LogMissing), end: Type.Object({}) }).content,
       },
     },
-    (request, reply) => {
+    handle(request, reply) {
       const { stack, app: name } = request.params;
       const { replica, containerName, ...params } = request.query;
       const target = {
@@ -92,29 +91,29 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
         requireContainer(replicas[0], params.container);
       return send(context, reply, target, params);
     },
-  );
+  });
 
   const { previous: _previous, container: _container, ...stackLogQuery } = logQuery;
-  app.get(
-    '/v1/stacks/:stack/logs',
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        operationId: 'readStackLogs',
-        description: `${description} The logs of several apps, such as the apps of a stack, are merged by time.`,
-        tags,
-        params: Type.Object({ stack: Name }),
-        querystring: query({
-          ...stackLogQuery,
-          apps: Type.String({
-            pattern: `^[^,]{1,64}(,[^,]{1,64}){0,${limits.stackApps - 1}}$`,
-            description: 'The names of the apps, separated by commas.',
-          }),
-        }),
-        response: logResponse,
+  api.get('/v1/stacks/:stack/logs', {
+    id: 'readStackLogs',
+    needs: ['read', 'stack'],
+    description: `${description} The logs of several apps, such as the apps of a stack, are merged by time.`,
+    params: Type.Object({ stack: Name }),
+    query: {
+      ...stackLogQuery,
+      apps: Type.String({
+        pattern: `^[^,]{1,64}(,[^,]{1,64}){0,${limits.stackApps - 1}}$`,
+        description: 'The names of the apps, separated by commas.',
+      }),
+    },
+    returns: {
+      description: 'The log',
+      content: {
+        'application/x-ndjson': { schema: ref(LogEntry) },
+        ...eventStream({ line: ref(LogLine), missing: ref(LogMissing), end: Type.Object({}) }).content,
       },
     },
-    (request, reply) => {
+    handle(request, reply) {
       const [{ stack }, { apps: names, ...params }] = [request.params, request.query];
       const apps = [...new Set(names.split(','))];
       const unknown = apps.find((name) => platform.app(stack, name) === undefined);
@@ -122,8 +121,8 @@ export const logRoutes: Routes<LogsPlatform> = (app, context) => {
         throw new ShoalError('not-found', msg('logs.app-not-found', { app: `${stack}/${unknown}` }));
       return send(context, reply, { stack, apps }, params);
     },
-  );
-};
+  });
+});
 
 type LogsQuery = Type.Static<ReturnType<typeof query<typeof logQuery>>>;
 

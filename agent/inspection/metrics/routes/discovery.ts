@@ -3,38 +3,28 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { MetricsTarget } from '../../../../protocol/schemas/inspection/metrics-endpoint.ts';
-import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { containerParams, flag, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { inReadableStacks } from '../../../foundation/http/permission.ts';
+import { containerParams, flag, ref } from '../../../foundation/http/schemas.ts';
 import type { MetricsPlatform } from '../api.ts';
 import { prometheusResponse, prometheusText } from './usage.ts';
 
-const tags = ['metrics'];
-
 /** Registers what Prometheus needs to find and scrape the apps' own metrics. */
-export const discoveryRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
-  app.get(
-    '/v1/metrics/targets',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'getMetricsTargets',
-        summary: 'Discover the metrics endpoints of apps',
-        description:
-          "Lists the running containers of the apps that declare `metrics`, for Prometheus's `http_sd_configs`. By default, each " +
-          'target is a path of this API, which Prometheus must scrape with the same token.',
-        tags,
-        querystring: query({
-          stack: Type.Optional(Name),
-          app: Type.Optional(AppName),
-          direct: flag(
-            "Return the containers' own addresses. Prometheus must run on a member, or share their network.",
-          ),
-        }),
-        response: responses({ 200: Type.Array(ref(MetricsTarget)) }),
-      },
+export const discoveryRoutes = defineRoutes<MetricsPlatform>('metrics', (api, { platform }) => {
+  api.get('/v1/metrics/targets', {
+    id: 'getMetricsTargets',
+    needs: ['read', 'app'],
+    summary: 'Discover the metrics endpoints of apps',
+    description:
+      "Lists the running containers of the apps that declare `metrics`, for Prometheus's `http_sd_configs`. By default, each " +
+      'target is a path of this API, which Prometheus must scrape with the same token.',
+    query: {
+      stack: Type.Optional(Name),
+      app: Type.Optional(AppName),
+      direct: flag("Return the containers' own addresses. Prometheus must run on a member, or share their network."),
     },
-    (request) => {
+    returns: Type.Array(ref(MetricsTarget)),
+    handle(request) {
       // An empty list would make Prometheus drop its targets, while an error makes it keep them.
       const status = platform.readiness();
       if (!status.ready) throw new ShoalError('not-ready', status.reason);
@@ -52,22 +42,16 @@ export const discoveryRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
         ];
       });
     },
-  );
+  });
 
-  app.get(
-    '/v1/containers/:container/scrape',
-    {
-      config: requires('read', 'container'),
-      schema: {
-        operationId: 'scrapeContainer',
-        summary: "Get a container's own Prometheus metrics",
-        description: "Returns what the container serves at the port and path in its app's `metrics`, up to 8 MiB.",
-        tags,
-        params: containerParams,
-        response: responses({ 200: prometheusResponse }),
-      },
-    },
-    async (request, reply) => {
+  api.get('/v1/containers/:container/scrape', {
+    id: 'scrapeContainer',
+    needs: ['read', 'container'],
+    summary: "Get a container's own Prometheus metrics",
+    description: "Returns what the container serves at the port and path in its app's `metrics`, up to 8 MiB.",
+    params: containerParams,
+    returns: prometheusResponse,
+    async handle(request, reply) {
       const container = platform.container(request.params.container);
       if (container === undefined)
         throw new ShoalError('not-found', msg('runtime.container-not-found', { container: request.params.container }));
@@ -77,5 +61,5 @@ export const discoveryRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       // A browser must not run what a container sends, because the console has the same origin.
       return reply.type(prometheusText).header('x-content-type-options', 'nosniff').send(text);
     },
-  );
-};
+  });
+});

@@ -12,14 +12,13 @@ import {
 } from '../../../../protocol/schemas/inspection/usage.ts';
 import { RouteId } from '../../../../protocol/schemas/traffic/route.ts';
 import { RecentTraffic, TrafficHistory } from '../../../../protocol/schemas/traffic/traffic.ts';
-import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { containerParams, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { inReadableStacks } from '../../../foundation/http/permission.ts';
+import { containerParams } from '../../../foundation/http/schemas.ts';
 import { requireContainer } from '../../../workloads/runtime/require-container.ts';
 import type { MetricsPlatform } from '../api.ts';
 import { rangeOf } from './range-of.ts';
 
-const tags = ['metrics'];
 export const prometheusText = 'text/plain; version=0.0.4; charset=utf-8';
 export const prometheusResponse = {
   description: 'Metrics in the Prometheus text format',
@@ -34,105 +33,75 @@ const steps =
   'with at most 1,000 points.';
 const description = `Returns CPU, memory, network and disk usage of up to 30 days in columns, oldest first. ${steps}`;
 
-export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
+export const usageRoutes = defineRoutes<MetricsPlatform>('metrics', (api, { platform }) => {
   const requireApp = (params: Type.Static<typeof appParams>) => {
     const found = platform.app(params.stack, params.app);
     if (found === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', params));
     return found.item;
   };
 
-  app.get(
-    '/metrics',
-    {
-      config: requires('read', 'mesh'),
-      schema: {
-        operationId: 'getMetrics',
-        summary: 'Get Prometheus metrics',
-        tags: ['mesh'],
-        response: responses({ 200: prometheusResponse }),
-      },
-    },
-    async (_request, reply) => reply.type(prometheusText).send(await platform.metrics()),
-  );
+  api.get('/metrics', {
+    id: 'getMetrics',
+    needs: ['read', 'mesh'],
+    summary: 'Get Prometheus metrics',
+    returns: prometheusResponse,
+    handle: async (_request, reply) => reply.type(prometheusText).send(await platform.metrics()),
+  });
 
-  app.get(
-    '/v1/usage',
-    {
-      config: requires('read', 'host'),
-      schema: {
-        operationId: 'getUsage',
-        summary: 'Get the current resource usage',
-        description:
-          'Returns the current usage of all hosts and containers. Hosts that do not respond within 1.5 s are listed in `missing`.',
-        tags,
-        response: responses({ 200: ref(Usage) }),
-      },
-    },
-    async (request) => {
+  api.get('/v1/usage', {
+    id: 'getUsage',
+    needs: ['read', 'host'],
+    summary: 'Get the current resource usage',
+    description:
+      'Returns the current usage of all hosts and containers. Hosts that do not respond within 1.5 s are listed in `missing`.',
+    returns: Usage,
+    async handle(request) {
       const usage = await platform.usage();
       return { ...usage, containers: inReadableStacks(request, usage.containers) };
     },
-  );
+  });
 
-  app.get(
-    '/v1/hosts/:host/metrics',
-    {
-      config: requires('read', 'host'),
-      schema: {
-        operationId: 'getHostMetrics',
-        description,
-        tags,
-        params: hostParams,
-        querystring: query(usageQuery),
-        response: responses({ 200: ref(UsageHistory) }),
-      },
-    },
-    async (request) => {
+  api.get('/v1/hosts/:host/metrics', {
+    id: 'getHostMetrics',
+    needs: ['read', 'host'],
+    description,
+    params: hostParams,
+    query: usageQuery,
+    returns: UsageHistory,
+    async handle(request) {
       const host = platform.host(request.params.host);
       if (host === undefined)
         throw new ShoalError('not-found', msg('metrics.host-not-found', { host: request.params.host }));
       const { range, label } = rangeOf(request.query);
       return { ...(await platform.usageHistory({ host: host.id }, range)), ...label };
     },
-  );
+  });
 
-  app.get(
-    '/v1/stacks/:stack/apps/:app/metrics',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'getAppMetrics',
-        summary: "Get an app's usage history",
-        description: `${description} Values are totals of all the app's containers, including replaced ones.`,
-        tags,
-        params: appParams,
-        querystring: query(usageQuery),
-        response: responses({ 200: ref(AppUsageHistory) }),
-      },
-    },
-    async (request) => {
+  api.get('/v1/stacks/:stack/apps/:app/metrics', {
+    id: 'getAppMetrics',
+    needs: ['read', 'app'],
+    summary: "Get an app's usage history",
+    description: `${description} Values are totals of all the app's containers, including replaced ones.`,
+    params: appParams,
+    query: usageQuery,
+    returns: AppUsageHistory,
+    async handle(request) {
       const { uid } = requireApp(request.params);
       const { range, label } = rangeOf(request.query);
       const { history, missing } = await platform.appUsageHistory(uid, range);
       return { history: { ...history, ...label }, missing };
     },
-  );
+  });
 
-  app.get(
-    '/v1/stacks/:stack/apps/:app/requests',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'getAppRequests',
-        summary: "Get the history of an app's requests",
-        description: `Returns up to 30 days of requests, errors and latency of the app's HTTP routes, and its slowest and most failing paths. ${steps}`,
-        tags,
-        params: appParams,
-        querystring: query({ ...usageQuery, route: Type.Optional(RouteId) }),
-        response: responses({ 200: ref(TrafficHistory) }),
-      },
-    },
-    async ({ params, query }) => {
+  api.get('/v1/stacks/:stack/apps/:app/requests', {
+    id: 'getAppRequests',
+    needs: ['read', 'app'],
+    summary: "Get the history of an app's requests",
+    description: `Returns up to 30 days of requests, errors and latency of the app's HTTP routes, and its slowest and most failing paths. ${steps}`,
+    params: appParams,
+    query: { ...usageQuery, route: Type.Optional(RouteId) },
+    returns: TrafficHistory,
+    async handle({ params, query }) {
       const { uid: appUid, createdAt } = requireApp(params);
       const { route } = query;
       if (route !== undefined && !platform.ingress.routes(params).some(({ id }) => id === route))
@@ -146,57 +115,45 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       const request = { appUid, ...(route && { routeId: route }), ...range, sinceMs };
       return { ...(await platform.trafficHistory(request)), ...label };
     },
-  );
+  });
 
-  app.get(
-    '/v1/traffic',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'getRecentTraffic',
-        summary: 'Get the hourly requests of several apps',
-        description:
-          'Returns the requests and errors in each of the last 24 hours. Apps that do not exist, or that the caller cannot read, are not in `items`.',
-        tags,
-        querystring: query({
-          apps: Type.Optional(
-            Type.String({
-              pattern: `^[^,/]+/[^,/]+(,[^,/]+/[^,/]+){0,${RECENT_APPS_MAX - 1}}$`,
-              maxLength: 12_288,
-              description: `Up to ${RECENT_APPS_MAX} names in the form STACK/APP, separated by commas.`,
-            }),
-          ),
+  api.get('/v1/traffic', {
+    id: 'getRecentTraffic',
+    needs: ['read', 'app'],
+    summary: 'Get the hourly requests of several apps',
+    description:
+      'Returns the requests and errors in each of the last 24 hours. Apps that do not exist, or that the caller cannot read, are not in `items`.',
+    query: {
+      apps: Type.Optional(
+        Type.String({
+          pattern: `^[^,/]+/[^,/]+(,[^,/]+/[^,/]+){0,${RECENT_APPS_MAX - 1}}$`,
+          maxLength: 12_288,
+          description: `Up to ${RECENT_APPS_MAX} names in the form STACK/APP, separated by commas.`,
         }),
-        response: responses({ 200: ref(RecentTraffic) }),
-      },
+      ),
     },
-    (request) => {
+    returns: RecentTraffic,
+    handle(request) {
       const apps = [...new Set(request.query.apps?.split(','))].flatMap((name) => {
         const [stack = '', app = ''] = name.split('/');
         return platform.app(stack, app)?.item ?? [];
       });
       return platform.recentTraffic(inReadableStacks(request, apps));
     },
-  );
+  });
 
-  app.get(
-    '/v1/containers/:container/metrics',
-    {
-      config: requires('read', 'container'),
-      schema: {
-        operationId: 'getContainerMetrics',
-        description: `Returns up to a day of a container's usage, which is lost when its host's agent restarts. ${steps}`,
-        tags,
-        params: containerParams,
-        querystring: query({
-          ...usageQuery,
-          step: Type.Optional(Type.Enum(['5s', '30s', '5m'])),
-          container: containerChoice('Default: the sum of all.'),
-        }),
-        response: responses({ 200: ref(UsageHistory) }),
-      },
+  api.get('/v1/containers/:container/metrics', {
+    id: 'getContainerMetrics',
+    needs: ['read', 'container'],
+    description: `Returns up to a day of a container's usage, which is lost when its host's agent restarts. ${steps}`,
+    params: containerParams,
+    query: {
+      ...usageQuery,
+      step: Type.Optional(Type.Enum(['5s', '30s', '5m'])),
+      container: containerChoice('Default: the sum of all.'),
     },
-    async (request) => {
+    returns: UsageHistory,
+    async handle(request) {
       const container = platform.container(request.params.container);
       if (container === undefined)
         throw new ShoalError('not-found', msg('runtime.container-not-found', { container: request.params.container }));
@@ -207,5 +164,5 @@ export const usageRoutes: Routes<MetricsPlatform> = (app, { platform }) => {
       const of = { host: container.hostId, container: container.id };
       return { ...(await platform.usageHistory(of, { ...range, ...choice })), ...label };
     },
-  );
-};
+  });
+});

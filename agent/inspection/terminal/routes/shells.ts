@@ -12,87 +12,67 @@ import {
   ShellTicket,
 } from '../../../../protocol/schemas/inspection/shell.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
-import { publicRoute, requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { containerParams, pageOf, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { publicRoute } from '../../../foundation/http/permission.ts';
+import { containerParams, pageOf, query, responses } from '../../../foundation/http/schemas.ts';
 import type { TerminalApi } from '../api.ts';
 import { bridgeSocket } from '../bridge-socket.ts';
 
 const sessionParams = Type.Object({ ...containerParams.properties, session: ShellIdSchema });
 const tags = ['shells'];
 
-export const shellRoutes: Routes<TerminalApi> = (app, { platform }) => {
-  app.get(
-    '/v1/containers/:container/shells',
-    {
-      config: requires('shell.open', 'container'),
-      schema: {
-        operationId: 'listShells',
-        description: "Lists the container's shell sessions, including those that ended in the last minute.",
-        tags,
-        params: containerParams,
-        response: responses({ 200: pageOf(ShellSession) }),
-      },
-    },
-    async (request) => ({ items: await platform.shells.list(request.params.container, actorOf(request)) }),
-  );
+export const shellRoutes = defineRoutes<TerminalApi>('shells', (api, { platform }) => {
+  api.get('/v1/containers/:container/shells', {
+    id: 'listShells',
+    needs: ['shell.open', 'container'],
+    description: "Lists the container's shell sessions, including those that ended in the last minute.",
+    params: containerParams,
+    returns: pageOf(ShellSession),
+    handle: async (request) => ({ items: await platform.shells.list(request.params.container, actorOf(request)) }),
+  });
 
-  app.post(
-    '/v1/containers/:container/shells',
-    {
-      config: { ...requires('shell.open', 'container'), isNoCommand: true },
-      schema: {
-        operationId: 'openShell',
-        description:
-          'Starts a process in the container, and returns a ticket to attach to it through any member within 30 s.',
-        tags,
-        params: containerParams,
-        body: ref(ShellRequest),
-        response: responses({ 201: ref(ShellTicket) }),
-      },
-    },
-    async (request, reply) => {
+  api.post('/v1/containers/:container/shells', {
+    id: 'openShell',
+    needs: ['shell.open', 'container'],
+    config: { isNoCommand: true },
+    description:
+      'Starts a process in the container, and returns a ticket to attach to it through any member within 30 s.',
+    params: containerParams,
+    body: ShellRequest,
+    example: { command: ['sh'], tty: true, cols: 80, rows: 24 },
+    returns: { 201: ShellTicket },
+    async handle(request, reply) {
       const context = { actor: actorOf(request), signal: request.signal };
       return reply.code(201).send(await platform.shells.open(request.params.container, request.body, context));
     },
-  );
+  });
 
-  app.post(
-    '/v1/containers/:container/shells/:session/tickets',
-    {
-      config: { ...requires('shell.open', 'container'), isNoCommand: true },
-      schema: {
-        operationId: 'createShellTicket',
-        description: 'Returns a new ticket to reconnect to a session, or to join it as another viewer.',
-        tags,
-        params: sessionParams,
-        body: ref(NoRequest),
-        response: responses({ 201: ref(ShellTicket) }),
-      },
-    },
-    async (request, reply) => {
+  api.post('/v1/containers/:container/shells/:session/tickets', {
+    id: 'createShellTicket',
+    needs: ['shell.open', 'container'],
+    config: { isNoCommand: true },
+    description: 'Returns a new ticket to reconnect to a session, or to join it as another viewer.',
+    params: sessionParams,
+    body: NoRequest,
+    returns: { 201: ShellTicket },
+    async handle(request, reply) {
       const { container, session } = request.params;
       return reply.code(201).send(await platform.shells.ticket(container, session, actorOf(request)));
     },
-  );
+  });
 
-  app.delete(
-    '/v1/containers/:container/shells/:session',
-    {
-      config: { ...requires('shell.open', 'container'), isNoCommand: true },
-      schema: {
-        operationId: 'closeShell',
-        description: 'Closes the session and ends its process.',
-        tags,
-        params: sessionParams,
-        response: responses({ 200: ref(ShellSession) }),
-      },
-    },
-    (request) => platform.shells.close(request.params.container, request.params.session, actorOf(request)),
-  );
+  api.delete('/v1/containers/:container/shells/:session', {
+    id: 'closeShell',
+    needs: ['shell.open', 'container'],
+    config: { isNoCommand: true },
+    description: 'Closes the session and ends its process.',
+    params: sessionParams,
+    returns: ShellSession,
+    handle: (request) => platform.shells.close(request.params.container, request.params.session, actorOf(request)),
+  });
 
   const attached = new WeakMap<FastifyRequest, Duplex>();
-  app.route({
+  api.app.route({
     method: 'GET',
     url: '/v1/containers/:container/shells/:session/stream',
     // The ticket authenticates the client, because browsers cannot send headers with a WebSocket.
@@ -134,4 +114,4 @@ export const shellRoutes: Routes<TerminalApi> = (app, { platform }) => {
       else bridgeSocket(socket, stream);
     },
   });
-};
+});

@@ -38,7 +38,6 @@ const ifConnected =
 export const gitStackCommands = [
   defineCommand('git-stack.put', {
     ...onStack,
-    action: 'git-stack.put',
     references: ({ stack, pin, settings: { auth } }) => [
       ...onStack.references({ stack }),
       stackRecords.key(stack),
@@ -53,7 +52,6 @@ export const gitStackCommands = [
   }),
   defineCommand('git-stack.delete', {
     ...onStack,
-    action: 'git-stack.delete',
     decide: ifConnected(disconnect),
     event: ({ stack }) => ({
       kind: 'git-stack.disconnected',
@@ -63,7 +61,6 @@ export const gitStackCommands = [
   }),
   defineCommand('git-stack.push', {
     ...onStack,
-    action: 'git-stack.push',
     decide: ifConnected(queuePush),
     event: ({ stack, commit }) => ({
       kind: 'push.queued',
@@ -73,7 +70,6 @@ export const gitStackCommands = [
   }),
   defineCommand('git-stack.confirm', {
     ...onStack,
-    action: 'git-stack.confirm',
     references: ({ stack, id }) => [...onStack.references({ stack }), operationRecords.key(id as OperationId)],
     decide: ifConnected(confirmPush),
     event: ({ stack, id }) => ({
@@ -84,7 +80,6 @@ export const gitStackCommands = [
   }),
   defineCommand('git-stack.set-webhook', {
     ...onStack,
-    action: 'git-stack.set-webhook',
     decide: ifConnected(setWebhook),
     event: ({ stack, encrypted }) => ({
       kind: 'git-stack.webhook',
@@ -94,7 +89,6 @@ export const gitStackCommands = [
   }),
   defineCommand('git-stack.deliver', {
     ...onStack,
-    action: 'git-stack.deliver',
     decide: ifConnected(deliver),
     event: ({ stack }) => ({
       kind: 'git-stack.delivered',

@@ -52,10 +52,9 @@ function storeSecret({ stack, name, uid }: BuildDefinition, { encrypted }: Named
 }
 
 export const webhookCommands = [
-  defineCommand('build-webhook.set', { action: 'build-webhook.set', ...onDefinition('set', storeSecret) }),
-  defineCommand('build-webhook.delete', { action: 'build-webhook.delete', ...onDefinition('deleted', storeSecret) }),
+  defineCommand('build-webhook.set', { ...onDefinition('set', storeSecret) }),
+  defineCommand('build-webhook.delete', { ...onDefinition('deleted', storeSecret) }),
   defineCommand('build-webhook.deliver', {
-    action: 'build-webhook.deliver',
     ...onDefinition('delivered', acceptDelivery),
   }),
 ];

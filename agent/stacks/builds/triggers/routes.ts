@@ -4,9 +4,10 @@ import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { BuildWebhook, WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
 import { run } from '../../../foundation/http/command.ts';
-import { publicRoute, requires } from '../../../foundation/http/permission.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { publicRoute } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
-import { ref, responses } from '../../../foundation/http/schemas.ts';
+import { responses } from '../../../foundation/http/schemas.ts';
 import type { Api } from '../../../foundation/http/typed.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import type { BuildTriggersApi } from './api.ts';
@@ -17,62 +18,42 @@ const path = '/v1/stacks/:stack/build-definitions/:definition/webhook';
 const params = Type.Object({ stack: Name, definition: Name });
 
 /** Registers the routes that manage a definition's webhook. */
-export const webhookRoutes: Routes<BuildTriggersApi & CatalogApi> = (app, { platform }) => {
-  app.get(
-    path,
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        operationId: 'getBuildWebhook',
-        summary: "Get a build definition's webhook and its latest deliveries",
-        tags,
-        params,
-        response: responses({ 200: ref(BuildWebhook) }),
-      },
-    },
-    ({ params: { stack, definition } }) => platform.webhooks.get(stack, definition),
-  );
+export const webhookRoutes = defineRoutes<BuildTriggersApi & CatalogApi>('builds', (api, { platform }) => {
+  api.get(path, {
+    id: 'getBuildWebhook',
+    needs: ['read', 'stack'],
+    summary: "Get a build definition's webhook and its latest deliveries",
+    params,
+    returns: BuildWebhook,
+    handle: ({ params: { stack, definition } }) => platform.webhooks.get(stack, definition),
+  });
 
-  app.put(
-    path,
-    {
-      config: requires('build-webhook.set', 'stack'),
-      schema: {
-        operationId: 'setBuildWebhook',
-        summary: 'Enable a webhook, or replace its secret',
-        description: 'Generates a secret, which only this response contains. The previous secret stops working.',
-        tags,
-        params,
-        response: responses({ 200: ref(BuildWebhook) }),
-      },
-    },
-    async (request, reply) => {
+  api.put(path, {
+    id: 'setBuildWebhook',
+    needs: ['build-webhook.set', 'stack'],
+    summary: 'Enable a webhook, or replace its secret',
+    description: 'Generates a secret, which only this response contains. The previous secret stops working.',
+    params,
+    returns: BuildWebhook,
+    async handle(request, reply) {
       const { stack, definition } = request.params;
       const { secret, command } = platform.webhooks.generate(stack, definition);
       await run(platform, request, reply, command);
       return reply.header('cache-control', 'no-store').send({ ...platform.webhooks.get(stack, definition), secret });
     },
-  );
+  });
 
-  app.delete(
-    path,
-    {
-      config: requires('build-webhook.delete', 'stack'),
-      schema: {
-        operationId: 'deleteBuildWebhook',
-        summary: 'Disable a webhook',
-        tags,
-        params,
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
+  api.delete(path, {
+    id: 'deleteBuildWebhook',
+    needs: ['build-webhook.delete', 'stack'],
+    summary: 'Disable a webhook',
+    params,
+    async handle(request, reply) {
       const { stack, definition: name } = request.params;
       await run(platform, request, reply, { kind: 'build-webhook.delete', stack, name });
-      return reply.code(204).removeHeader('etag').send();
     },
-  );
-};
+  });
+});
 
 export const deliveryRoutes: Routes<BuildTriggersApi> = (app, { platform }) =>
   addDeliveryRoute(app, { operationId: 'deliverBuildWebhook', tags }, ['stack', 'definition'], (names, ...delivery) =>

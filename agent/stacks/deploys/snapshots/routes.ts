@@ -9,105 +9,71 @@ import {
   StackSnapshotRequest,
 } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import { run } from '../../../foundation/http/command.ts';
-import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { StackSnapshotsPlatform } from './api.ts';
 
-const tags = ['snapshots'];
 const path = '/v1/stacks/:stack/snapshots';
 const params = Type.Object({ stack: Name });
 const CHOOSE_HOSTS_MS = 25_000;
 
-export const stackSnapshotRoutes: Routes<StackSnapshotsPlatform> = (app, { platform }) => {
-  app.get(
-    path,
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        operationId: 'listStackSnapshots',
-        description: 'Lists the snapshots of a stack, oldest first, also after the stack was removed.',
-        tags,
-        params,
-        querystring: query(pageQuery),
-        response: responses({ 200: pageOf(StackSnapshot) }),
-      },
-    },
-    (request) => pageOfItems(platform.stackSnapshots.list(request.params.stack), ({ id }) => id, request.query),
-  );
+export const stackSnapshotRoutes = defineRoutes<StackSnapshotsPlatform>('snapshots', (api, { platform }) => {
+  api.list(path, {
+    id: 'listStackSnapshots',
+    needs: ['read', 'stack'],
+    description: 'Lists the snapshots of a stack, oldest first, also after the stack was removed.',
+    params,
+    item: StackSnapshot,
+    handle: (request) => platform.stackSnapshots.list(request.params.stack),
+    keyOf: ({ id }) => id,
+  });
 
-  app.post(
-    path,
-    {
-      config: requires('snapshot.create', 'stack'),
-      schema: {
-        operationId: 'createStackSnapshot',
-        description: 'Copies the local volumes of a stack and of its linked databases within one pause.',
-        tags,
-        params,
-        body: ref(StackSnapshotRequest),
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    (request, reply) =>
+  api.post(path, {
+    id: 'createStackSnapshot',
+    needs: ['snapshot.create', 'stack'],
+    description: 'Copies the local volumes of a stack and of its linked databases within one pause.',
+    params,
+    body: StackSnapshotRequest,
+    example: { stop: false },
+    returns: { 202: Operation },
+    handle: (request, reply) =>
       runOperation(platform, request, reply, { kind: 'stack-snapshot.create', ...request.params, ...request.body }),
-  );
+  });
 
-  app.post(
-    `${path}/:snapshot/restore/plan`,
-    {
-      config: { ...requires('snapshot.restore', 'stack'), isNoCommand: true },
-      schema: {
-        operationId: 'planStackRestore',
-        description: 'Says what a restore would do, and changes nothing.',
-        tags,
-        params: StackSnapshotParams,
-        body: ref(StackRestoreRequest),
-        response: responses({ 200: ref(StackRestorePlan) }),
-      },
-    },
-    ({ params: { stack, snapshot }, body }) => platform.stackSnapshots.planRestore(stack, snapshot, body),
-  );
+  api.post(`${path}/:snapshot/restore/plan`, {
+    id: 'planStackRestore',
+    needs: ['snapshot.restore', 'stack'],
+    config: { isNoCommand: true },
+    description: 'Says what a restore would do, and changes nothing.',
+    params: StackSnapshotParams,
+    body: StackRestoreRequest,
+    example: { skipDatabases: ['shared/db'] },
+    returns: StackRestorePlan,
+    handle: ({ params: { stack, snapshot }, body }) => platform.stackSnapshots.planRestore(stack, snapshot, body),
+  });
 
-  app.post(
-    `${path}/:snapshot/restore`,
-    {
-      config: requires('snapshot.restore', 'stack'),
-      schema: {
-        operationId: 'restoreStackSnapshot',
-        description: 'Replaces the data of all volumes in the snapshot, or of none. It does not change the apps.',
-        tags,
-        params: StackSnapshotParams,
-        body: ref(StackRestoreRequest),
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    async (request, reply) => {
+  api.post(`${path}/:snapshot/restore`, {
+    id: 'restoreStackSnapshot',
+    needs: ['snapshot.restore', 'stack'],
+    description: 'Replaces the data of all volumes in the snapshot, or of none. It does not change the apps.',
+    params: StackSnapshotParams,
+    body: StackRestoreRequest,
+    example: { includeDatabases: ['shared/db'] },
+    returns: { 202: Operation },
+    async handle(request, reply) {
       const { stack, snapshot } = request.params;
       const signal = deadlineAfter(CHOOSE_HOSTS_MS);
       const command = await platform.stackSnapshots.restoreCommand(stack, snapshot, request.body, signal);
       return runOperation(platform, request, reply, command);
     },
-  );
+  });
 
-  app.delete(
-    `${path}/:snapshot`,
-    {
-      config: requires('snapshot.delete', 'stack'),
-      schema: {
-        operationId: 'deleteStackSnapshot',
-        description: 'Deletes a stack snapshot, with the snapshots of its volumes.',
-        tags,
-        params: StackSnapshotParams,
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'stack-snapshot.delete', ...request.params });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
-};
+  api.delete(`${path}/:snapshot`, {
+    id: 'deleteStackSnapshot',
+    needs: ['snapshot.delete', 'stack'],
+    description: 'Deletes a stack snapshot, with the snapshots of its volumes.',
+    params: StackSnapshotParams,
+    handle: (request, reply) => run(platform, request, reply, { kind: 'stack-snapshot.delete', ...request.params }),
+  });
+});

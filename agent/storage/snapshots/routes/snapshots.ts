@@ -11,146 +11,88 @@ import {
   VolumeParams,
 } from '../../../../protocol/schemas/storage/snapshot.ts';
 import { run } from '../../../foundation/http/command.ts';
-import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { inReadableStacks } from '../../../foundation/http/permission.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { SnapshotsPlatform } from '../api.ts';
 
-const tags = ['snapshots'];
 const path = '/v1/stacks/:stack/volumes/:volume';
-const querystring = query({ ...pageQuery, stack: Type.Optional(Name), volume: Type.Optional(VolumeName) });
 const CHOOSE_HOST_MS = 15_000;
 
-export const snapshotRoutes: Routes<SnapshotsPlatform> = (app, { platform }) => {
-  app.get(
-    '/v1/snapshots',
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        operationId: 'listSnapshots',
-        description: 'Lists snapshots, oldest first, including those of deleted volumes.',
-        tags,
-        querystring,
-        response: responses({ 200: pageOf(Snapshot) }),
-      },
-    },
-    (request) =>
-      pageOfItems(
-        inReadableStacks(request, platform.snapshots.list(request.query.stack, request.query.volume)),
-        ({ id }) => id,
-        request.query,
-      ),
-  );
+export const snapshotRoutes = defineRoutes<SnapshotsPlatform>('snapshots', (api, { platform }) => {
+  api.list('/v1/snapshots', {
+    id: 'listSnapshots',
+    needs: ['read', 'stack'],
+    description: 'Lists snapshots, oldest first, including those of deleted volumes.',
+    query: { stack: Type.Optional(Name), volume: Type.Optional(VolumeName) },
+    item: Snapshot,
+    handle: (request) => inReadableStacks(request, platform.snapshots.list(request.query.stack, request.query.volume)),
+    keyOf: ({ id }) => id,
+  });
 
-  app.post(
-    `${path}/snapshots`,
-    {
-      config: requires('snapshot.create', 'stack'),
-      schema: {
-        operationId: 'createSnapshot',
-        tags,
-        params: VolumeParams,
-        body: ref(SnapshotRequest),
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    (request, reply) =>
+  api.post(`${path}/snapshots`, {
+    id: 'createSnapshot',
+    needs: ['snapshot.create', 'stack'],
+    params: VolumeParams,
+    body: SnapshotRequest,
+    example: { stop: true },
+    returns: { 202: Operation },
+    handle: (request, reply) =>
       runOperation(platform, request, reply, { kind: 'snapshot.create', ...request.params, ...request.body }),
-  );
+  });
 
-  app.post(
-    `${path}/restore`,
-    {
-      config: requires('snapshot.restore', 'stack'),
-      schema: {
-        operationId: 'restoreSnapshot',
-        description: "Replaces a volume's data with a snapshot. Creates the volume if needed.",
-        tags,
-        params: VolumeParams,
-        body: ref(RestoreRequest),
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    async (request, reply) => {
+  api.post(`${path}/restore`, {
+    id: 'restoreSnapshot',
+    needs: ['snapshot.restore', 'stack'],
+    description: "Replaces a volume's data with a snapshot. Creates the volume if needed.",
+    params: VolumeParams,
+    body: RestoreRequest,
+    example: { to: 'h2' },
+    returns: { 202: Operation },
+    async handle(request, reply) {
       const { stack, volume } = request.params;
       const { to, ...source } = request.body;
       const toHostId = await platform.volumes.chooseHost(stack, volume, to, deadlineAfter(CHOOSE_HOST_MS));
       return runOperation(platform, request, reply, { kind: 'snapshot.restore', stack, volume, toHostId, ...source });
     },
-  );
+  });
 
-  app.delete(
-    '/v1/stacks/:stack/volume-snapshots/:snapshot',
-    {
-      config: requires('snapshot.delete', 'stack'),
-      schema: {
-        operationId: 'deleteSnapshot',
-        tags,
-        params: SnapshotParams,
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'snapshot.delete', ...request.params });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
+  api.delete('/v1/stacks/:stack/volume-snapshots/:snapshot', {
+    id: 'deleteSnapshot',
+    needs: ['snapshot.delete', 'stack'],
+    params: SnapshotParams,
+    handle: (request, reply) => run(platform, request, reply, { kind: 'snapshot.delete', ...request.params }),
+  });
 
-  app.get(
-    '/v1/snapshot-schedules',
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        operationId: 'listSnapshotSchedules',
-        description: 'Lists schedules. With `volume`, returns the one that applies to it.',
-        tags,
-        querystring,
-        response: responses({ 200: pageOf(SnapshotSchedule) }),
-      },
-    },
-    (request) =>
-      pageOfItems(
-        inReadableStacks(request, platform.snapshots.schedules(request.query.stack, request.query.volume)),
-        ({ stack, volume }) => `${stack}/${volume}`,
-        request.query,
-      ),
-  );
+  api.list('/v1/snapshot-schedules', {
+    id: 'listSnapshotSchedules',
+    needs: ['read', 'stack'],
+    description: 'Lists schedules. With `volume`, returns the one that applies to it.',
+    query: { stack: Type.Optional(Name), volume: Type.Optional(VolumeName) },
+    item: SnapshotSchedule,
+    handle: (request) =>
+      inReadableStacks(request, platform.snapshots.schedules(request.query.stack, request.query.volume)),
+    keyOf: ({ stack, volume }) => `${stack}/${volume}`,
+  });
 
-  app.put(
-    `${path}/schedule`,
-    {
-      config: requires('snapshot.schedule', 'stack'),
-      schema: {
-        operationId: 'setSnapshotSchedule',
-        description: 'Sets a schedule. That of `data` also applies to each `data@N` that has none of its own.',
-        tags,
-        params: VolumeParams,
-        body: ref(SnapshotScheduleRequest),
-        response: responses({ 200: ref(SnapshotSchedule) }),
-      },
-    },
-    async (request, reply) =>
+  api.put(`${path}/schedule`, {
+    id: 'setSnapshotSchedule',
+    needs: ['snapshot.schedule', 'stack'],
+    description: 'Sets a schedule. That of `data` also applies to each `data@N` that has none of its own.',
+    params: VolumeParams,
+    body: SnapshotScheduleRequest,
+    example: { schedule: { expression: '0 3 * * *', timeZone: 'Europe/Berlin' }, keep: 7 },
+    returns: SnapshotSchedule,
+    handle: async (request, reply) =>
       (await run(platform, request, reply, { kind: 'snapshot.schedule', ...request.params, ...request.body })).body,
-  );
+  });
 
-  app.delete(
-    `${path}/schedule`,
-    {
-      config: requires('snapshot.unschedule', 'stack'),
-      schema: {
-        operationId: 'deleteSnapshotSchedule',
-        description: 'Deletes a schedule. Its snapshots are kept.',
-        tags,
-        params: VolumeParams,
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'snapshot.unschedule', ...request.params });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
-};
+  api.delete(`${path}/schedule`, {
+    id: 'deleteSnapshotSchedule',
+    needs: ['snapshot.unschedule', 'stack'],
+    description: 'Deletes a schedule. Its snapshots are kept.',
+    params: VolumeParams,
+    handle: (request, reply) => run(platform, request, reply, { kind: 'snapshot.unschedule', ...request.params }),
+  });
+});

@@ -6,9 +6,8 @@ import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Grant, GrantChange, GrantUse, PrivilegeSchema } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import { actorOf, run } from '../../../foundation/http/command.ts';
-import { requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { ref } from '../../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import type { TeamsPlatform } from '../api.ts';
 import { type StoppableUse, stopCommands } from '../core/grant-uses.ts';
@@ -16,13 +15,12 @@ import { NAMED_MAX } from '../core/teams.ts';
 
 const path = '/v1/teams/:team/grants/:cluster';
 const params = Type.Object({ team: Name, cluster: Name });
-const tags = ['teams'];
 const uses = Type.Array(ref(GrantUse));
 
 const withoutCommand = ({ stop: _stop, ...use }: StoppableUse): GrantUse => use;
 
 /** Registers the routes that change a team's grants, and that find and stop what uses revoked ones. */
-export const grantRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
+export const grantRoutes = defineRoutes<TeamsPlatform>('teams', (api, { platform }) => {
   const heldBy = ({ team: name, cluster }: Type.Static<typeof params>) => {
     const [team] = platform.teams((each) => each === name);
     return team?.grants.find((grant) => grant.cluster === cluster)?.privileges ?? [];
@@ -33,22 +31,17 @@ export const grantRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
     return platform.grantUses({ team, cluster, privileges: privileges.map(withoutTrailingSlash) });
   };
 
-  app.put(
-    path,
-    {
-      config: requires('grant.set', 'team'),
-      schema: {
-        operationId: 'setGrant',
-        summary: 'Grant privileges to a team',
-        description:
-          "Replaces a team's privileges in a cluster. An empty list revokes them all. Nothing is stopped: `uses` lists what still uses the revoked ones.",
-        tags,
-        params,
-        body: ref(GrantChange),
-        response: responses({ 200: Type.Object({ ...Grant.properties, uses }) }),
-      },
-    },
-    async (request, reply) => {
+  api.put(path, {
+    id: 'setGrant',
+    needs: ['grant.set', 'team'],
+    summary: 'Grant privileges to a team',
+    description:
+      "Replaces a team's privileges in a cluster. An empty list revokes them all. Nothing is stopped: `uses` lists what still uses the revoked ones.",
+    params,
+    body: GrantChange,
+    example: { privileges: ['low-ports'] },
+    returns: Type.Object({ ...Grant.properties, uses }),
+    async handle(request, reply) {
       const before = heldBy(request.params);
       const grant = { ...request.params, ...request.body };
       const { body } = await run(platform, request, reply, { kind: 'grant.set', ...grant });
@@ -57,42 +50,30 @@ export const grantRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
         uses: platform.grantUses({ ...request.params, privileges: before }).map(withoutCommand),
       };
     },
-  );
+  });
 
-  app.get(
-    `${path}/uses`,
-    {
-      config: requires('read', 'team'),
-      schema: {
-        operationId: 'getGrantUses',
-        summary: 'List what uses a revoked privilege',
-        description:
-          'Lists the deployments, runs, routes and builds that use a privilege which the team does not have.',
-        tags,
-        params,
-        querystring: query({ privilege: PrivilegeSchema }),
-        response: responses({ 200: Type.Object({ uses }) }),
-      },
-    },
-    (request) => ({ uses: usesOf(request.params, [request.query.privilege]).map(withoutCommand) }),
-  );
+  api.get(`${path}/uses`, {
+    id: 'getGrantUses',
+    needs: ['read', 'team'],
+    summary: 'List what uses a revoked privilege',
+    description: 'Lists the deployments, runs, routes and builds that use a privilege which the team does not have.',
+    params,
+    query: { privilege: PrivilegeSchema },
+    returns: Type.Object({ uses }),
+    handle: (request) => ({ uses: usesOf(request.params, [request.query.privilege]).map(withoutCommand) }),
+  });
 
-  app.post(
-    `${path}/stop`,
-    {
-      config: requires('grant.set', 'team'),
-      schema: {
-        operationId: 'stopGrantUses',
-        summary: 'Stop what uses revoked privileges',
-        description:
-          'Undeploys the apps, suspends the cron jobs, deletes the routes and cancels the runs and builds that use these privileges without a grant. Versions and volumes are kept.',
-        tags,
-        params,
-        body: ref(GrantChange),
-        response: responses({ 200: Type.Object({ uses }) }),
-      },
-    },
-    async (request) => {
+  api.post(`${path}/stop`, {
+    id: 'stopGrantUses',
+    needs: ['grant.set', 'team'],
+    summary: 'Stop what uses revoked privileges',
+    description:
+      'Undeploys the apps, suspends the cron jobs, deletes the routes and cancels the runs and builds that use these privileges without a grant. Versions and volumes are kept.',
+    params,
+    body: GrantChange,
+    example: { privileges: ['low-ports'] },
+    returns: Type.Object({ uses }),
+    async handle(request) {
       const found = usesOf(request.params, request.body.privileges);
       const failures: Message[] = [];
       const steps = found.flatMap((use) => stopCommands(use).map((stop) => ({ ...use, stop })));
@@ -110,5 +91,5 @@ export const grantRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
         throw new ShoalError('conflict', msg('grants.not-stopped', { errors: failures.slice(0, NAMED_MAX) }));
       return { uses: found.map(withoutCommand) };
     },
-  );
-};
+  });
+});

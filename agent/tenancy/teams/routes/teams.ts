@@ -10,113 +10,72 @@ import {
   TeamInvitation,
 } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import { run } from '../../../foundation/http/command.ts';
-import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import type { TeamsPlatform } from '../api.ts';
 
 const path = '/v1/teams/:team';
 const params = Type.Object({ team: Name });
 const memberParams = Type.Object({ team: Name, user: UserName });
-const tags = ['teams'];
 
 /** Registers the routes for teams and their members. */
-export const teamRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
+export const teamRoutes = defineRoutes<TeamsPlatform>('teams', (api, { platform }) => {
   const find = (name: string): Team => {
     const [team] = platform.teams((each) => each === name);
     if (team === undefined) throw new ShoalError('not-found', msg('access.not-found', { kind: 'team', name }));
     return { ...team, invitations: [...platform.teamInvitations(name)] };
   };
 
-  app.get(
-    '/v1/teams',
-    {
-      config: requires('read', 'team'),
-      schema: {
-        operationId: 'listTeams',
-        description: 'Lists the teams that the caller may see.',
-        tags,
-        querystring: query(pageQuery),
-        response: responses({ 200: pageOf(Team) }),
-      },
-    },
-    (request) =>
-      pageOfItems(
-        platform.teams((team) => request.may('read', { type: 'team', team })),
-        ({ name }) => name,
-        request.query,
-      ),
-  );
+  api.list('/v1/teams', {
+    id: 'listTeams',
+    needs: ['read', 'team'],
+    description: 'Lists the teams that the caller may see.',
+    item: Team,
+    handle: (request) => platform.teams((team) => request.may('read', { type: 'team', team })),
+    keyOf: ({ name }) => name,
+  });
 
-  app.get(
-    path,
-    {
-      config: requires('read', 'team'),
-      schema: {
-        operationId: 'getTeam',
-        description: 'Returns a team with its members, what it owns, its grants and its hosts.',
-        tags,
-        params,
-        response: responses({ 200: ref(Team) }),
-      },
-    },
-    (request) => find(request.params.team),
-  );
+  api.get(path, {
+    id: 'getTeam',
+    needs: ['read', 'team'],
+    description: 'Returns a team with its members, what it owns, its grants and its hosts.',
+    params,
+    returns: Team,
+    handle: (request) => find(request.params.team),
+  });
 
-  app.put(
-    path,
-    {
-      config: requires('team.put', 'team'),
-      schema: {
-        operationId: 'putTeam',
-        description:
-          'Creates or updates a team. Only mesh admins create teams. A new team owns the stack and the namespace of its name, if they are free.',
-        tags,
-        params,
-        body: ref(TeamChange),
-        response: responses({ 200: ref(Team), 201: ref(Team) }),
-      },
-    },
-    async (request, reply) => {
+  api.put(path, {
+    id: 'putTeam',
+    needs: ['team.put', 'team'],
+    description:
+      'Creates or updates a team. Only mesh admins create teams. A new team owns the stack and the namespace of its name, if they are free.',
+    params,
+    body: TeamChange,
+    example: { description: 'The online shop' },
+    returns: { 200: Team, 201: Team },
+    async handle(request, reply) {
       const { isNew } = await run(platform, request, reply, { kind: 'team.put', ...request.params, ...request.body });
       return reply.code(isNew ? 201 : 200).send(find(request.params.team));
     },
-  );
+  });
 
-  app.delete(
-    path,
-    {
-      config: requires('team.delete', 'team'),
-      schema: {
-        operationId: 'deleteTeam',
-        description: 'Deletes a team. Fails while it has stacks, images, clusters or networks.',
-        tags,
-        params,
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'team.delete', ...request.params });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
+  api.delete(path, {
+    id: 'deleteTeam',
+    needs: ['team.delete', 'team'],
+    description: 'Deletes a team. Fails while it has stacks, images, clusters or networks.',
+    params,
+    handle: (request, reply) => run(platform, request, reply, { kind: 'team.delete', ...request.params }),
+  });
 
-  app.put(
-    `${path}/members/:user`,
-    {
-      config: requires('membership.put', 'team'),
-      schema: {
-        operationId: 'putTeamMember',
-        description:
-          "Adds a user to a team, or changes the user's role in it. Unless a mesh admin asks, a new user is only invited (202).",
-        tags,
-        params: memberParams,
-        body: ref(MembershipChange),
-        response: responses({ 200: ref(Membership), 201: ref(Membership), 202: ref(TeamInvitation) }),
-      },
-    },
-    async (request, reply) => {
+  api.put(`${path}/members/:user`, {
+    id: 'putTeamMember',
+    needs: ['membership.put', 'team'],
+    description:
+      "Adds a user to a team, or changes the user's role in it. Unless a mesh admin asks, a new user is only invited (202).",
+    params: memberParams,
+    body: MembershipChange,
+    example: { role: 'developer' },
+    returns: { 200: Membership, 201: Membership, 202: TeamInvitation },
+    async handle(request, reply) {
       const { body, isNew } = await run(platform, request, reply, {
         kind: 'membership.put',
         ...request.params,
@@ -125,24 +84,14 @@ export const teamRoutes: Routes<TeamsPlatform> = (app, { platform }) => {
       if ('invitedBy' in (body as Membership | TeamInvitation)) return reply.code(202).send(body);
       return reply.code(isNew ? 201 : 200).send(body);
     },
-  );
+  });
 
-  app.delete(
-    `${path}/members/:user`,
-    {
-      config: requires('membership.delete', 'team'),
-      schema: {
-        operationId: 'deleteTeamMember',
-        description:
-          "Removes a user from a team, or withdraws an invitation. Only a mesh admin can remove the team's owner.",
-        tags,
-        params: memberParams,
-        response: responses({ 204: Type.Null() }),
-      },
-    },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'membership.delete', ...request.params });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
-};
+  api.delete(`${path}/members/:user`, {
+    id: 'deleteTeamMember',
+    needs: ['membership.delete', 'team'],
+    description:
+      "Removes a user from a team, or withdraws an invitation. Only a mesh admin can remove the team's owner.",
+    params: memberParams,
+    handle: (request, reply) => run(platform, request, reply, { kind: 'membership.delete', ...request.params }),
+  });
+});

@@ -12,8 +12,8 @@ import {
 } from '../../../../protocol/schemas/traffic/floating.ts';
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
 import { run } from '../../../foundation/http/command.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
 import { ref, responses } from '../../../foundation/http/schemas.ts';
 import type { FloatingApi } from './api.ts';
 
@@ -29,45 +29,33 @@ const takenOf = ({ body }: { readonly body: unknown }) => {
 };
 
 /** Registers the API of floating addresses and their range. */
-export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform }) => {
-  app.get(
-    '/v1/ingress/floating-addresses',
-    {
-      config: requires('read', 'host'),
-      schema: {
-        operationId: 'getFloatingAddresses',
-        description:
-          'Returns the range, and the addresses in use with the hosts that hold them. This takes up to 1.5 s.',
-        tags,
-        response: responses({ 200: ref(FloatingAddresses) }),
-      },
-    },
-    async (request) => {
+export const floatingRoutes = defineRoutes<FloatingApi & CatalogApi>('ingress', (api, { platform }) => {
+  api.get('/v1/ingress/floating-addresses', {
+    id: 'getFloatingAddresses',
+    needs: ['read', 'host'],
+    description: 'Returns the range, and the addresses in use with the hosts that hold them. This takes up to 1.5 s.',
+    returns: FloatingAddresses,
+    async handle(request) {
       const all = await platform.floatingAddresses();
       return {
         ...all,
         items: all.items.filter(({ stack }) => !stack || request.may('read', { type: 'stack', stack })),
       };
     },
-  );
+  });
 
-  app.put(
-    rangePath,
-    {
-      config: requires('ingress.set', 'mesh'),
-      schema: {
-        operationId: 'setFloatingRange',
-        description: "Sets the range of floating addresses. They must be unused addresses on the hosts' LAN.",
-        tags,
-        body: ref(FloatingRangeRequest),
-        response: responses({ 200: ref(FloatingRangeSettings) }),
-      },
-    },
-    async (request, reply) =>
+  api.put(rangePath, {
+    id: 'setFloatingRange',
+    needs: ['ingress.set', 'mesh'],
+    description: "Sets the range of floating addresses. They must be unused addresses on the hosts' LAN.",
+    body: FloatingRangeRequest,
+    example: { range: '192.168.1.240-192.168.1.249' },
+    returns: FloatingRangeSettings,
+    handle: async (request, reply) =>
       (await run(platform, request, reply, { kind: 'floating-range.put', ...request.body })).body as FloatingRange,
-  );
+  });
 
-  app.delete(
+  api.app.delete(
     rangePath,
     { config: requires('ingress.set', 'mesh'), schema: { operationId: 'deleteFloatingRange', ...removed } },
     async (request, reply) => {
@@ -76,7 +64,7 @@ export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform
     },
   );
 
-  app.put(
+  api.app.put(
     ingressPath,
     {
       config: requires('ingress.set', 'mesh'),
@@ -91,7 +79,7 @@ export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform
       takenOf(await run(platform, request, reply, { kind: 'floating-ingress.put', ...request.body })),
   );
 
-  app.delete(
+  api.app.delete(
     ingressPath,
     { config: requires('ingress.set', 'mesh'), schema: { operationId: 'releaseIngressAddress', ...removed } },
     async (request, reply) => {
@@ -100,7 +88,7 @@ export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform
     },
   );
 
-  app.put(
+  api.app.put(
     appPath,
     {
       config: requires('route.put', 'app'),
@@ -116,7 +104,7 @@ export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform
       takenOf(await run(platform, request, reply, { kind: 'floating-app.put', ...request.params, ...request.body })),
   );
 
-  app.delete(
+  api.app.delete(
     appPath,
     { config: requires('route.delete', 'app'), schema: { operationId: 'releaseAppAddress', params, ...removed } },
     async (request, reply) => {
@@ -124,4 +112,4 @@ export const floatingRoutes: Routes<FloatingApi & CatalogApi> = (app, { platform
       return reply.code(204).removeHeader('etag').send();
     },
   );
-};
+});

@@ -9,10 +9,8 @@ import { Deployment, DeployRequest, ScaleRequest } from '../../../../protocol/sc
 import { DeploymentPlan } from '../../../../protocol/schemas/workloads/plan.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
-import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { flag, pageOf, pageQuery, query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { flag } from '../../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
@@ -20,114 +18,87 @@ import { keepImageQuery, resolveSpec, versionToKeep } from './resolve-image.ts';
 
 const params = Type.Object({ stack: Name, app: AppName });
 const inCluster = Type.Object({ ...params.properties, cluster: Name });
-const tags = ['deployments'];
 const path = '/v1/stacks/:stack/apps/:app/deployments';
 
-export const deploymentRoutes: Routes<AppsPlatform> = (app, { platform }) => {
-  app.get(
-    path,
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'listDeployments',
-        tags,
-        params,
-        querystring: query(pageQuery),
-        response: responses({ 200: pageOf(Deployment) }),
-      },
-    },
-    (request) => {
+export const deploymentRoutes = defineRoutes<AppsPlatform>('deployments', (api, { platform }) => {
+  api.list(path, {
+    id: 'listDeployments',
+    needs: ['read', 'app'],
+    params,
+    item: Deployment,
+    handle(request) {
       const { stack, app: name } = request.params;
       const found = platform.app(stack, name);
       if (found === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { stack, app: name }));
-      return pageOfItems(found.item.deployments, ({ cluster }) => cluster, request.query);
+      return found.item.deployments;
     },
-  );
+    keyOf: ({ cluster }) => cluster,
+  });
 
-  app.post(
-    path,
-    {
-      config: requires('app.deploy', 'app'),
-      bodyLimit: limits.apiSpecBodyBytes,
-      schema: {
-        operationId: 'deploy',
-        summary: 'Deploy an app',
-        description:
-          'Deploys an app, and creates it and its stack if they do not exist and a spec is given. A running operation of the app in this ' +
-          'cluster is joined if it has the same goal, and superseded otherwise. If replicas of another version are running, they are ' +
-          'replaced in batches, each after the previous batch is ready. The image is resolved to a digest, which all hosts run.',
-        tags,
-        params,
-        querystring: query(keepImageQuery),
-        body: ref(DeployRequest),
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    async (request, reply) => {
+  api.post(path, {
+    id: 'deploy',
+    needs: ['app.deploy', 'app'],
+    bodyLimit: limits.apiSpecBodyBytes,
+    summary: 'Deploy an app',
+    description:
+      'Deploys an app, and creates it and its stack if they do not exist and a spec is given. A running operation of the app in this ' +
+      'cluster is joined if it has the same goal, and superseded otherwise. If replicas of another version are running, they are ' +
+      'replaced in batches, each after the previous batch is ready. The image is resolved to a digest, which all hosts run.',
+    params,
+    query: keepImageQuery,
+    body: DeployRequest,
+    example: { spec: { image: 'nginx:alpine', memoryBytes: 256 * 1024 ** 2, env: { TZ: 'UTC' } }, replicas: 3 },
+    returns: { 202: Operation },
+    async handle(request, reply) {
       const command = await commandOf(platform, request, actorOf(request), request.signal);
       return runOperation(platform, request, reply, command);
     },
-  );
+  });
 
-  app.post(
-    `${path}/plan`,
-    {
-      config: { ...requires('app.deploy', 'app'), isNoCommand: true },
-      bodyLimit: limits.apiSpecBodyBytes,
-      schema: {
-        operationId: 'planDeployment',
-        description:
-          'A dry run of `deploy`, with the same body and the same errors. Returns the host for each missing replica, the reasons ' +
-          'given by hosts that refuse, and the batches of the rollout. Changes and reserves nothing.',
-        tags,
-        params,
-        querystring: query({
-          ...keepImageQuery,
-          withStack: flag('Deprecated and ignored: a deploy creates its stack.'),
-        }),
-        body: ref(DeployRequest),
-        response: responses({ 200: ref(DeploymentPlan) }),
-      },
+  api.post(`${path}/plan`, {
+    id: 'planDeployment',
+    needs: ['app.deploy', 'app'],
+    config: { isNoCommand: true },
+    bodyLimit: limits.apiSpecBodyBytes,
+    description:
+      'A dry run of `deploy`, with the same body and the same errors. Returns the host for each missing replica, the reasons ' +
+      'given by hosts that refuse, and the batches of the rollout. Changes and reserves nothing.',
+    params,
+    query: {
+      ...keepImageQuery,
+      withStack: flag('Deprecated and ignored: a deploy creates its stack.'),
     },
-    async (request) => {
+    body: DeployRequest,
+    example: { spec: { image: 'nginx:alpine', memoryBytes: 256 * 1024 ** 2, env: { TZ: 'UTC' } }, replicas: 3 },
+    returns: DeploymentPlan,
+    async handle(request) {
       const signal = AbortSignal.any([request.signal, deadlineAfter(limits.apiCommandMs)]);
       const command = await commandOf(platform, request, actorOf(request), signal);
       return platform.plan(command, { actor: actorOf(request), signal });
     },
-  );
+  });
 
-  app.patch(
-    `${path}/:cluster`,
-    {
-      config: requires('app.scale', 'app'),
-      schema: {
-        operationId: 'scale',
-        summary: 'Scale an app',
-        tags,
-        params: inCluster,
-        body: ref(ScaleRequest),
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    (request, reply) =>
+  api.patch(`${path}/:cluster`, {
+    id: 'scale',
+    needs: ['app.scale', 'app'],
+    summary: 'Scale an app',
+    params: inCluster,
+    body: ScaleRequest,
+    example: { replicas: 5 },
+    returns: { 202: Operation },
+    handle: (request, reply) =>
       runOperation(platform, request, reply, { kind: 'app.scale', ...request.params, ...request.body }),
-  );
+  });
 
-  app.delete(
-    `${path}/:cluster`,
-    {
-      config: requires('app.undeploy', 'app'),
-      schema: {
-        operationId: 'undeploy',
-        summary: 'Remove an app from a cluster',
-        tags,
-        params: inCluster,
-        response: responses({ 202: ref(Operation) }),
-      },
-    },
-    (request, reply) => runOperation(platform, request, reply, { kind: 'app.undeploy', ...request.params }),
-  );
-};
+  api.delete(`${path}/:cluster`, {
+    id: 'undeploy',
+    needs: ['app.undeploy', 'app'],
+    summary: 'Remove an app from a cluster',
+    params: inCluster,
+    returns: { 202: Operation },
+    handle: (request, reply) => runOperation(platform, request, reply, { kind: 'app.undeploy', ...request.params }),
+  });
+});
 
 /** Builds the deploy command, with the image resolved to its current digest. */
 async function commandOf(

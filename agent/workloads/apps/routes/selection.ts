@@ -7,10 +7,8 @@ import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { BulkAction, SelectedApp } from '../../../../protocol/schemas/workloads/app-selection.ts';
 import { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
-import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { inReadableStacks, requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { pageOf, pageQuery, query, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { inReadableStacks } from '../../../foundation/http/permission.ts';
 import type { AppsPlatform } from '../api.ts';
 import { type Match, planSelection } from '../core/plan-selection.ts';
 
@@ -37,32 +35,25 @@ export function matchApps(
   });
 }
 
-export const selectionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
-  app.get(
-    '/v1/app-selection',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'selectApps',
-        summary: 'Plan an action on many apps',
-        description:
-          'Lists the apps that a selector matches, and what the action would do to each. To perform it, call `deploy` (with one ' +
-          '`bulkUpgradeId` for all), `restartApp` or `rollBack` for each app that is not skipped. An upgrade takes `image`, or a ' +
-          "`tag` for each app's own repository.",
-        tags: ['rollouts'],
-        querystring: query({
-          ...pageQuery,
-          selector: Selector,
-          action: BulkAction,
-          stack: Type.Optional(Name),
-          cluster: Type.Optional(Name),
-          image: Type.Optional(VersionSpec.properties.image),
-          tag: Type.Optional(Type.String({ pattern: TAG_PATTERN })),
-        }),
-        response: responses({ 200: pageOf(SelectedApp) }),
-      },
+export const selectionRoutes = defineRoutes<AppsPlatform>('rollouts', (api, { platform }) => {
+  api.list('/v1/app-selection', {
+    id: 'selectApps',
+    needs: ['read', 'app'],
+    summary: 'Plan an action on many apps',
+    description:
+      'Lists the apps that a selector matches, and what the action would do to each. To perform it, call `deploy` (with one ' +
+      '`bulkUpgradeId` for all), `restartApp` or `rollBack` for each app that is not skipped. An upgrade takes `image`, or a ' +
+      "`tag` for each app's own repository.",
+    query: {
+      selector: Selector,
+      action: BulkAction,
+      stack: Type.Optional(Name),
+      cluster: Type.Optional(Name),
+      image: Type.Optional(VersionSpec.properties.image),
+      tag: Type.Optional(Type.String({ pattern: TAG_PATTERN })),
     },
-    (request) => {
+    item: SelectedApp,
+    handle(request) {
       const { selector, stack, cluster = 'default', image, tag } = request.query;
       if (image !== undefined && tag !== undefined)
         throw new ShoalError('invalid-request', msg('selection.image-or-tag'));
@@ -74,11 +65,8 @@ export const selectionRoutes: Routes<AppsPlatform> = (app, { platform }) => {
         ...match,
         operation: platform.operation(match.deployment.operationId),
       }));
-      return pageOfItems(
-        planSelection(matches, { ...request.query, cluster }),
-        (each) => `${each.stack}/${each.app}`,
-        request.query,
-      );
+      return planSelection(matches, { ...request.query, cluster });
     },
-  );
-};
+    keyOf: (each) => `${each.stack}/${each.app}`,
+  });
+});

@@ -1,8 +1,6 @@
 import type { logs as english } from '../../../../protocol/messages/logs.ts';
 
 export const logs: Record<keyof typeof english, string> = {
-  'logs.forward-set': '已保存日志转发 {name}',
-  'logs.forward-deleted': '已删除日志转发 {name}',
   'logs.app-not-found': '应用“{app}”不存在。',
   'logs.container-gone': '该容器已不在此主机上。',
   'logs.request-cancelled': '日志请求已取消。',
@@ -23,16 +21,8 @@ export const logs: Record<keyof typeof english, string> = {
   'logs.history-with-previous': '`history` 和 `previous` 只能选择其一。日志历史已包含已移除的容器。',
   'logs.follow-with-previous': '无法跟踪已移除容器的日志。`follow` 和 `previous` 只能选择其一。',
   'logs.field-not-with-previous': '不能与 previous 同时使用',
-  'logs.forward-not-found': '日志转发“{name}”不存在。',
-  'logs.too-many-forwards': '网格已有 {max} 个日志转发，已达上限。请先删除一个。',
-  'logs.url-required': '新的日志转发需要收集端的 URL。',
-  'logs.url-invalid': '“{url}”不是有效的 URL。',
-  'logs.scope-needs-stack': '要转发单个应用的日志，请同时指定其所在的堆栈。',
-  'logs.header-incomplete': '标头需要名称和值。请同时设置或同时移除。',
-  'logs.header-with-syslog': 'Syslog 不支持标头。请移除标头或使用 HTTP URL。',
+  'logs.url-invalid': '收集端地址必须包含有效的主机。',
   'logs.field-required': '为必填项',
-  'logs.field-no-host': '必须包含有效的主机',
-  'logs.field-http-only': '需要 http 或 https URL',
   'logs.collector-unavailable': '无法向 {host} 发送日志：{reason}',
   'logs.collector-timeout': '收集端未及时响应',
   'logs.collector-closed': '连接已关闭',

@@ -3,6 +3,7 @@ import { drillProblems } from '../../../../agent/data/backups/drills/core/histor
 import { DRILLS_STEWARD_KEY } from '../../../../agent/data/backups/drills/records.ts';
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { outsidePauseRecord } from '../../../../agent/foundation/hosts/records.ts';
+import { webhookChannel } from '../../../framework/put-command.ts';
 import { filesOf } from '../forks/fork-scenario.ts';
 import { withBackups } from './stack-scenario.ts';
 
@@ -12,8 +13,7 @@ it('runs on its schedule, reports a failure until the next success, and is not b
     const incidents: string[] = [];
     mesh.postWebhook = async (_url, body) =>
       void incidents.push(...JSON.parse(body).incidents.map(({ kind }: { kind: string }) => kind));
-    const encryptedUrl = shop.platform().notifications.encrypt('ops', 'https://hooks.test/');
-    await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+    await mesh.run(1, webhookChannel(shop.platform(), 'https://hooks.test/'));
     const backup = await site.backUp();
     const schedule = (expression: string) =>
       mesh.run(1, { kind: 'drill.schedule', stack: 'shop', schedule: { expression } });

@@ -2,8 +2,11 @@ import { describe, expect, it, vi } from 'vitest';
 import { readOffsiteBackup } from '../../../../agent/data/backups/offsite-restore/read-offsite-backup.ts';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
 import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { listRecords } from '../../../../agent/foundation/resources/core/items.ts';
+import { notificationChannels } from '../../../../protocol/schemas/health/notification.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { webhookChannel } from '../../../framework/put-command.ts';
 import { lossOf } from '../../fleet/whatif/scenario.ts';
 import { begin, deployed, deployOf, keptBy, MiB, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { push, testImage } from '../../images/registry/image-scenario.ts';
@@ -357,9 +360,8 @@ describe('the restore of a mesh', () => {
       const nfs = { server: '192.0.2.1', path: '/export' };
       await old.run(1, { kind: 'volume.create', stack: 'team', volume: 'share', nfs });
       await begin(old, 1, deployOf('writer', 0, { volumes: [{ name: 'share', target: '/share' }] }));
-      await old.run(1, { kind: 'log-forward.put', forward: 'main', url: 'https://collector.test/', scope: {} });
-      const encryptedUrl = old.host(1).platform.notifications.encrypt('ops', 'https://hooks.test/secret');
-      await old.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+      await old.run(1, { kind: 'log-forward.put', name: 'main', url: 'https://collector.test/' });
+      await old.run(1, webhookChannel(old.host(1).platform, 'https://hooks.test/secret'));
       const spec = {
         git: { url: 'https://git.test/team/web.git' },
         recipe: { type: 'dockerfile' },
@@ -395,7 +397,8 @@ describe('the restore of a mesh', () => {
           'may still be using the storage of team/share',
         );
         await mesh.advance(150_000);
-        await expect(mesh.settle(platform.notifications.test('ops'))).rejects.toThrow('shoal backup restore resume');
+        const [channel = expect.unreachable()] = listRecords(platform.resources.view, notificationChannels);
+        await expect(mesh.settle(platform.notifications.test(channel))).rejects.toThrow('shoal backup restore resume');
         await expect(mesh.run(1, { kind: 'backup.start', operation: 'backup-run' })).rejects.toThrow(
           'shoal backup restore resume',
         );

@@ -5,6 +5,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { BackupOperationKind, BackupTargetRequest } from '../../../../protocol/schemas/data/offsite-backup.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { webhookChannel } from '../../../framework/put-command.ts';
 import { begin, deployed, onMesh } from '../../framework/agent-scenario.ts';
 import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { replicasOf } from '../../storage/volumes/scenario.ts';
@@ -38,8 +39,7 @@ async function backupsOn(mesh: MemoryMesh) {
   const incidents: string[] = [];
   mesh.postWebhook = async (_url, body) =>
     void incidents.push(...JSON.parse(body).incidents.map(({ kind }: { kind: string }) => kind));
-  const encryptedUrl = first.platform.notifications.encrypt('ops', 'https://hooks.test/');
-  await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+  await mesh.run(1, webhookChannel(first.platform, 'https://hooks.test/'));
   const site = {
     mesh,
     steward,

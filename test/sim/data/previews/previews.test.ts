@@ -3,6 +3,7 @@ import { ForgeError } from '../../../../agent/data/previews/forges/forges.ts';
 import { previewRecords } from '../../../../agent/data/previews/records.ts';
 import { copyRecords } from '../../../../agent/storage/volumes/records.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { webhookChannel } from '../../../framework/put-command.ts';
 import { deployed, deployOf, seeds } from '../../framework/agent-scenario.ts';
 import { composeOf, withPreviews } from './preview-scenario.ts';
 
@@ -59,8 +60,7 @@ describe('a pull request', () => {
     withPreviews({}, async ({ mesh, repository, push, edit, shows, removed }) => {
       const bodies: string[] = [];
       mesh.postWebhook = async (_url, body) => void bodies.push(body);
-      const encryptedUrl = mesh.host(1).platform.notifications.encrypt('ops', 'https://hooks.test');
-      await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+      await mesh.run(1, webhookChannel(mesh.host(1).platform, 'https://hooks.test'));
       await shows(push(1, { 'compose.yaml': '[' }), 'failed');
       edit(1, { isOpen: false });
       await removed();

@@ -105,7 +105,7 @@ it('gives a replica the value of a secret that was changed just before', async (
 
 it('reads and forwards the logs of a worker, which does not learn the collector', async () => {
   const url = 'https://collector.example.com/secret-path';
-  await mesh.run(1, { kind: 'log-forward.put', forward: 'all', url, scope: {} });
+  await mesh.run(1, { kind: 'log-forward.put', name: 'all', url });
   await mesh.advance(1_000);
   mesh.host(SHARED).engine.write(containerOf('edge').engineId ?? '', ['hello']);
   await mesh.until('the line to arrive', () => mesh.collectors.lines.has(url));

@@ -1,10 +1,10 @@
 import dns from 'node:dns/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { exampleBodies } from '../../../../agent/foundation/http/example-bodies.ts';
 import { hashHex } from '../../../../agent/foundation/lib/core/hash.ts';
 import type { RouteName } from '../../../../protocol/api-client.ts';
 import openApi from '../../../../protocol/openapi.json' with { type: 'json' };
+import { exampleBodyOf } from '../../../framework/example-bodies.ts';
 import { VICTIM } from './api-scenario.ts';
 import { FuzzedMesh } from './fuzzed-mesh.ts';
 import { mutationsOf, type Schema, validValue } from './mutations.ts';
@@ -40,11 +40,14 @@ const operations = Object.entries(openApi.paths as unknown as Record<string, Rec
 
 /** Bodies to start from, where the documented example would be refused, or excludes other fields. */
 const BODIES: { readonly [N in RouteName]?: readonly object[] } = {
-  deployStack: [{ ...exampleBodies.deployStack }, { document: { apps: [{ name: 'web', spec: { image: 'test:1' } }] } }],
+  deployStack: [
+    { ...exampleBodyOf('deployStack') },
+    { document: { apps: [{ name: 'web', spec: { image: 'test:1' } }] } },
+  ],
   addSshKey: [
     { name: 'laptop', publicKey: 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEx2xjtmGdYpUiglBpJwVyNQIeSAE1xjAXdq0GYwI+J3' },
   ],
-  putCluster: [{ selector: [] }, { ...exampleBodies.putCluster }],
+  putCluster: [{ selector: [] }, { ...exampleBodyOf('putCluster') }],
   putAutoscaler: [{ max: 2, cpuPercent: 80 }],
   preheatImage: [{ image: `127.0.0.1:5000/${VICTIM}/app:${VICTIM}` }],
 };
@@ -59,7 +62,7 @@ const IDS: { readonly [N in RouteName]?: Readonly<Record<string, string>> } = {
 
 /** Returns an operation's documented example, with the names of things that exist. */
 function examplesOf({ operationId }: Operation, schema: Schema): unknown[] {
-  const text = JSON.stringify(BODIES[operationId] ?? [exampleBodies[operationId] ?? validValue(schema)]);
+  const text = JSON.stringify(BODIES[operationId] ?? [exampleBodyOf(operationId) ?? validValue(schema)]);
   return JSON.parse(
     text
       .replace(/nginx:alpine|nginx|alpine/g, 'test:1')

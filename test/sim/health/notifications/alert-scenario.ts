@@ -1,4 +1,5 @@
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { webhookChannel } from '../../../framework/put-command.ts';
 
 export const MINUTE_MS = 60_000;
 
@@ -16,7 +17,6 @@ export async function notifiedKinds(mesh: MemoryMesh): Promise<Set<string>> {
     for (const { kind } of JSON.parse(body).incidents) kinds.add(kind);
     return undefined;
   };
-  const encryptedUrl = mesh.host(1).platform.notifications.encrypt('ops', 'https://hooks.test/secret');
-  await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+  await mesh.run(1, webhookChannel(mesh.host(1).platform, 'https://hooks.test/secret'));
   return kinds;
 }

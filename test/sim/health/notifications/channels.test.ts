@@ -57,7 +57,7 @@ it('keeps the channels of teams apart, limits them, and removes them with their 
       await put('developer', 'ops?team=blue'),
     ]).toEqual([403, 404, 403]);
     expect(await listed('developer')).toEqual(['blue.test']);
-    expect((await call('root', 'GET notification-channels')).text).not.toMatch(/secret|encrypted/);
+    expect((await call('root', 'GET notification-channels')).text).not.toMatch(/\/secret|encrypted/);
     for (const [route, status] of [
       ['POST notification-channels/ops/test', 403],
       ['DELETE notification-channels/ops', 403],
@@ -82,9 +82,9 @@ it('keeps the channels of teams apart, limits them, and removes them with their 
     expect((await call('blue', 'POST notification-channels/ops/test?team=blue')).status).toBe(404);
     await mesh.advance(10_000);
     expect(mesh.host(1).services.catalog.keys(channelRecords.prefix())).toEqual([
-      'channels/ops',
-      'channels/red/d',
-      'channels/red/ops',
+      'notification-channels/ops',
+      'notification-channels/red/d',
+      'notification-channels/red/ops',
     ]);
   }));
 
@@ -96,12 +96,12 @@ it("limits a team's e-mail across hosts, but not during an outage, and keeps the
     const recipients = Array.from({ length: 10 }, (_, index) => `user${index}@example.com`);
     const put = () => first('blue', 'PUT notification-channels/mail?team=blue', { recipients });
     expect((await put()).text).toContain('has no SMTP server');
-    expect((await first('blue', 'PUT notification-settings/smtp', smtp)).status).toBe(403);
-    await first('root', 'PUT notification-settings/smtp', smtp);
-    expect((await first('root', 'GET notification-settings')).text).not.toMatch(/password/i);
+    expect((await first('blue', 'PUT settings/smtp', smtp)).status).toBe(403);
+    await first('root', 'PUT settings/smtp', smtp);
+    expect((await first('root', 'GET settings')).text).not.toMatch(/sesame|encrypted/);
     expect((await put()).status).toBe(201);
 
-    const stored = () => mesh.host(2).services.catalog.get(smtpRecord.key())?.value.encryptedPassword;
+    const stored = () => mesh.host(2).services.catalog.get(smtpRecord.key())?.value.encrypted?.password;
     await mesh.advance(1_000);
     const before = stored();
     await mesh.run(1, { kind: 'key.rotate' });
@@ -115,7 +115,7 @@ it("limits a team's e-mail across hosts, but not during an outage, and keeps the
     for (let turn = 0; turn < 6; turn++) expect((await test(turn)).status).toBe(204);
     for (const turn of [0, 1]) expect((await test(turn)).body.detail).toContain('limit of 60 e-mails per hour');
     expect(passwords).toEqual(Array(6).fill(smtp.password));
-    expect((await first('root', 'POST notification-settings/smtp/test', { to: 'ann@example.com' })).status).toBe(204);
+    expect((await first('root', 'POST settings/smtp/test', { to: 'ann@example.com' })).status).toBe(204);
     await mesh.advance(3_600_000);
     expect((await test(0)).status).toBe(204);
   }));
@@ -134,7 +134,7 @@ it('mails an invitation, and returns its link even if that fails', () =>
         mailFailure: { detail: expect.stringContaining('no SMTP server') },
       },
     });
-    await call('root', 'PUT notification-settings/smtp', smtp);
+    await call('root', 'PUT settings/smtp', smtp);
     expect((await call('blue', 'POST invitations', request)).text).toContain('only a mesh admin can choose');
     expect((await call('root', 'POST invitations', { email: 'a@example.com, b@example.com' })).status).toBe(400);
     expect((await call('root', 'POST invitations', { email: request.email })).text).toContain('address is not known');
@@ -151,7 +151,7 @@ it("counts a team's invitations towards its limit, and links to the address of t
     mesh.sendMail = async (_server, mail) => void mails.push(mail);
     const call = await apiOf(mesh, 1);
     await call('root', 'PUT teams/blue', {});
-    await call('root', 'PUT notification-settings/smtp', smtp);
+    await call('root', 'PUT settings/smtp', smtp);
     const email = 'ann@example.com';
     const invite = async (actor: string) => (await call(actor, 'POST invitations', { team: 'blue', email })).body;
     await call('blue', 'PUT notification-channels/mail?team=blue', { recipients: Array(10).fill(email) });
@@ -168,7 +168,7 @@ it('sends one heartbeat per interval, also after the loss of its sender or an ou
     mesh.postWebhook = async () => (isDown ? 'ECONNREFUSED' : void beatsMs.push(mesh.clock.nowMs()));
     const sender = mesh.stewardOf('notifications');
     const call = await apiOf(mesh, 3 - sender);
-    await call('root', 'PUT notification-settings/heartbeat', { url: 'https://monitor.test/secret' });
+    await call('root', 'PUT settings/heartbeat', { url: 'https://monitor.test/secret' });
     await mesh.advance(150_000);
     expect(beatsMs).toHaveLength(3);
     mesh.kill(sender);
@@ -181,7 +181,7 @@ it('sends one heartbeat per interval, also after the loss of its sender or an ou
     expect(events).not.toContain('secret');
     isDown = false;
     await mesh.until('the heartbeat is back', () => beatsMs.length === 5, 40_000);
-    await call('root', 'DELETE notification-settings/heartbeat');
+    await call('root', 'DELETE settings/heartbeat');
     await mesh.advance(130_000);
     expect(beatsMs).toHaveLength(5);
   }));

@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
+import { listRecords } from '../../../../agent/foundation/resources/core/items.ts';
 import type { Incident, Notification } from '../../../../agent/health/notifications/core/incidents.ts';
 import type { WebhookResponse } from '../../../../agent/health/notifications/post-webhook.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
+import { notificationChannels } from '../../../../protocol/schemas/health/notification.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { webhookChannel } from '../../../framework/put-command.ts';
 import { deployed, deployOf, onMesh, seeds } from '../../framework/agent-scenario.ts';
 import { boot, cutPower, isolate, withStandby } from '../../storage/standbys/scenario.ts';
 import { onlyReplica, otherThan } from '../../storage/volumes/scenario.ts';
@@ -30,9 +33,7 @@ async function addChannel(mesh: MemoryMesh, channel = 'ops', team?: string): Pro
     if (failure === undefined) messages.push(JSON.parse(body));
     return failure;
   };
-  const encryptedUrl = mesh.host(1).platform.notifications.encrypt(id, url);
-  const settings = { format: 'json', host: 'hooks.test', encryptedUrl, ...(team && { team }) } as const;
-  await mesh.run(1, { kind: 'notification.put', channel, ...settings });
+  await mesh.run(1, webhookChannel(mesh.host(1).platform, url, { name: channel, ...(team && { team }) }));
   return receiver;
 }
 
@@ -197,7 +198,8 @@ it('keeps the messages for a receiver that is down for an hour, shows its failur
       await mesh.until(text, () => titlesOf(up).includes(text), 20_000);
       await mesh.advance(1_250_000);
     }
-    const status = () => mesh.host(1).platform.notifications.list()[0]?.delivery;
+    const { notifications, resources } = mesh.host(1).platform;
+    const status = () => listRecords(resources.view, notificationChannels).map(notifications.deliveryOf)[0];
     expect(status()).toMatchObject({ queued: 3, failure: { detail: expect.stringContaining('ETIMEDOUT') } });
     down.respond = async () => undefined;
     await mesh.advance(150_000);

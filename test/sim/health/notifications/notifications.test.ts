@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { webhookChannel } from '../../../framework/put-command.ts';
 import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 import { data, onData, onlyReplica, powerOff } from '../../storage/volumes/scenario.ts';
 
@@ -11,8 +12,7 @@ async function addChannel(mesh: MemoryMesh): Promise<string[]> {
   mesh.postWebhook = async (_url, body) => {
     kinds.push(...JSON.parse(body).incidents.map(({ kind }: { kind: string }) => kind));
   };
-  const encryptedUrl = mesh.host(1).platform.notifications.encrypt('ops', 'https://hooks.test/secret');
-  await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+  await mesh.run(1, webhookChannel(mesh.host(1).platform, 'https://hooks.test/secret'));
   return kinds;
 }
 

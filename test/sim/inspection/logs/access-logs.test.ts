@@ -182,8 +182,8 @@ it('requests go to the log forwards that cover the app, through a spool of their
   await withRoute(async (mesh, route) => {
     const [url, elsewhere] = ['https://collector.test/', 'https://other.test/'];
     mesh.collectors.dead.add(url);
-    await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url, scope: web });
-    await mesh.run(1, { kind: 'log-forward.put', forward: 'other', url: elsewhere, scope: { ...web, app: 'db' } });
+    await mesh.run(1, { kind: 'log-forward.put', name: 'main', url, ...web });
+    await mesh.run(1, { kind: 'log-forward.put', name: 'other', url: elsewhere, ...web, app: 'db' });
     await mesh.advance(1_000);
     await request(mesh, 2, route, '/cart', { status: 502, failure: 'refused' }, 3_000);
     const folder = mesh.host(2).folder('forward');

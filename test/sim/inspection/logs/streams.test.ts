@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { listRecords } from '../../../../agent/foundation/resources/core/items.ts';
 import type { ShoalError } from '../../../../protocol/errors.ts';
+import { logForwards } from '../../../../protocol/schemas/inspection/log-forward.ts';
 import type { LogEntry } from '../../../../protocol/schemas/inspection/logs.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
@@ -17,10 +19,15 @@ describe('forwarded logs', () => {
   it('from every host arrive exactly once, even if an agent is killed while the collector is down', async () => {
     await onMesh(three, async (mesh) => {
       mesh.collectors.dead.add(URL);
-      await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { stack: 'team' } });
+      await mesh.run(1, { kind: 'log-forward.put', name: 'main', url: URL, stack: 'team' });
       await deployed(mesh, 1, talker('talk'));
       await mesh.advance(5_000);
-      const states = await mesh.settle(mesh.host(3).platform.forwards.list());
+      const { platform } = mesh.host(3);
+      const states = await mesh.settle(
+        platform.withForwardProgress(
+          listRecords(platform.resources.view, logForwards).map((each) => ({ ...each, secrets: [] })),
+        ),
+      );
       expect(states[0]?.hosts.map(({ state }) => state)).toEqual(['behind', 'behind', 'behind']);
       for (const { codedDetail } of states[0]?.hosts ?? [])
         expect(codedDetail?.code).toBe('logs.collector-unavailable');
@@ -31,7 +38,7 @@ describe('forwarded logs', () => {
       await mesh.advance(90_000);
       const all = ['h1', 'h2', 'h3'].flatMap((host) => [`${host} one`, `${host} two`]);
       expect(texts(mesh)).toEqual(all);
-      await mesh.run(2, { kind: 'log-forward.delete', forward: 'main' });
+      await mesh.run(2, { kind: 'log-forward.delete', name: 'main' });
       await mesh.advance(2_000);
       for (const host of mesh.hosts) expect(await host.folder('forward').list()).toEqual([]);
     });
@@ -40,7 +47,7 @@ describe('forwarded logs', () => {
 
 it('the output of a container that exits immediately is forwarded exactly once', async () => {
   await onMesh(three, async (mesh) => {
-    await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { stack: 'team' } });
+    await mesh.run(1, { kind: 'log-forward.put', name: 'main', url: URL, stack: 'team' });
     await mesh.advance(2_000);
     const command = ['sh', '-c', 'echo no database; exit 1'];
     const id = await begin(mesh, 1, deployOf('migrate', 1, { command, restart: 'never' }));

@@ -8,6 +8,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { notificationLimits } from '../../../../protocol/schemas/health/notification.ts';
 import type { SharedLimitName } from '../../../../protocol/schemas/tenancy/shared-limit.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { webhookChannel } from '../../../framework/put-command.ts';
 import { deployOf, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
 import { push, testImage } from '../../images/registry/image-scenario.ts';
 
@@ -255,8 +256,7 @@ it(
     shrink(notificationLimits, { incidents: 10 });
     const bodies: string[] = [];
     mesh.postWebhook = async (_url, body) => void bodies.push(body);
-    const encryptedUrl = mesh.host(1).platform.notifications.encrypt('ops', 'https://hooks.test/secret');
-    await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+    await mesh.run(1, webhookChannel(mesh.host(1).platform, 'https://hooks.test/secret'));
     for (const stack of ['blue', ...Array<string>(30).fill('red')])
       mesh.host(1).services.events.record({ kind: 'run.failed', stack, message: verbatim(`${stack} failed`) });
     await mesh.until('the incident of blue', () => bodies.join().includes('blue failed'), 30_000);

@@ -4,6 +4,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord, RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { webhookChannel } from '../../../framework/put-command.ts';
 import { begin, deployed, deployOf, onEngines, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
 
 const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
@@ -137,8 +138,7 @@ it(
   withApp(async (mesh) => {
     const incidents: object[] = [];
     mesh.postWebhook = async (_url, body) => void incidents.push(...JSON.parse(body).incidents);
-    const encryptedUrl = mesh.host(1).platform.notifications.encrypt('ops', 'https://hooks.test');
-    await mesh.run(1, { kind: 'notification.put', channel: 'ops', format: 'json', host: 'hooks.test', encryptedUrl });
+    await mesh.run(1, webhookChannel(mesh.host(1).platform, 'https://hooks.test'));
     const { id } = await add(mesh, 'shop.test:8080');
     const serve = async (seconds: number, errors: number) => {
       for (let second = 0; second < seconds; second++) {

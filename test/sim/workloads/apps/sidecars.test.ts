@@ -32,7 +32,7 @@ const countOn = (mesh: MemoryMesh, number: number) => mesh.host(number).engine.c
 
 it('places, reads, forwards and drains a replica with its sidecars and init containers', async () => {
   await onMesh({ hosts: 2, seed: 1 }, async (mesh) => {
-    await mesh.run(1, { kind: 'log-forward.put', forward: 'main', url: URL, scope: { stack: 'team' } });
+    await mesh.run(1, { kind: 'log-forward.put', name: 'main', url: URL, stack: 'team' });
     await deployed(mesh, 1, deployOf('web', 2, usual));
     await mesh.advance(5_000);
     expect(

@@ -97,7 +97,7 @@ describe('a guest', () => {
   it("sees a collector's address without the secrets in it", async () => {
     const { app, ask, platform } = await openApi();
     const url = 'https://logs.corp:8443/push/s3cret?token=s3cret';
-    platform.forwards = { list: async () => [{ name: 'siem', url, hosts: [] }] } as unknown as typeof platform.forwards;
+    platform.world.do({ kind: 'log-forward.put', name: 'siem', url });
     const seen = await app.inject({ url: '/v1/log-forwards', headers: asGuest });
     expect(seen.json().items).toMatchObject([{ name: 'siem', url: 'https://logs.corp:8443' }]);
     expect((await ask({ url: '/v1/log-forwards/siem' })).json()).toMatchObject({ url });

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type Outgoing, webhookFormats } from '../../../../agent/health/notifications/channels/webhook-formats.ts';
-import { checkChannel, checkSmtp } from '../../../../agent/health/notifications/core/check-settings.ts';
 import type { Notification } from '../../../../agent/health/notifications/core/incidents.ts';
 import { readResponse } from '../../../../agent/health/notifications/core/read-response.ts';
-import { detectFormat } from '../../../../protocol/channel-formats.ts';
 import { formatMessage } from '../../../../protocol/messages/message.ts';
+import { notificationChannels } from '../../../../protocol/schemas/health/notification.ts';
 
 type Format = keyof typeof webhookFormats;
 
@@ -37,13 +36,12 @@ it.each([
   ['https://hooks.slack.com/services/T/B/x', 'slack'],
   ['https://discord.com/api/webhooks/1/x', 'discord'],
   ['https://discord.com/api/webhooks/1/x/slack', 'slack'],
-  ['https://api.telegram.org/bot1:x/sendMessage', 'telegram'],
   ['https://ntfy.example.com/alerts', 'ntfy'],
   ['https://oapi.dingtalk.com/robot/send?access_token=x', 'dingtalk'],
   ['https://open.larksuite.com/open-apis/bot/v2/hook/x', 'feishu'],
   ['https://hooks.slack.com.example.com/services/x', 'json'],
   ['not a URL', 'json'],
-])('takes %s for %s', (url, format) => expect(detectFormat({ url })).toBe(format));
+])('takes %s for %s', (url, format) => expect(notificationChannels.infer?.({ url }).format ?? 'json').toBe(format));
 
 describe.each([
   ['slack', 4_000, 'text'],
@@ -166,23 +164,3 @@ it.each<[Format, number, string, string | undefined, string | undefined, number?
     expect(failure?.retryAfterMs).toBe(retryAfterMs);
   },
 );
-
-it.each([
-  ['slack', {}, 'needs a URL'],
-  ['slack', { url: 'https://a.test', secret: 'x' }, 'does not use a token or secret'],
-  ['json', { url: 'ftp://a.test' }, 'must be a valid http'],
-  ['telegram', { secret: '1:x' }, 'needs a chat id'],
-  ['telegram', { secret: '1:x/../y', chatId: '1' }, 'bot token has the form'],
-  ['ntfy', { url: 'https://ntfy.sh' }, 'must end with the topic'],
-] as const)('refuses a %s channel with %o', (format, settings, reason) => {
-  expect(() => checkChannel(format, settings)).toThrow(reason);
-});
-
-it('sends an SMTP password in clear text only if asked to', () => {
-  const server = { host: 'smtp.test', from: 'a@b.test', username: 'a', password: 'b' };
-  expect(checkSmtp(server)).toEqual({ ...server, password: undefined, port: 587, security: 'starttls' });
-  expect(checkSmtp({ ...server, port: 465 }).security).toBe('tls');
-  expect(() => checkSmtp({ ...server, security: 'none' })).toThrow('clear text');
-  expect(checkSmtp({ ...server, security: 'none', isClearTextLoginAllowed: true }).port).toBe(25);
-  expect(() => checkSmtp({ ...server, host: 'smtp.test:587' })).toThrow('give the port separately');
-});

@@ -1,4 +1,6 @@
 import { namespaceOf } from '../../../../../protocol/image-reference.ts';
+import { pluralOf } from '../../../../../protocol/resources/resource.ts';
+import { resourceKinds } from '../../../../../protocol/schemas/resource-kinds.ts';
 import type { OwnedKind } from '../../../../../protocol/schemas/tenancy/team.ts';
 import { cacheNamespace } from '../../../../../protocol/upstream-cache.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
@@ -26,6 +28,7 @@ const ofRepository = (name: unknown) =>
 const each = (kinds: string, rule: Rule) => kinds.split(' ').map((kind) => [kind, rule] as const);
 
 const byStack: Rule = ([stack]) => account('stack', stack);
+const byTeamInPath: Rule = ([team, name]) => account('team', name && team);
 const byAdmins: Rule = () => undefined;
 
 const bySubject: Rule = (_, fields) => {
@@ -46,6 +49,9 @@ export const keysIn = ({ keys }: Fields): string[] =>
 
 /** The account of every record kind, by the first segment of its keys. Kinds that stay on disk must not read their fields. */
 export const accountRules: ReadonlyMap<string, Rule> = new Map([
+  ...resourceKinds.flatMap(({ name, collection }) =>
+    collection ? each(pluralOf(name), collection.max.team ? byTeamInPath : byAdmins) : [],
+  ),
   ...each('stacks apps versions files runs ticks routes vips secrets secretversions stackchunks', byStack),
   ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byStack),
   ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks databases', byStack),
@@ -59,7 +65,6 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('clusters hostrequests', ([name]) => account('cluster', name)),
   ...each('teams teaminvitations', ([team]) => account('team', team)),
   ...each('memberships upstreams', ([, team]) => account('team', team)),
-  ...each('channels', ([team, name]) => account('team', name && team)),
   ...each('owners usednames invitations invitedusers', (_, fields) => account('team', fields().team)),
   ...each('silences deliveries', (_, fields) => account('team', fields().team)),
   ...each('users', ([name]) => account('actor', name)),
@@ -69,7 +74,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('idempotency', byRequest),
   ...each('deleted history', (path, fields) => accountOf(path.slice(0, -1).join('/'), fields)),
   // Only mesh admins and hosts add these.
-  ...each('settings credentials removedusers quotas grants usage forwards', byAdmins),
+  ...each('settings credentials removedusers quotas grants usage', byAdmins),
   ...each('templatelibraries templatechunks machinepools machines machinepoolstates', byAdmins),
   ...each(
     'members evictions tokens hosts restarts moves features reachability subnets adoptions releases upgrades reboots',
