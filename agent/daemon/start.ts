@@ -199,7 +199,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
         relays: new ContainerRelays(engine, resolve(config.dataDir, 'syslog')),
       },
       signer: x509Signer,
-      acme: httpAcme,
+      acme: httpAcme(config.images.proxies),
       dnsProvider: realProviders(config.images.proxies),
       readServiceLog,
       resolveName,

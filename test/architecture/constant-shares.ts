@@ -46,6 +46,7 @@ export const undivided = {
 /** Limits that need no share, by the reason. */
 export const notShared = {
   'a cache or a list of recent items, which forgets the oldest': `
+    access/http-client:SERVERS_MAX
     terminal/revocation-checks:REMEMBERED_MAX mesh/merged-view:FLOORS_MAX mesh/draft:DERIVED_MAX
     machine-pools/machine-requests:DEMANDS_MAX events/event-recorder:HELD_MAX
     apps/tick-votes:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
@@ -101,7 +102,7 @@ export const notShared = {
     builds/git-connection:KNOWN_HOSTS_BYTES_MAX builds/git-program:HISTORY_BYTES_MAX builds/git-workspace:MEMORY_BYTES_MAX
     builds/prepare-dockerfile:IMAGES_MAX builds/progress-printer:MASKS_MAX builds/queue:defaultLimits builds/step-cgroup:PROCESSES_MAX
     builds/dockerfile-inputs:SOURCES_MAX builds/select-source:DOCKERFILE_BYTES_MAX builds/with-project-files:CONTENT_BYTES_MAX
-    builds/with-project-files:PATHS_MAX builds/with-project-files:ROUNDS_MAX builds/lfs-http:REDIRECTS_MAX
+    builds/with-project-files:PATHS_MAX builds/with-project-files:ROUNDS_MAX
     builds/load-commit:DIRECTORY_BYTES_MAX
     builds/watch-refs:POLLED_REFS_MAX builds/with-dockerfile:DOCKERFILE_KIB_MAX builds/with-dockerfile:ENTRIES_MAX
     catalog/command-service:RELAYS_MAX catalog/steward:MAX_WAITING_PER_KEY events/event-recorder:MAX_PER_APP_AND_MINUTE
@@ -110,7 +111,7 @@ export const notShared = {
     events/routes:LATE_EVENTS_MAX files/commit-image:CONFIG_BYTES_MAX files/container-tree:PARTS_MAX files/serve-sftp:PACKET_BYTES_MAX
     files/sftp-session:ENTRIES_MAX files/sftp-session:HANDLES_MAX files/sftp-session:READ_BYTES_MAX http/auth:TOKEN_MAX
     registry/auth-cache:EXPIRES_IN_S_MAX blobs/certificate:CERTIFICATE_BYTES_MAX blobs/der:VALUES_MAX registry/find-lineage:COMPARED_MAX
-    registry/find-lineage:RELATED_MAX registry/http-client:REDIRECTS_MAX blobs/blob-calls:ANNOUNCED_MAX blobs/blob-calls:HOLDERS_MAX
+    registry/find-lineage:RELATED_MAX access/http-client:REDIRECTS_MAX blobs/blob-calls:ANNOUNCED_MAX blobs/blob-calls:HOLDERS_MAX
     blobs/blob-calls:LOCATED_MAX blobs/blob-calls:SKIPPED_TRACKERS_MAX registry/image-views:BASE_TAGS_MAX registry/images:DELETED_MANIFESTS_MAX
     registry/manifest-facts:ANNOTATIONS_MAX registry/mesh-registry:CONFIG_BYTES_MAX blobs/partial-file:UNSYNCED_BYTES_MAX
     blobs/peer-connections:ADDRESSES_MAX blobs/pieces:PIECES_MAX blobs/pieces:PIECE_BYTES_MAX blobs/replication:SKIPPED_MAX

@@ -4,7 +4,7 @@
  */
 export const publicFiles: Readonly<Record<string, string>> = {
   'foundation/access': `access-control api-token credentials destination core/access core/allow-lists core/hide-config core/roles
-    core/push-actors core/root-tokens core/ssh-key-actor core/suspension core/tenants core/token-actor core/users pinned-lookup
+    core/push-actors core/root-tokens core/ssh-key-actor core/suspension core/tenants core/token-actor core/users http-client
     send-json`,
   'workloads/apps': `capacity check-stack-empty commands local-decisions submit-with-stack controller/define-per-app controller/observe-roster
     controller/operation-writer controller/ready-times core/apps core/autoscale-policy core/capabilities

@@ -1,3 +1,5 @@
+import { NotConnectedError, readBody, sendRequest } from '../client/send-request.ts';
+
 const TIMEOUT_MS = 5_000;
 const RESPONSE_BYTES_MAX = 1024 ** 2;
 
@@ -26,22 +28,13 @@ export async function readEngineInfo(socketPath: string): Promise<LocalEngine> {
   };
 }
 
-function fetchInfo(socketPath: string): Promise<string> {
-  // Importing node:http would load its WebSocket client and TLS on every run of the CLI.
-  const { get } = process.getBuiltinModule('node:http');
-  return new Promise((resolve, reject) => {
-    const request = get({ socketPath, path: '/info', timeout: TIMEOUT_MS, headers: { host: 'engine' } }, (response) => {
-      const chunks: Buffer[] = [];
-      let size = 0;
-      response.on('data', (chunk: Buffer) => {
-        size += chunk.length;
-        if (size > RESPONSE_BYTES_MAX) request.destroy(new Error('the response is too large'));
-        else chunks.push(chunk);
-      });
-      response.on('end', () => resolve(Buffer.concat(chunks).toString()));
-      response.on('error', reject);
-    });
-    request.on('timeout', () => request.destroy(new Error(`no response within ${TIMEOUT_MS} ms`)));
-    request.on('error', reject);
-  });
+async function fetchInfo(socketPath: string): Promise<string> {
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const options = { method: 'GET', headers: {}, body: undefined, signal, socketPath, connectTimeoutMs: TIMEOUT_MS };
+  try {
+    return await readBody(await sendRequest(new URL('http://engine/info'), options), RESPONSE_BYTES_MAX);
+  } catch (error) {
+    if (signal.aborted) throw new Error(`no response within ${TIMEOUT_MS} ms`);
+    throw error instanceof NotConnectedError ? error.cause : error;
+  }
 }

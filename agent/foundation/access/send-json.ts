@@ -1,64 +1,33 @@
-import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
-import { Agent, request as httpsRequest } from 'node:https';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { tryJson } from '../lib/core/try-json.ts';
-import { deadlineAfter } from '../lib/deadline-after.ts';
-import { pinnedLookup, systemError } from './pinned-lookup.ts';
+import { failureCodeOf, type HttpOptions, type HttpRequest, type HttpResponse, sendOnce } from './http-client.ts';
 
-const TIMEOUT_MS = 20_000;
 /** A page of GitHub has 100 pull requests, each with two repositories and a description of up to 256 KiB. */
-const RESPONSE_BYTES_MAX = 32 * 1_024 ** 2;
+const RESPONSE_LIMITS = { timeoutMs: 20_000, maxBytes: 32 * 1_024 ** 2 };
 
-interface JsonRequest {
-  readonly method: string;
-  readonly url: URL;
-  readonly headers: Readonly<Record<string, string>>;
+interface JsonRequest
+  extends Pick<HttpRequest, 'method' | 'url' | 'headers' | 'resolve'>,
+    Pick<HttpOptions, 'proxies'> {
   readonly body: object | undefined;
-  /** The checked addresses of the URL's host. Without any, only a proxy can reach it. */
-  readonly addresses: readonly string[];
-  readonly proxies: Readonly<Record<string, string | undefined>>;
   /** Creates the error for a request without a response, from a code such as ETIMEDOUT. */
   readonly unavailable: (reason: string) => Error;
 }
 
-export interface JsonResponse {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
+export interface JsonResponse extends Pick<HttpResponse, 'status' | 'headers'> {
   /** Undefined if it is not JSON. */
   readonly body: unknown;
 }
 
 /** Sends one request, and follows no redirect. As with git, only HTTPS uses the proxy. */
 export async function sendJson(request: JsonRequest, signal: AbortSignal): Promise<JsonResponse> {
-  const { method, url, body, proxies } = request;
-  const headers = { 'user-agent': 'shoal', ...(body && { 'content-type': 'application/json' }), ...request.headers };
-  const deadline = AbortSignal.any([signal, deadlineAfter(TIMEOUT_MS)]);
-  const options = { method, headers, lookup: pinnedLookup(url.hostname, request.addresses), signal: deadline };
+  const body = request.body && JSON.stringify(request.body);
+  const headers = { 'content-type': body && 'application/json', ...request.headers };
+  const proxies = { ...request.proxies, HTTP_PROXY: undefined };
   try {
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      // A request reports no abort while it waits for a proxy's tunnel.
-      deadline.addEventListener('abort', reject, { once: true });
-      const sent =
-        url.protocol === 'https:'
-          ? httpsRequest(
-              url,
-              { ...options, agent: new Agent({ proxyEnv: { ...proxies }, timeout: TIMEOUT_MS }) },
-              resolve,
-            )
-          : httpRequest(url, { ...options, agent: false }, resolve);
-      sent.on('error', reject).end(body && JSON.stringify(body));
-    });
-    const chunks: Buffer[] = [];
-    let sizeBytes = 0;
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      sizeBytes += chunk.length;
-      if (sizeBytes > RESPONSE_BYTES_MAX) throw systemError('RESPONSE_TOO_LARGE');
-      chunks.push(chunk);
-    }
-    const { statusCode: status = 0 } = response;
-    return { status, headers: response.headers, body: tryJson(Buffer.concat(chunks).toString()) };
+    const { bytes, ...head } = await sendOnce({ ...request, ...RESPONSE_LIMITS, headers, body, proxies }, signal);
+    return { ...head, body: tryJson(bytes.toString()) };
   } catch (error) {
     signal.throwIfAborted();
-    const reason = deadline.aborted ? 'ETIMEDOUT' : ((error as NodeJS.ErrnoException).code ?? 'REQUEST_FAILED');
-    throw request.unavailable(reason);
+    throw error instanceof ShoalError ? error : request.unavailable(failureCodeOf(error));
   }
 }

@@ -3,6 +3,7 @@ import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { OidcRecord, OidcRequest } from '../../../protocol/schemas/foundation/user.ts';
+import { anyAddress, failureCodeOf, sendOnce } from '../access/http-client.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { Clock } from '../lib/clock.ts';
@@ -142,15 +143,13 @@ export class Oidc {
 
 const flowPurpose = ({ issuer }: OidcRecord): string => `oidc-flow ${issuer}`;
 
-const limitedFetch: CustomFetch = async (url, options) => {
-  const response = await fetch(url, options as RequestInit);
-  let sizeBytes = 0;
-  const limit = new TransformStream<Uint8Array, Uint8Array>({
-    transform(chunk, controller) {
-      sizeBytes += chunk.length;
-      if (sizeBytes > RESPONSE_BYTES_MAX) throw new Error('the response is too large');
-      controller.enqueue(chunk);
-    },
+const limitedFetch: CustomFetch = async (url, { method, headers, body, signal = new AbortController().signal }) => {
+  const limits = { timeoutMs: TIMEOUT_S * 1_000, maxBytes: RESPONSE_BYTES_MAX };
+  const request = { ...limits, method, url: new URL(url), resolve: anyAddress, headers, body: body?.toString() };
+  const response = await sendOnce(request, signal).catch((error: unknown) => {
+    // The library hides the message of any other type of error.
+    throw new TypeError(failureCodeOf(error));
   });
-  return new Response(response.body?.pipeThrough(limit), response);
+  const head = { status: response.status, headers: response.headers as Record<string, string> };
+  return new Response(response.bytes.length > 0 ? response.bytes : null, head);
 };

@@ -1,9 +1,8 @@
-import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import type { AllowList } from '../../../protocol/egress.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { resolveDestination, serverOf, type UserDestination } from '../../foundation/access/destination.ts';
+import { failureCodeOf, HttpClient, type HttpResponse } from '../../foundation/access/http-client.ts';
 
 const TIMEOUT_MS = 10_000;
 const RESPONSE_BYTES_MAX = 8_192;
@@ -34,36 +33,27 @@ export const httpWebhooks =
   (resolveForTeam: Resolve, resolve: Resolve = resolveDestination): PostWebhook =>
   async ({ url, body, headers, team }) => {
     const target = new URL(url);
-    const unreachable = (code: string) => ({ reason: msg('channels.unreachable', { host: target.host, code }) });
+    const request = {
+      url: target,
+      body,
+      headers: { 'user-agent': 'Shoal', 'content-type': 'application/json', ...headers },
+      resolve: () => (team ? resolveForTeam : resolve)({ ...serverOf(target), ...team }),
+    };
+    using http = new HttpClient();
     try {
-      const [hostname] = await (team ? resolveForTeam : resolve)({ ...serverOf(target), ...team });
-      if (hostname === undefined) return unreachable('ENOTFOUND');
-      const request = target.protocol === 'https:' ? httpsRequest : httpRequest;
-      const options = {
-        method: body === undefined ? 'GET' : 'POST',
-        hostname,
-        // Node.js verifies the certificate against the Host header.
-        headers: { host: target.host, 'user-agent': 'Shoal', 'content-type': 'application/json', ...headers },
-        agent: false,
-        signal: AbortSignal.timeout(TIMEOUT_MS),
-      };
-      const response = await new Promise<IncomingMessage>((done, fail) =>
-        request(target, options, done).on('error', fail).end(body),
-      );
-      const retryAfter = response.headers['retry-after'];
-      return { status: response.statusCode ?? 0, body: await readStart(response), retryAfter };
+      const response = await http.send(request, AbortSignal.timeout(TIMEOUT_MS));
+      return { status: response.status, body: await readStart(response), retryAfter: response.headers['retry-after'] };
     } catch (error) {
       if (error instanceof ShoalError)
         return { reason: msg('channels.address-refused', { reason: messageOfError(error) }) };
-      const { code = 'REQUEST_FAILED' } = error as NodeJS.ErrnoException;
-      return unreachable(code === 'ABORT_ERR' ? 'ETIMEDOUT' : code);
+      return { reason: msg('channels.unreachable', { host: target.host, code: failureCodeOf(error) }) };
     }
   };
 
-async function readStart(response: IncomingMessage): Promise<string> {
+async function readStart({ body }: HttpResponse): Promise<string> {
   let start = Buffer.alloc(0);
   try {
-    for await (const chunk of response) {
+    for await (const chunk of body) {
       start = Buffer.concat([start, chunk]);
       if (start.length >= RESPONSE_BYTES_MAX) break;
     }

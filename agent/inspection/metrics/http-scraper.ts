@@ -1,31 +1,16 @@
-import { get, type IncomingMessage } from 'node:http';
-import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
+import { anyAddress, sendOnce } from '../../foundation/access/http-client.ts';
 import type { Scraper } from './scraper.ts';
 
-const RESPONSE_BYTES_MAX = 8 * 1024 ** 2;
-/** The default `scrape_timeout` of Prometheus. */
-const TIMEOUT_MS = 10_000;
+/** The time limit is the default `scrape_timeout` of Prometheus. */
+const RESPONSE_LIMITS = { timeoutMs: 10_000, maxBytes: 8 * 1024 ** 2 };
 
 export const httpScraper: Scraper = {
-  async get({ address: host, port, path }, cancelled) {
-    const signal = AbortSignal.any([cancelled, deadlineAfter(TIMEOUT_MS)]);
+  async get({ address, port, path }, signal) {
+    // With the slash, no path can name another server.
+    const url = new URL(`http://${address}:${port}/${path.replace(/^\//, '')}`);
     const headers = { accept: 'text/plain;version=0.0.4' };
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const request = get({ host, port, path, headers, signal, agent: false }, resolve).on('error', reject);
-      request.on('close', () => reject(new Error('the connection was closed')));
-    });
-    try {
-      if (response.statusCode !== 200) throw new Error(`status ${response.statusCode}`);
-      const chunks: Buffer[] = [];
-      let sizeBytes = 0;
-      for await (const chunk of response) {
-        sizeBytes += chunk.length;
-        if (sizeBytes > RESPONSE_BYTES_MAX) throw new Error('the response is larger than 8 MiB');
-        chunks.push(chunk);
-      }
-      return Buffer.concat(chunks);
-    } finally {
-      response.destroy();
-    }
+    const { status, bytes } = await sendOnce({ ...RESPONSE_LIMITS, url, resolve: anyAddress, headers }, signal);
+    if (status !== 200) throw new Error(`status ${status}`);
+    return bytes;
   },
 };

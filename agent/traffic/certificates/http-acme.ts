@@ -1,8 +1,8 @@
-import { Agent } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from 'acme-client';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { anyAddress, type HttpOptions, sendOnce } from '../../foundation/access/http-client.ts';
 import { backoffMs } from '../../foundation/lib/core/backoff.ts';
 import type { Acme, AcmeOrder, AcmeOutcome } from './acme.ts';
 import { generateKey, parseCertificate } from './pem.ts';
@@ -28,12 +28,12 @@ class ChallengeError extends ShoalError {
  * Orders certificates with acme-client, which is loaded on first use. Its HTTP settings are global, so a process must run one order
  * at a time. The library's own retries and polling are not used, because they cannot be cancelled.
  */
-export const httpAcme: Acme = {
+export const httpAcme = (proxies: HttpOptions['proxies']): Acme => ({
   async order(order, cancelled): Promise<AcmeOutcome> {
     const timeoutMs = order.publishTxt ? DNS_ORDER_TIMEOUT_MS : ORDER_TIMEOUT_MS;
     const signal = AbortSignal.any([cancelled, AbortSignal.timeout(timeoutMs)]);
     const { default: library } = await import('acme-client');
-    using http = configureHttp(library, order, signal);
+    const http = configureHttp(library, order, proxies, signal);
     try {
       const { keyPem } = generateKey();
       const certPem = await obtain(library, order, keyPem, signal);
@@ -52,7 +52,7 @@ export const httpAcme: Acme = {
       return { ok: false, reason: msg('certificates.acme-refused', { reason }), ...http.retryAfter() };
     }
   },
-};
+});
 
 async function obtain(library: Library, request: AcmeOrder, keyPem: string, signal: AbortSignal): Promise<string> {
   const { name, directory, email, accountKeyPem, publishTxt } = request;
@@ -104,31 +104,35 @@ async function waitWhile(
 const detailOf = (problem: object | undefined): string =>
   problem !== undefined && 'detail' in problem ? String(problem.detail) : JSON.stringify(problem ?? {});
 
-/** Applies the limits and trusted CAs of one order to the library's requests. Dispose the result to close its connections. */
-function configureHttp({ axios }: Library, { directory, caPem }: AcmeOrder, signal: AbortSignal) {
-  const httpsAgent = new Agent(caPem === undefined ? {} : { ca: caPem });
-  const limits = { timeout: REQUEST_TIMEOUT_MS, maxContentLength: RESPONSE_BYTES_MAX, maxRedirects: 0 };
+/** Sends the library's requests with Shoal's client, under the limits and trusted CAs of one order. */
+function configureHttp({ axios }: Library, order: AcmeOrder, proxies: HttpOptions['proxies'], signal: AbortSignal) {
+  const { directory, caPem: ca } = order;
+  const options = { ca, proxies, resolve: anyAddress, timeoutMs: REQUEST_TIMEOUT_MS, maxBytes: RESPONSE_BYTES_MAX };
   let retryAfter = '';
-  Object.assign(axios.defaults, { ...limits, httpsAgent, signal });
   // The library's interceptors retry without a time limit, and hide the cause of network errors.
   axios.interceptors.request.clear();
   axios.interceptors.response.clear();
-  axios.interceptors.response.use(
-    (response) => {
-      if (response.status >= 400) retryAfter = String(response.headers['retry-after'] ?? '');
-      return response;
-    },
-    (error: unknown) => {
+  axios.defaults.adapter = async (config) => {
+    try {
+      const request = {
+        url: new URL(config.url ?? ''),
+        method: config.method?.toUpperCase(),
+        headers: config.headers.toJSON(true) as Record<string, string>,
+        body: config.data,
+      };
+      const { status, headers, bytes } = await sendOnce({ ...options, ...request }, signal);
+      if (status >= 400) retryAfter = headers['retry-after'] ?? '';
+      return { config, status, statusText: '', headers, data: bytes.toString() };
+    } catch (error) {
       const reason = messageOfError(error);
       throw new ShoalError('host-unreachable', msg('certificates.acme-unreachable', { directory, reason }));
-    },
-  );
+    }
+  };
   return {
     /** Returns the `Retry-After` of the last error response, which is a number of seconds or a date. */
     retryAfter(): { retryAfterMs?: number } {
       const retryAfterMs = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1_000 : Date.parse(retryAfter) - Date.now();
       return retryAfterMs > 0 ? { retryAfterMs } : {};
     },
-    [Symbol.dispose]: () => httpsAgent.destroy(),
   };
 }

@@ -134,10 +134,9 @@ export class HttpForges implements Forges {
     const headers = { ...dialects[type].headers, ...(token && { authorization: `Bearer ${token}` }) };
     const unavailable = (reason: string) =>
       new ForgeError('git-unavailable', msg('forges.unavailable', { host: url.host, reason }));
-    const response = await this.#limiter.run(async () => {
-      const addresses = await (team === undefined ? resolve : resolveForTeam)({ ...serverOf(url), allowList });
-      return sendJson({ method, url, headers, body, addresses, proxies, unavailable }, signal);
-    }, team);
+    const check = () => (team === undefined ? resolve : resolveForTeam)({ ...serverOf(url), allowList });
+    const request = { method, url, headers, body, resolve: check, proxies, unavailable };
+    const response = await this.#limiter.run(() => sendJson(request, signal), team);
     const [{ host }, { status }, pauseMs] = [url, response, pauseOf(response)];
     if (pauseMs !== undefined) throw new ForgeError('rate-limited', msg('forges.rate-limited', { host }), pauseMs);
     // GitLab responds with 409 while it stores another status of the same commit.

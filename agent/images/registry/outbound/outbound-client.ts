@@ -1,14 +1,19 @@
 import { createHash } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
 import { type Digest, digestParts } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import {
+  failureCodeOf,
+  type HttpResponse,
+  linkedUrl,
+  type RequestBody,
+} from '../../../foundation/access/http-client.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { SizedBlob } from '../core/sizes.ts';
-import { AuthCache } from '../upstream/auth-cache.ts';
+import { type Connections, createConnections } from '../upstream/connections.ts';
 import { cancelled, connectionFailure, invalidResponse, statusFailure, timedOut } from '../upstream/failures.ts';
-import { HttpClient, type HttpRequest, locationOf, type RequestBody, readBody } from '../upstream/http-client.ts';
+import { readSmallBody } from '../upstream/registry-http.ts';
 import type { UpstreamManifest } from '../upstream/upstream.ts';
 import { MANIFEST_TYPES, type UpstreamClientOptions } from '../upstream/upstream-client.ts';
 import type { Outbound, PushTarget, SignedRequest, SignedResponse, StoredRange } from './outbound.ts';
@@ -24,13 +29,8 @@ interface OutboundClientOptions extends UpstreamClientOptions {
   readonly store: Pick<BlobStore, 'read' | 'verify'>;
 }
 
-interface Connections {
-  readonly http: HttpClient;
-  readonly auth: AuthCache;
-}
-
 interface PushRequest {
-  readonly method: HttpRequest['method'];
+  readonly method: string;
   /** A path in the repository, or the URL of an upload. */
   readonly to: string | URL;
   readonly headers?: Readonly<Record<string, string>>;
@@ -42,23 +42,16 @@ interface PushRequest {
 export class OutboundClient implements Outbound {
   readonly #clock: Clock;
   readonly #store: OutboundClientOptions['store'];
-  readonly #trusted: Connections;
-  readonly #untrusted: Connections;
+  readonly #connections: Connections;
 
   constructor({ clock, store, ...connectOptions }: OutboundClientOptions) {
     this.#clock = clock;
     this.#store = store;
-    const connect = (): Connections => {
-      const http = new HttpClient(clock, connectOptions);
-      return { http, auth: new AuthCache(http, clock) };
-    };
-    this.#trusted = connect();
-    this.#untrusted = connect();
+    this.#connections = createConnections(clock, connectOptions);
   }
 
   close(): void {
-    this.#trusted.http.close();
-    this.#untrusted.http.close();
+    for (const { http } of Object.values(this.#connections)) http.close();
   }
 
   async send({ expected, ...request }: SignedRequest, signal: AbortSignal): Promise<SignedResponse> {
@@ -72,19 +65,20 @@ export class OutboundClient implements Outbound {
       authorization: request.headers.authorization,
       timeoutMs: request.timeoutMs + transferMs(body?.sizeBytes ?? 0),
       // A signature is valid for one URL only.
-      isRedirectReturned: true,
+      canRedirect: false,
+      idleMs: expected && RESPONSE_MS,
     };
-    const response = await this.#trusted.http.send(spec, signal);
+    const response = await this.#connections.trusted.http.send(spec, signal);
     const { etag, 'content-length': length } = response.headers;
     const head = {
-      status: response.statusCode ?? 0,
+      status: response.status,
       etag,
       sizeBytes: length === undefined ? undefined : Number(length),
     };
     if (expected !== undefined && head.status === 200)
       return { ...head, text: '', isExpected: await this.#matches(response, expected, request.resource, signal) };
     const readLimits = { maxBytes: RESPONSE_BYTES_MAX, timeoutMs: request.timeoutMs, resource: request.resource };
-    return { ...head, text: String(await readBody(response, readLimits, this.#clock, signal)), isExpected: false };
+    return { ...head, text: String(await readSmallBody(response, readLimits, this.#clock, signal)), isExpected: false };
   }
 
   async hashParts({ digest, sizeBytes }: SizedBlob, partBytes: number, signal: AbortSignal): Promise<string[]> {
@@ -118,7 +112,7 @@ export class OutboundClient implements Outbound {
   async hasBlob(target: PushTarget, digest: Digest, signal: AbortSignal): Promise<boolean> {
     // A redirect leads to the registry's own storage.
     const statuses = [200, 302, 307, 404];
-    return (await this.#push(target, { method: 'HEAD', to: `blobs/${digest}`, statuses }, signal)).statusCode !== 404;
+    return (await this.#push(target, { method: 'HEAD', to: `blobs/${digest}`, statuses }, signal)).status !== 404;
   }
 
   async pushBlob(target: PushTarget, { digest, sizeBytes }: SizedBlob, signal: AbortSignal): Promise<void> {
@@ -128,7 +122,7 @@ export class OutboundClient implements Outbound {
     const headers = { 'content-type': 'application/octet-stream' };
     const body = { digest, start: 0, end: sizeBytes };
     const response = await this.#push(target, { method: 'PUT', to, headers, body, statuses: [201, 204, 400] }, signal);
-    if (response.statusCode !== 400) return;
+    if (response.status !== 400) return;
     // The registry found another digest, so this host's copy may be damaged.
     await this.#store.verify(digest, signal);
     throw statusFailure(400, resourceOf(target));
@@ -138,7 +132,7 @@ export class OutboundClient implements Outbound {
     const headers = { accept: MANIFEST_TYPES };
     const request: PushRequest = { method: 'HEAD', to: `manifests/${reference}`, headers, statuses: [200, 404] };
     const response = await this.#push(target, request, signal);
-    return response.statusCode === 200 && response.headers['docker-content-digest'] === digest;
+    return response.status === 200 && response.headers['docker-content-digest'] === digest;
   }
 
   async pushManifest(target: PushTarget, reference: string, manifest: UpstreamManifest, signal: AbortSignal) {
@@ -156,30 +150,35 @@ export class OutboundClient implements Outbound {
 
   async #beginUpload(target: PushTarget, signal: AbortSignal): Promise<URL> {
     const request: PushRequest = { method: 'POST', to: 'blobs/uploads/', body: new Uint8Array(), statuses: [202] };
-    return locationOf(await this.#push(target, request, signal), urlOf(target, request.to), resourceOf(target));
+    const { headers, url } = await this.#push(target, request, signal);
+    try {
+      return Object.assign(linkedUrl(headers.location, url), { username: '', password: '' });
+    } catch (error) {
+      throw connectionFailure(error, resourceOf(target));
+    }
   }
 
   /** Sends a request and reads its response. If the registry requires it, authenticates and retries once. */
-  async #push(target: PushTarget, request: PushRequest, signal: AbortSignal): Promise<IncomingMessage> {
+  async #push(target: PushTarget, request: PushRequest, signal: AbortSignal): Promise<HttpResponse> {
     const { access } = target;
-    const { http, auth } = access.isUntrusted ? this.#untrusted : this.#trusted;
+    const { http, auth } = this.#connections[access.isUntrusted ? 'untrusted' : 'trusted'];
     const [url, resource] = [urlOf(target, request.to), resourceOf(target)];
     const scope = `repository:${target.repository}:pull,push`;
     const body = this.#bodyOf(request.body, signal);
     const timeoutMs = RESPONSE_MS + transferMs(body?.sizeBytes ?? 0);
     const spec = { method: request.method, headers: request.headers ?? {}, url, access, body, resource, timeoutMs };
     const send = (authorization: string | undefined) =>
-      http.send({ ...spec, authorization, isRedirectReturned: true }, signal).catch(explainPrivateAddress);
+      http.send({ ...spec, authorization, canRedirect: false }, signal).catch(explainPrivateAddress);
     // An upload may be on another server, which must not get the login.
     const isRegistry = url.origin === new URL(access.url).origin;
     let response = await send(isRegistry ? auth.cached(access, scope) : undefined);
-    if (response.statusCode === 401 && isRegistry) {
-      response.destroy();
+    if (response.status === 401 && isRegistry) {
+      response.body.destroy();
       response = await send(await auth.obtain(access, scope, response.headers['www-authenticate'], resource, signal));
     }
     const readLimits = { maxBytes: RESPONSE_BYTES_MAX, timeoutMs: RESPONSE_MS, resource };
-    const text = String(await readBody(response, readLimits, this.#clock, signal));
-    const status = response.statusCode ?? 0;
+    const text = String(await readSmallBody(response, readLimits, this.#clock, signal));
+    const { status } = response;
     if (request.statuses.includes(status)) return response;
     const [failure, code] = [statusFailure(status, resource), ERROR_CODE.exec(text)?.[1]];
     const message =
@@ -194,11 +193,10 @@ export class OutboundClient implements Outbound {
     return { sizeBytes: body.end - body.start, open: () => this.#store.read(body.digest, body, signal) };
   }
 
-  async #matches(body: IncomingMessage, blob: SizedBlob, resource: string, signal: AbortSignal): Promise<boolean> {
+  async #matches({ body }: HttpResponse, blob: SizedBlob, resource: string, signal: AbortSignal): Promise<boolean> {
     const { algorithm, hex } = digestParts(blob.digest);
     const hash = createHash(algorithm);
     let leftBytes = blob.sizeBytes;
-    body.setTimeout(RESPONSE_MS, () => body.destroy(timedOut(resource, RESPONSE_MS)));
     try {
       for await (const chunk of body as AsyncIterable<Buffer>) {
         leftBytes -= chunk.length;
@@ -206,7 +204,8 @@ export class OutboundClient implements Outbound {
         hash.update(chunk);
       }
     } catch (error) {
-      throw signal.aborted ? cancelled(resource) : connectionFailure(error, resource);
+      if (signal.aborted) throw cancelled(resource);
+      throw failureCodeOf(error) === 'ETIMEDOUT' ? timedOut(resource, RESPONSE_MS) : connectionFailure(error, resource);
     }
     return hash.digest('hex') === hex;
   }

@@ -6,7 +6,7 @@ import { tryJson } from '../../../foundation/lib/core/try-json.ts';
 import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import { type Challenge, parseChallenge } from './challenge.ts';
 import { invalidResponse, statusFailure, tokenFailure } from './failures.ts';
-import { type HttpClient, readBody } from './http-client.ts';
+import { type RegistryHttp, readSmallBody } from './registry-http.ts';
 
 const CACHE_MAX = 1_000;
 const TOKEN_BODY_BYTES = 64 * 1_024;
@@ -26,12 +26,12 @@ interface CachedHeader {
 
 /** Obtains and caches the `Authorization` headers for upstream registries. */
 export class AuthCache {
-  readonly #http: HttpClient;
+  readonly #http: RegistryHttp;
   readonly #clock: Clock;
   /** Keyed by registry, credentials and scope. The oldest entry is evicted first. */
   readonly #cached = new Map<string, CachedHeader>();
 
-  constructor(http: HttpClient, clock: Clock) {
+  constructor(http: RegistryHttp, clock: Clock) {
     this.#http = http;
     this.#clock = clock;
   }
@@ -89,13 +89,13 @@ export class AuthCache {
     const spec = { method: 'GET', url, access, headers: {}, authorization, resource, timeoutMs: TOKEN_MS } as const;
     const askedAtMs = this.#clock.monotonicMs();
     const response = await this.#http.send(spec, signal);
-    const status = response.statusCode ?? 0;
+    const { status } = response;
     if (status < 200 || status > 299) {
-      response.destroy();
+      response.body.destroy();
       throw tokenFailure(status, resource);
     }
     const readLimits = { maxBytes: TOKEN_BODY_BYTES, timeoutMs: TOKEN_MS, resource };
-    const token = tokenIn(await readBody(response, readLimits, this.#clock, signal));
+    const token = tokenIn(await readSmallBody(response, readLimits, this.#clock, signal));
     if (token === undefined) throw invalidResponse(msg('registry.upstream-invalid-token', { resource }));
     return { header: `Bearer ${token.text}`, untilMs: askedAtMs + token.expiresInS * 1_000 - MARGIN_MS };
   }

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import { failureCodeOf } from '../../../foundation/access/http-client.ts';
 
 /** Maps a registry's HTTP status to an error. @param resource the registry host and the requested name */
 export function statusFailure(status: number, resource: string): ShoalError {
@@ -27,7 +28,10 @@ export const timedOut = (resource: string, timeoutMs: number): ShoalError =>
 /** Wraps a failed or interrupted connection. Only the cause's code is shown, because its text is untrusted. */
 export function connectionFailure(error: unknown, resource: string): ShoalError {
   if (error instanceof ShoalError) return error;
-  const reason = error instanceof Error && 'code' in error ? String(error.code) : msg('registry.no-connection');
+  const code = failureCodeOf(error);
+  if (code === 'INVALID_LINK') return invalidResponse(msg('registry.upstream-invalid-redirect', { resource }));
+  if (code === 'TOO_MANY_REDIRECTS') return invalidResponse(msg('registry.upstream-too-many-redirects', { resource }));
+  const reason = code === 'REQUEST_FAILED' ? msg('registry.no-connection') : code;
   if (error instanceof Error && /wrong version number/.test(error.message)) {
     const detail = msg('registry.upstream-no-tls', { resource });
     return new ShoalError('upstream-unavailable', detail, { cause: error });

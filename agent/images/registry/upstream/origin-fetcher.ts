@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
@@ -118,13 +118,13 @@ export class OriginFetcher {
       }
       throw invalidResponse(msg('registry.upstream-blob-truncated', { resource: resourceOf(request) }));
     } finally {
-      if (opened.body.complete) opened.body.resume();
-      else opened.body.destroy();
+      // This keeps the connection if the whole response has arrived.
+      opened.body.destroy();
     }
   }
 
   /** Yields the body's chunks within the bandwidth limit, and fails if the body stalls. */
-  async *#chunks(body: IncomingMessage, request: FetchOrigin, signal: AbortSignal): AsyncGenerator<Buffer> {
+  async *#chunks(body: Readable, request: FetchOrigin, signal: AbortSignal): AsyncGenerator<Buffer> {
     const { clock, origin } = this.#options;
     const resource = resourceOf(request);
     let stall: ShoalError | undefined;

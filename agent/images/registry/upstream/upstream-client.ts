@@ -1,17 +1,18 @@
 import { createHash } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
 import { type Digest, digestParts, isDigest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { isRepository, isTag } from '../../../../protocol/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import type { HttpOptions, HttpResponse } from '../../../foundation/access/http-client.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { hashLike } from '../../blobs/blob-store/digests.ts';
 import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { SizedBlob } from '../core/sizes.ts';
-import { AuthCache } from './auth-cache.ts';
+import { type Connections, createConnections } from './connections.ts';
 import { connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
-import { HttpClient, readBody } from './http-client.ts';
+import { type RegistryHttp, readSmallBody } from './registry-http.ts';
 import type { ListPath, Upstream, UpstreamList, UpstreamManifest } from './upstream.ts';
 
 /** On a cache miss, a caching proxy responds only after its own download. */
@@ -30,7 +31,7 @@ export const MANIFEST_TYPES = [
 export interface BlobBody {
   /** The blob offset of the body's first byte. */
   readonly startsAt: number;
-  readonly body: IncomingMessage;
+  readonly body: Readable;
 }
 
 /** The byte range `[start, end)` of a blob. */
@@ -49,50 +50,33 @@ interface RegistryRequest {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-interface Connections {
-  readonly http: HttpClient;
-  readonly auth: AuthCache;
-}
-
-export interface UpstreamClientOptions {
+export interface UpstreamClientOptions extends HttpOptions {
   readonly clock: Clock;
-  /** Certificate authorities (PEM) that replace the system's. */
-  readonly ca?: string;
-  /** Proxy settings: HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
-  readonly proxies?: Readonly<Record<string, string>>;
 }
 
 /** Implements `Upstream` over HTTP, following the OCI distribution spec and the Docker registry token spec. */
 export class UpstreamClient implements Upstream {
   readonly #clock: Clock;
-  readonly #trusted: Connections;
-  /** Separate, so that an untrusted registry can neither reuse nor exhaust the connections of the others. */
-  readonly #untrusted: Connections;
+  readonly #connections: Connections;
 
   constructor({ clock, ...connectOptions }: UpstreamClientOptions) {
     this.#clock = clock;
-    const connect = (): Connections => {
-      const http = new HttpClient(clock, connectOptions);
-      return { http, auth: new AuthCache(http, clock) };
-    };
-    this.#trusted = connect();
-    this.#untrusted = connect();
+    this.#connections = createConnections(clock, connectOptions);
   }
 
   close(): void {
-    this.#trusted.http.close();
-    this.#untrusted.http.close();
+    for (const { http } of Object.values(this.#connections)) http.close();
   }
 
   async resolve(access: UpstreamAccess, repository: string, reference: string, signal: AbortSignal): Promise<Digest> {
     const headers = { accept: MANIFEST_TYPES };
     const wanted: RegistryRequest = { method: 'HEAD', kind: 'manifests', reference, headers };
     const response = await this.#request(access, repository, wanted, signal);
-    response.resume();
+    response.body.resume();
     const digest = digestIn(response);
-    if (response.statusCode === 200 && digest !== undefined && !isOther(digest, reference)) return digest;
+    if (response.status === 200 && digest !== undefined && !isOther(digest, reference)) return digest;
     // Like Docker, trust only GET for errors: some registries return 403, 404 or 500 for every HEAD. A rate limit is the exception.
-    if (response.statusCode === 429) throw statusFailure(429, resourceOf(access, repository, reference));
+    if (response.status === 429) throw statusFailure(429, resourceOf(access, repository, reference));
     return (await this.manifest(access, repository, reference, signal)).digest;
   }
 
@@ -111,7 +95,7 @@ export class UpstreamClient implements Upstream {
     };
     const response = await this.#ok(access, repository, wanted, [200], signal);
     const readLimits = { maxBytes: limits.manifestBytes, timeoutMs: MANIFEST_MS, resource };
-    const bytes = await readBody(response, readLimits, this.#clock, signal);
+    const bytes = await readSmallBody(response, readLimits, this.#clock, signal);
     const mediaType = (response.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase() ?? '';
     if (!MEDIA_TYPE.test(mediaType)) throw invalidResponse(msg('registry.upstream-no-media-type', { resource }));
     const declared = [reference, response.headers['docker-content-digest']].filter(isDigestText);
@@ -163,7 +147,7 @@ export class UpstreamClient implements Upstream {
       timeoutMs: MANIFEST_MS,
       resource: resourceOf(access, repository, reference),
     };
-    return { bytes: await readBody(response, readLimits, this.#clock, signal), next: nextIn(response) };
+    return { bytes: await readSmallBody(response, readLimits, this.#clock, signal), next: nextIn(response) };
   }
 
   /**
@@ -180,9 +164,10 @@ export class UpstreamClient implements Upstream {
     const isWhole = start === 0 && end === sizeBytes;
     const headers: Record<string, string> = isWhole ? {} : { range: `bytes=${start}-${end - 1}` };
     const wanted: RegistryRequest = { method: 'GET', kind: 'blobs', reference: digest, headers };
-    const body = await this.#ok(access, repository, wanted, [200, 206], signal);
-    const startsAt = body.statusCode === 206 ? start : 0;
-    if (matchesRange(body, { digest, sizeBytes, start, end })) return { startsAt, body };
+    const response = await this.#ok(access, repository, wanted, [200, 206], signal);
+    const { body } = response;
+    const startsAt = response.status === 206 ? start : 0;
+    if (matchesRange(response, { digest, sizeBytes, start, end })) return { startsAt, body };
     body.destroy();
     throw invalidResponse(msg('registry.upstream-blob-size', { resource: resourceOf(access, repository, digest) }));
   }
@@ -193,11 +178,11 @@ export class UpstreamClient implements Upstream {
     wanted: RegistryRequest,
     statuses: readonly number[],
     signal: AbortSignal,
-  ): Promise<IncomingMessage> {
+  ): Promise<HttpResponse> {
     const response = await this.#request(access, repository, wanted, signal);
-    const status = response.statusCode ?? 0;
+    const { status } = response;
     if (statuses.includes(status)) return response;
-    response.destroy();
+    response.body.destroy();
     throw statusFailure(status, resourceOf(access, repository, wanted.reference));
   }
 
@@ -207,11 +192,11 @@ export class UpstreamClient implements Upstream {
     repository: string,
     { method, kind, reference, query = '', headers }: RegistryRequest,
     signal: AbortSignal,
-  ): Promise<IncomingMessage> {
+  ): Promise<HttpResponse> {
     const resource = resourceOf(access, repository, reference);
     if (access.blobUrl !== undefined) {
       const request = { method, url: new URL(access.blobUrl), access, headers, resource, timeoutMs: HEADERS_MS };
-      return this.#trusted.http.send({ ...request, authorization: undefined }, signal);
+      return this.#connections.trusted.http.send({ ...request, authorization: undefined }, signal);
     }
     if (!isRepository(repository) || (!isTag(reference) && !isDigest(reference)))
       throw new ShoalError('invalid-request', msg('registry.upstream-invalid-name', { resource }));
@@ -221,16 +206,16 @@ export class UpstreamClient implements Upstream {
       throw new ShoalError('invalid-request', msg('registry.upstream-invalid-url', { resource }));
     url.search = query;
     const scope = `repository:${repository}:pull`;
-    const { http, auth } = access.isUntrusted ? this.#untrusted : this.#trusted;
+    const { http, auth } = this.#connections[access.isUntrusted ? 'untrusted' : 'trusted'];
     const send = (authorization: string | undefined) =>
       http.send({ method, url, access, headers, authorization, resource, timeoutMs: HEADERS_MS }, signal);
     const cached = auth.cached(access, scope);
     const response = await send(cached);
-    const status = response.statusCode;
+    const { status } = response;
     // Some registries hide private repositories from anonymous clients instead of challenging them.
     const canBeHidden = (status === 403 || status === 404) && cached === undefined && access.login !== undefined;
     if (status !== 401 && !canBeHidden) return response;
-    response.destroy();
+    response.body.destroy();
     const own = status === 401 ? response.headers['www-authenticate'] : undefined;
     const challenge = own ?? (await this.#challengeAt(http, access, new URL(root), resource, signal));
     if (challenge === undefined) return response;
@@ -239,50 +224,41 @@ export class UpstreamClient implements Upstream {
 
   /** Returns the challenge of `/v2/`. Docker reads it only there, so some registries send it nowhere else. */
   async #challengeAt(
-    http: HttpClient,
+    http: RegistryHttp,
     access: UpstreamAccess,
     url: URL,
     resource: string,
     signal: AbortSignal,
   ): Promise<string | undefined> {
-    const request = {
-      method: 'GET',
-      url,
-      access,
-      headers: {},
-      authorization: undefined,
-      resource,
-      timeoutMs: HEADERS_MS,
-    } as const;
+    const request = { url, access, authorization: undefined, resource, timeoutMs: HEADERS_MS };
     const response = await http.send(request, signal);
-    response.destroy();
-    return response.statusCode === 401 ? response.headers['www-authenticate'] : undefined;
+    response.body.destroy();
+    return response.status === 401 ? response.headers['www-authenticate'] : undefined;
   }
 }
 
 const resourceOf = (access: UpstreamAccess, repository: string, reference: string): string =>
   `${URL.parse(access.url)?.host ?? 'registry'}/${repository}${reference.includes(':') ? '@' : ':'}${reference}`;
 
-const isDigestText = (text: string | string[] | undefined): text is Digest =>
-  typeof text === 'string' && isDigest(text);
+const isDigestText = (text: string | undefined): text is Digest => typeof text === 'string' && isDigest(text);
 
-const digestIn = ({ headers }: IncomingMessage): Digest | undefined =>
+const digestIn = ({ headers }: HttpResponse): Digest | undefined =>
   isDigestText(headers['docker-content-digest']) ? headers['docker-content-digest'] : undefined;
 
 /** Returns the query string of the next page's link (RFC 8288). The link's host and path are not trusted, so they are ignored. */
-function nextIn({ headers }: IncomingMessage): string | undefined {
-  const link = /<([^>]*)>\s*;\s*rel="?next"?/.exec(String(headers.link ?? ''))?.[1];
+function nextIn({ headers }: HttpResponse): string | undefined {
+  const link = /<([^>]*)>\s*;\s*rel="?next"?/.exec(headers.link ?? '')?.[1];
   return link === undefined ? undefined : URL.parse(link, 'http://registry')?.search.slice(1) || undefined;
 }
 
 const isOther = (digest: Digest, reference: string): boolean => isDigest(reference) && digest !== reference;
 
 /** Returns whether the response headers match the requested range and the blob's size. */
-function matchesRange({ statusCode, headers }: IncomingMessage, { sizeBytes, start, end }: BlobRange): boolean {
+function matchesRange({ status, headers }: HttpResponse, { sizeBytes, start, end }: BlobRange): boolean {
   const encoding = headers['content-encoding'];
   if (encoding !== undefined && encoding !== 'identity') return false;
   const length = headers['content-length'];
-  if (statusCode === 200) return length === undefined || length === String(sizeBytes);
+  if (status === 200) return length === undefined || length === String(sizeBytes);
   const [, first, last, total] =
     /^bytes (\d{1,16})-(\d{1,16})\/(\d{1,16}|\*)$/.exec(headers['content-range'] ?? '') ?? [];
   const isRange = Number(first) === start && Number(last) < end && Number(last) >= start;

@@ -1,7 +1,7 @@
 import Type, { type Static, type TSchema } from 'typebox';
 import { Check } from 'typebox/value';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { addressesOf } from '../../../foundation/access/destination.ts';
+import { anyAddress } from '../../../foundation/access/http-client.ts';
 import { sendJson } from '../../../foundation/access/send-json.ts';
 import { parseProof, proofOf, withParents, type ZoneEntry } from './core/plan-changes.ts';
 import { type DnsProvider, ProviderError } from './dns-provider.ts';
@@ -37,15 +37,15 @@ export function cloudflare(
   proxies: Readonly<Record<string, string | undefined>>,
   apiUrl = API_URL,
 ): DnsProvider<{ readonly secret: string }> {
-  const { host: server, hostname } = new URL(apiUrl);
+  const { host: server } = new URL(apiUrl);
   const unavailable = (reason: string) =>
     new ProviderError('host-unreachable', msg('dns-sync.unreachable', { server, reason }));
   const invalid = () => new ProviderError('host-unreachable', msg('dns-sync.invalid-response', { server }));
 
   async function send<S extends TSchema>(token: string, path: string, schema: S, signal: AbortSignal, body?: object) {
-    const request = { method: body ? 'POST' : 'GET', url: new URL(apiUrl + path), body, proxies, unavailable };
-    const [headers, addresses] = [{ authorization: `Bearer ${token}` }, await addressesOf(hostname)];
-    const { status, ...response } = await sendJson({ ...request, headers, addresses }, signal);
+    const request = { url: new URL(apiUrl + path), resolve: anyAddress, body, proxies, unavailable };
+    const headers = { authorization: `Bearer ${token}` };
+    const { status, ...response } = await sendJson({ ...request, headers }, signal);
     if (status === 200 && Object(response.body).success === true) {
       if (!Check(schema, response.body)) throw invalid();
       return response.body as Static<S>;

@@ -247,14 +247,15 @@ describe('an upstream blob', () => {
 
   it('respects the bandwidth limit, and waiting for it is not a stall', async () => {
     const clock = new FakeClock();
-    const to = fetcherOf(PIECE, clock);
+    const to = fetcherOf(4 * PIECE, clock);
     const hub = await registry((request, response) => sendBlob(request, response, to.bytes));
     to.origin.setRate(1_024);
     const got = to.fetch(hub);
     await waitFor('the fetch to wait for its turn', () => to.origin.waiting === 1);
     const before = to.fetcher.stats.originBytes;
     await clock.advance(10_000);
-    expect(to.fetcher.stats.originBytes - before).toBeLessThanOrEqual(10 * 1_024 + 65_536);
+    // One chunk holds all that the socket and the client have buffered.
+    expect(to.fetcher.stats.originBytes - before).toBeLessThanOrEqual(10 * 1_024 + 4 * 65_536);
     await clock.advance(100_000);
     to.origin.setRate(undefined);
     await got;

@@ -55,7 +55,7 @@ describe('the ACME adapter, against pebble', () => {
     ['untrusted', /Cannot reach the ACME server.*certificate/],
     ['down', /Cannot reach the ACME server.*ECONNREFUSED/],
     ['rateLimited', /refused the order: .*429/],
-    ['huge', /maxContentLength/],
+    ['huge', /larger than 256 KiB/],
     ['cancelled', /did not complete the order/],
   ])('explains the failure: %s', (scenario, reason) => {
     const outcome = outcomes[scenario];

@@ -34,7 +34,7 @@ const defaults = {
   accountKeyPem: account.keyPem,
 };
 const order = (change: Partial<AcmeOrder>, signal = new AbortController().signal) =>
-  httpAcme.order({ ...defaults, ...change }, signal);
+  httpAcme({}).order({ ...defaults, ...change }, signal);
 
 const outcomes = {
   first: await order({}),

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { resolveDestination, type UserDestination } from '../../../../agent/foundation/access/destination.ts';
-import { checkedLookup } from '../../../../agent/images/registry/upstream/checked-lookup.ts';
+import { addressRuleOf } from '../../../../agent/images/registry/upstream/registry-http.ts';
 import { BRIDGE, TUNNEL } from '../../../../agent/traffic/network/core/network-state.ts';
 
 const routes = [
@@ -51,7 +51,7 @@ it.each([
   ['https://203.0.113.2', { isUntrusted: true, allowList: ['203.0.113.2:443'] }, true],
   ['http://203.0.113.2', { isUntrusted: true, allowList: ['203.0.113.2:443'] }, false],
 ])('a registry may lead to %s with %j: %s', async (target, access, isAllowed) => {
-  const checked = checkedLookup(new URL(target), { url: 'http://203.0.113.1', login: undefined, ...access });
+  const checked = addressRuleOf({ url: 'http://203.0.113.1', login: undefined, ...access })(new URL(target), false);
   expect(
     await checked.then(
       () => true,

@@ -1,10 +1,9 @@
-import { text } from 'node:stream/consumers';
 import Type from 'typebox';
 import { Check } from 'typebox/value';
 import { ShoalError } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import { orNull } from '../../../../../protocol/schemas/foundation/request.ts';
-import { counted } from '../../../../foundation/lib/archive-file.ts';
+import { readBody } from '../../../../foundation/access/http-client.ts';
 import { tryJson } from '../../../../foundation/lib/core/try-json.ts';
 import { formatGitUrl, type GitUrl, parseGitUrl } from '../../core/git-url.ts';
 import { basicCredentials } from '../git-connection.ts';
@@ -65,7 +64,7 @@ async function authenticate({ workspace, connection, url }: Origin): Promise<Lfs
   const link = tryJson(
     await workspace.run(FILES, [...server, 'git-lfs-authenticate', path, 'download'], connection, { program: 'ssh' }),
   );
-  if (!Check(Link, link)) throw invalidResponse();
+  if (!Check(Link, link) || !URL.canParse(link.href)) throw invalidResponse();
   return { ...link, href: link.href.replace(/\/$/, '') };
 }
 
@@ -77,10 +76,7 @@ export async function requestLinks(
 ): Promise<Map<string, LfsLink>> {
   const request = { operation: 'download', transfers: ['basic'], objects };
   const response = await http.send({ ...server, href: `${server.href}/objects/batch` }, server.href, request);
-  const limited = counted(response, (bytes) => {
-    if (bytes > RESPONSE_BYTES_MAX) throw invalidResponse();
-  });
-  const body = tryJson(await text(limited));
+  const body = tryJson(String(await readBody(response, RESPONSE_BYTES_MAX)));
   if (!Check(BatchResponse, body)) throw invalidResponse();
   // Some servers expect the login again for their own links.
   const withLogin = (link: LfsLink): LfsLink =>

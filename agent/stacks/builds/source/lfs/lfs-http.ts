@@ -1,15 +1,12 @@
-import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { ShoalError } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import { serverOf } from '../../../../foundation/access/destination.ts';
-import { pinnedLookup, systemError } from '../../../../foundation/access/pinned-lookup.ts';
+import { HttpClient, type HttpResponse, linkedUrl } from '../../../../foundation/access/http-client.ts';
 import type { ConnectionOptions } from '../git-connection.ts';
 
-const REDIRECTS_MAX = 5;
 const IDLE_MS = 60_000;
-const REDIRECT_STATUS = [301, 302, 303, 307, 308];
-const RESERVED_HEADER = /^(host|connection|upgrade|expect|content-length|transfer-encoding|accept-encoding|proxy-.*)$/i;
+const RESERVED_HEADER =
+  /^(host|connection|keep-alive|upgrade|expect|content-length|transfer-encoding|accept-encoding|proxy-.*)$/i;
 
 /** A URL and the headers that authorize a request to it, as the Git LFS API writes them. */
 export interface LfsLink {
@@ -23,13 +20,13 @@ export const invalidResponse = () => new ShoalError('invalid-request', msg('buil
 export class LfsHttp implements Disposable {
   readonly #options: ConnectionOptions;
   readonly #signal: AbortSignal;
-  readonly #http = new HttpAgent({ keepAlive: true });
-  readonly #https: HttpsAgent;
+  readonly #http: HttpClient;
 
   constructor(options: ConnectionOptions, signal: AbortSignal) {
     this.#options = options;
     this.#signal = signal;
-    this.#https = new HttpsAgent({ keepAlive: true, proxyEnv: { ...options.proxies } });
+    // As with git, only HTTPS uses the proxy.
+    this.#http = new HttpClient({ proxies: { ...options.proxies, HTTP_PROXY: undefined } });
   }
 
   /**
@@ -38,42 +35,27 @@ export class LfsHttp implements Disposable {
    * @param from the URL that supplied the link. HTTPS never leads to HTTP.
    * @param body makes it a POST request to the API
    */
-  async send({ href, header }: LfsLink, from: string, body?: object, redirects = 0): Promise<IncomingMessage> {
-    const url = URL.parse(href, from);
-    const isAllowed = url?.protocol === 'https:' || (url?.protocol === 'http:' && from.startsWith('http:'));
-    if (!isAllowed || redirects > REDIRECTS_MAX) throw invalidResponse();
-    const response = await this.#request(url, header, body);
-    const { statusCode: status = 0, headers } = response;
+  async send({ href, header }: LfsLink, from: string, body?: object): Promise<HttpResponse> {
+    const { resolve, allowList } = this.#options;
+    const type = body && 'application/vnd.git-lfs+json';
+    const request = {
+      url: linkedUrl(href, new URL(from)),
+      resolve: (url: URL) => resolve({ ...serverOf(url), allowList }),
+      headers: { 'user-agent': 'git-lfs/3 (Shoal)', accept: type, 'content-type': type },
+      credentials: Object.fromEntries(Object.entries(header ?? {}).filter(([name]) => !RESERVED_HEADER.test(name))),
+      body: body && JSON.stringify(body),
+      canRedirect: true,
+      idleMs: IDLE_MS,
+    };
+    const response = await this.#http.send(request, this.#signal);
+    const { status, url } = response;
     if (status === 200) return response;
-    response.destroy();
-    if (REDIRECT_STATUS.includes(status) && headers.location)
-      return this.send({ href: headers.location }, url.href, body, redirects + 1);
+    response.body.destroy();
     const code = status === 429 || status >= 500 ? 'git-unavailable' : 'invalid-request';
     throw new ShoalError(code, msg('build-source.lfs-status', { host: url.host, status }));
   }
 
   [Symbol.dispose](): void {
-    this.#http.destroy();
-    this.#https.destroy();
-  }
-
-  async #request(url: URL, header: LfsLink['header'], body: object | undefined): Promise<IncomingMessage> {
-    const { resolve, allowList } = this.#options;
-    const addresses = await resolve({ ...serverOf(url), allowList });
-    const type = 'application/vnd.git-lfs+json';
-    const headers = {
-      'user-agent': 'git-lfs/3 (Shoal)',
-      ...Object.fromEntries(Object.entries(header ?? {}).filter(([name]) => !RESERVED_HEADER.test(name))),
-      ...(body && { accept: type, 'content-type': type }),
-    };
-    const [request, agent] = url.protocol === 'https:' ? [httpsRequest, this.#https] : [httpRequest, this.#http];
-    const options = { agent, headers, method: body ? 'POST' : 'GET', timeout: IDLE_MS, signal: this.#signal };
-    return new Promise((done, fail) => {
-      const sent = request(url, { ...options, lookup: pinnedLookup(url.hostname, addresses) }, done);
-      sent
-        .on('timeout', () => sent.destroy(systemError('ETIMEDOUT')))
-        .on('error', fail)
-        .end(body && JSON.stringify(body));
-    });
+    this.#http[Symbol.dispose]();
   }
 }

@@ -6,9 +6,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { readText, type TreeEntry } from '../../../../../protocol/build-context/file-tree.ts';
 import { ShoalError } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
+import { failureCodeOf } from '../../../../foundation/access/http-client.ts';
 import { FILES, type Origin } from '../origin.ts';
 import { findServer, requestLinks } from './lfs-api.ts';
-import { LfsHttp } from './lfs-http.ts';
+import { invalidResponse, LfsHttp } from './lfs-http.ts';
 
 /** From docs/spec.md of Git LFS. */
 const POINTER_BYTES = 1_024;
@@ -106,7 +107,8 @@ export class LfsStore {
     const download = async (object: LfsObject) => {
       const link = links.get(object.oid);
       if (link === undefined) throw new ShoalError('not-found', msg('build-source.lfs-missing'));
-      await pipeline(verified(await http.send(link, server.href), object), createWriteStream(object.file));
+      const { body } = await http.send(link, server.href);
+      await pipeline(verified(body, object), createWriteStream(object.file));
       object.isStored = true;
     };
     const objects = queue.values();
@@ -137,7 +139,8 @@ export class LfsStore {
 /** Keeps only the code of a system error. Its message can contain a signed URL or a header. */
 function explain(error: unknown): ShoalError {
   if (error instanceof ShoalError) return error;
-  const { code = 'REQUEST_FAILED' } = error as NodeJS.ErrnoException;
+  const code = failureCodeOf(error);
+  if (['INVALID_LINK', 'TOO_MANY_REDIRECTS', 'RESPONSE_TOO_LARGE'].includes(code)) return invalidResponse();
   return new ShoalError('git-unavailable', msg('build-source.lfs-connection', { code }));
 }
 
