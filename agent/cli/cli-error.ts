@@ -57,6 +57,8 @@ export class ApiError extends CliError {
 /** These messages say what to do, and the default next step of their error code would contradict them. */
 const hasOwnNextStep = ({ codedDetail }: Problem): boolean =>
   [
+    'access.restricted',
+    'access.restricted-team',
     'images.tag-immutable',
     'images.delete-immutable',
     'images.push-to-upstream',

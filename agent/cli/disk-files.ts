@@ -1,5 +1,8 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
 import type { ProjectFiles } from '../../protocol/compose/project.ts';
+import { usageError } from './cli-error.ts';
+import { printableLine } from './view/format.ts';
 
 function attempt<Result>(action: () => Result): Result | undefined {
   try {
@@ -21,3 +24,32 @@ export const diskFiles: ProjectFiles = {
   read: (path) => attempt(() => (statSync(path).isFile() ? readFileSync(path) : undefined)),
   list: (path) => attempt(() => readdirSync(path).sort()) ?? [],
 };
+
+/** Has a `confinement` if a command runs for a coding agent. */
+export interface Confined {
+  readonly confinement?: unknown;
+}
+
+/** Refuses a path that leaves the working directory, also through a link, if the command runs for a coding agent. @throws CliError */
+export function checkInside({ confinement }: Confined, path: string): void {
+  if (confinement === undefined) return;
+  const real = attempt(() => realpathSync(path)) ?? resolve(path);
+  if (!join(real, sep).startsWith(join(realpathSync(process.cwd()), sep)))
+    throw usageError(
+      printableLine(`${path} is outside the working directory ${process.cwd()}`),
+      'move it into the project, or ask a user to deploy',
+    );
+}
+
+/** Returns the files that a command may read. */
+export const filesOf = (io: Confined): ProjectFiles => ({
+  stat: diskFiles.stat,
+  read(path) {
+    checkInside(io, path);
+    return diskFiles.read(path);
+  },
+  list(path) {
+    checkInside(io, path);
+    return diskFiles.list(path);
+  },
+});

@@ -66,6 +66,7 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
     login: 'Sign in to a mesh',
     logout: 'Sign out',
     context: 'Switch between meshes, and show who you are',
+    mcp: 'Let a coding agent read and deploy, as an MCP server',
     completion: 'Print a shell completion script',
     help: 'Describe a command; with --all, global options and exit codes',
   },

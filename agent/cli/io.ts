@@ -1,3 +1,4 @@
+import type { Restriction } from '../../protocol/actions.ts';
 import { type CliError, usageError } from './cli-error.ts';
 import { formatBytes } from './view/format.ts';
 
@@ -37,9 +38,19 @@ export function outputStream(stream: NodeJS.WriteStream): OutputStream {
   };
 }
 
+/** What limits a command that runs for a coding agent. */
+interface Confinement {
+  readonly restriction: Restriction;
+  /** The variables that choose the mesh and the login. The command's own `env` is empty, so that no Compose file can read them. */
+  readonly env: Io['env'];
+  /** Ends the command. */
+  readonly signal: AbortSignal;
+}
+
 /** The process's environment, streams and signals. They are injected so that tests need no process. */
 export interface Io {
   readonly env: Readonly<Record<string, string | undefined>>;
+  readonly confinement?: Confinement;
   /** Receives data. */
   readonly out: OutputStream;
   /** Receives status messages, hints and errors. */

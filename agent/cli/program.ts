@@ -43,6 +43,7 @@ const acquiringCommands = new Set([
   'deploy',
   'up',
   'build dir',
+  'mcp',
   'run',
   'stack deploy',
   'stack set',

@@ -20,7 +20,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     const checkFlags = deferFlagErrors(command, io.env);
     command.action(async () => {
       checkFlags();
-      session = new Session(io, command.optsWithGlobals<GlobalOptions>(), listings);
+      session = new Session(io, command.optsWithGlobals<GlobalOptions>(), listings, run);
       session.begin();
       try {
         await handler(session, command.opts() as Flags, argumentsOf(command));
@@ -38,7 +38,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     // Commander has already printed its help or its error.
     if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? exitCodes.ok : exitCodes.usage;
     const error = toCliError(thrown, session?.isTimedOut === true);
-    (session ?? new Session(io, program.opts<GlobalOptions>(), listings)).report(error);
+    (session ?? new Session(io, program.opts<GlobalOptions>(), listings, run)).report(error);
     return error.exitCode;
   } finally {
     session?.end();

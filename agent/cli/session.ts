@@ -1,4 +1,5 @@
 import picocolors from 'picocolors';
+import { RESTRICTION_HEADER } from '../../protocol/actions.ts';
 import { exitCodes } from '../../protocol/errors.ts';
 import { TEAM_HEADER } from '../../protocol/team-values.ts';
 import { type CliError, usageError } from './cli-error.ts';
@@ -29,6 +30,8 @@ export interface GlobalOptions {
   readonly timeout?: number;
 }
 
+type Run = (argv: readonly string[], io: Io) => Promise<number>;
+
 const REQUEST_TIMEOUT_MS = 30_000;
 /** The longest delay that `setTimeout` supports. */
 const TIMER_MAX_MS = 2 ** 31 - 1;
@@ -38,6 +41,8 @@ export class Session {
   readonly io: Io;
   readonly options: GlobalOptions;
   readonly listings: readonly Listing[];
+  /** Runs another command line. It is injected, because it imports all commands. */
+  readonly run: Run;
   /** Whether stdout is a terminal and colors are not disabled. */
   readonly hasColor: boolean;
   readonly paint: Paint;
@@ -49,7 +54,8 @@ export class Session {
   #api: Promise<Api> | undefined;
   #deadline: NodeJS.Timeout | undefined;
 
-  constructor(io: Io, options: GlobalOptions, listings: readonly Listing[]) {
+  constructor(io: Io, options: GlobalOptions, listings: readonly Listing[], run: Run) {
+    this.run = run;
     this.io = io;
     this.listings = listings;
     this.options = options;
@@ -62,8 +68,9 @@ export class Session {
     return this.#ending.signal;
   }
 
-  /** Starts the --timeout timer. */
+  /** Starts the --timeout timer, and lets a confinement end the command. */
   begin(): void {
+    this.io.confinement?.signal.addEventListener('abort', () => this.end(), { signal: this.signal });
     const { timeout } = this.options;
     if (timeout === undefined) return;
     if (timeout < 1) throw usageError('--timeout must be greater than 0');
@@ -87,7 +94,9 @@ export class Session {
 
   /** Returns the API client. The configuration is read on the first call. */
   api(): Promise<Api> {
-    this.#api ??= resolveTarget(this.options, this.io.env).then((target) => this.connect(target));
+    this.#api ??= resolveTarget(this.options, (this.io.confinement ?? this.io).env).then((target) =>
+      this.connect(target),
+    );
     return this.#api;
   }
 
@@ -145,15 +154,20 @@ export class Session {
 
   /** Returns a client for a target other than the configured one. */
   connect(target: Target): Api {
-    const { debug, team = this.io.env.SHOAL_TEAM } = this.options;
+    const { confinement } = this.io;
+    const { env } = confinement ?? this.io;
+    const { debug, team = env.SHOAL_TEAM } = this.options;
     const transport = new Transport(target, {
-      socketPathOf: localAgent(this.io.env).socketPathOf,
+      socketPathOf: localAgent(env).socketPathOf,
       requestTimeoutMs: REQUEST_TIMEOUT_MS,
       trace: (line) => debug === true && this.io.err.write(`debug: ${printable(line)}\n`),
       warn: (line) => this.io.err.write(`warning: ${printable(line)}\n`),
       signal: this.signal,
       listings: this.listings,
-      headers: team ? { [TEAM_HEADER]: parseName(team, 'team') } : {},
+      headers: {
+        ...(team && { [TEAM_HEADER]: parseName(team, 'team') }),
+        ...(confinement && { [RESTRICTION_HEADER]: confinement.restriction }),
+      },
     });
     return new Api(transport);
   }

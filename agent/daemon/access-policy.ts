@@ -1,4 +1,5 @@
-import { guestView, hideConfig } from '../foundation/access/core/hide-config.ts';
+import { textMaskOf } from '../../protocol/mask-text.ts';
+import { guestView, hideConfig, maskTexts } from '../foundation/access/core/hide-config.ts';
 import { roleAllows } from '../foundation/access/core/roles.ts';
 import { type Actor, appResource, type Resource } from '../foundation/catalog/core/permission.ts';
 import type { AccessPolicy } from '../foundation/http/permission.ts';
@@ -6,7 +7,9 @@ import { resourceOfOperation } from '../foundation/operations/resource-of-operat
 import type { Platform } from './modules.ts';
 
 /** Connects the access rules to the HTTP API. A container or an operation has the permissions of what it belongs to. */
-export function accessPolicyOf(platform: Pick<Platform, 'access' | 'container' | 'operation' | 'host'>): AccessPolicy {
+export function accessPolicyOf(
+  platform: Pick<Platform, 'access' | 'container' | 'operation' | 'host' | 'stacks'>,
+): AccessPolicy {
   const parentOf = (resource: Resource): Resource | undefined => {
     if (resource.type === 'container' && resource.container !== undefined) {
       const container = platform.container(resource.container);
@@ -36,7 +39,13 @@ export function accessPolicyOf(platform: Pick<Platform, 'access' | 'container' |
       const stack = 'stack' in subject ? subject.stack : undefined;
       if (stack !== undefined && !mayRead(stack)) return guestView(body);
       if (stack !== undefined && !hasStackFilter) return body;
-      return hideConfig(body, { mayRead, isMeshGuest: actor.role === 'guest' });
+      return hideConfig(body, { mayRead, isMeshGuest: actor.role !== 'member' });
+    },
+    maskFor(actor, resource) {
+      const subject = parentOf(resource) ?? resource;
+      if (!('stack' in subject && subject.stack && platform.access.may(actor, 'read', subject))) return undefined;
+      const mask = textMaskOf(platform.stacks.knownValues(subject.stack));
+      return (body) => maskTexts(body, mask);
     },
   };
 }

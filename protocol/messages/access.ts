@@ -12,6 +12,9 @@ export const access = {
   'access.last-admin': 'Cannot revoke "{id}" because it is the last admin. Create another admin credential first.',
   'access.registry-only':
     'This token is only valid for the registry. Create a token without that scope to use the API.',
+  'access.restricted': 'A coding agent may not do this ({what}). Ask a user to do it.',
+  'access.restricted-team':
+    'A coding agent may not change the stacks of team {team}, because its user is not a developer there. Ask a user to do it.',
   'access.mesh-admin-required': 'Only a mesh admin may do this ({action}).',
   'access.team-role-required': 'The action {action} requires the team role {role}. Ask an admin of the team.',
   'access.not-found': 'The {kind} "{name}" does not exist, or you have no access to it.',

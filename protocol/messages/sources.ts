@@ -6,6 +6,16 @@ export const sources = {
     'Repository {name} asks for access beyond its own stack: {need}. If you accept it, everyone who can push there has it',
   'sources.needs-not-accepted':
     'Nothing was deployed, because the source needs access that was not accepted. Review the plan, and pass the ids of these risks in acceptedRisks.',
+  'sources.restricted-host-access':
+    'A coding agent may not deploy a stack that has or asks for host access: {need}. Ask a user to deploy it',
+  'sources.restricted-need':
+    'A coding agent may not give new access: {need}. Remove it from the files, or ask a user to deploy them once',
+  'sources.restricted-risk':
+    'A coding agent may not confirm this: {risk}. Undo that change, or ask a user to deploy it',
+  'sources.restricted-loss':
+    'A coding agent may not remove or replace this: {name}. Undo that change, or ask a user to deploy it',
+  'sources.restricted-value':
+    'A coding agent may not use a stored value in a new place: {names}. Undo that change, or ask a user to deploy it once',
   'sources.need-in-copy':
     '{name} would get access that was not accepted for the original stack: {need}. Free that name in the mesh, or change the setting in the original stack',
   'sources.too-many-needs':

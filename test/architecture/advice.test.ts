@@ -82,7 +82,9 @@ describe('advice', () => {
     expect(sentences.filter(({ text, shownBy }) => text.includes('--') && shownBy.length > 0).length).toBeGreaterThan(
       100,
     );
-    const faults = sentences.flatMap(({ file, text, shownBy }) => {
+    const faults = sentences.flatMap(({ file, text, shownBy: reaching }) => {
+      // A coding agent is refused before any prompt.
+      const shownBy = reaching.filter((command) => file !== 'agent/cli/flags/confirm.ts' || command.name() !== 'mcp');
       // A complaint about a flag is shown only by the commands that accept it.
       const subject = text.includes('required') ? undefined : /^--?[a-z-]+/.exec(text)?.[0];
       const accepting = shownBy.filter((command) => subject !== undefined && hasFlag(command, subject));

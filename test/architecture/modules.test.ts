@@ -17,6 +17,7 @@ const packageOwners: readonly { readonly name: RegExp; readonly folders: readonl
   { name: /^@fastify\//, folders: ['agent/foundation/http', 'agent/inspection/terminal'] },
   { name: /^prom-client$/, folders: ['agent/inspection/metrics'] },
   { name: /^(commander|diff)$/, folders: ['agent/cli'] },
+  { name: /^@modelcontextprotocol\//, folders: ['agent/cli/mcp'] },
   { name: /^pino$/, folders: ['agent/foundation/lib'] },
   { name: /^(preact|@preact\/signals)/, folders: ['console'] },
   { name: /^@xterm\//, folders: ['console/screens/inspection/terminal'] },
@@ -144,6 +145,14 @@ describe('pure code', () => {
 });
 
 describe('packages', () => {
+  it('the MCP server and its SDK are loaded only on demand', () => {
+    const uses = localImports.filter(
+      ({ file, target }) => isIn(target, 'agent/cli/mcp') && !isIn(file, 'agent/cli/mcp'),
+    );
+    expect(uses.map(({ file }) => file)).toEqual(['agent/cli/commands/foundation/mcp.ts']);
+    expect(codeOf('agent/cli/commands/foundation/mcp.ts')).not.toMatch(/from '[^']*\/mcp\//);
+  });
+
   it.each(packageOwners)('$name is imported only in $folders', ({ name, folders }) => {
     const uses = imports.filter(({ isPackage, target }) => isPackage && name.test(target));
     expect(uses).not.toEqual([]);

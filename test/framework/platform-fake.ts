@@ -297,6 +297,7 @@ export class FakePlatform implements Platform {
       return stack && { item: { ...stack, others: others ?? [] }, revision: this.stack(name)?.revision ?? '' };
     },
     plan: async () => ({ apps: [], seeds: [], notices: [] }),
+    knownValues: () => [],
     deployCommand: async (stack) => emptyStackDeploy(stack, false),
     source: async () => ({
       files: [],

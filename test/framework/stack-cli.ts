@@ -84,6 +84,8 @@ export async function startStackCli(hosts = 1, { hasPublicAddresses = false } = 
   return {
     mesh,
     folder,
+    address,
+    finish,
     /** The images that the fake engine can pull. */
     registry,
     deployment,

@@ -12,6 +12,7 @@ import { eventCommands } from './foundation/event.ts';
 import { hostCommands } from './foundation/host.ts';
 import { keyCommands } from './foundation/key.ts';
 import { loginCommands } from './foundation/login.ts';
+import { mcpCommands } from './foundation/mcp.ts';
 import { meshCommands } from './foundation/mesh.ts';
 import { oidcCommands } from './foundation/oidc.ts';
 import { operationCommands } from './foundation/operation.ts';
@@ -106,6 +107,7 @@ export const commandModules: readonly CommandModule[] = [
   loginCommands,
   agentCommands,
   doctorCommands,
+  mcpCommands,
   completionCommands,
   shoalVersionCommands,
   resourceCommands,

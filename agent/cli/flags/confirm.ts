@@ -28,6 +28,7 @@ export async function confirm(session: Session, flags: ConfirmFlags, name: strin
   }
   if (flags.yes === true) return;
   const { io } = session;
+  if (io.confinement) throw usageError(consequence, 'a coding agent cannot confirm this, so ask a user to deploy it');
   if (io.in.isTTY !== true || !io.err.isTty || session.options.json === true) {
     throw usageError(consequence, `run the command again with --confirm=${name} (or --yes)`);
   }

@@ -10,6 +10,8 @@ import { SUMMARY_PATH } from '../../../protocol/exported-files.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Build as MeshBuild } from '../../../protocol/schemas/stacks/build.ts';
 import type { BuiltImage } from '../../../protocol/schemas/stacks/stack-source.ts';
+import { usageError } from '../cli-error.ts';
+import { checkInside } from '../disk-files.ts';
 import type { StackDeployFlags } from '../flags/stack.ts';
 import { followBuild } from '../follow-build.ts';
 import type { Session } from '../session.ts';
@@ -43,6 +45,11 @@ export async function buildImages(
       continue;
     }
     const setting = localOnlySetting(build);
+    if (setting && session.io.confinement)
+      throw usageError(
+        `${build.service} has ${setting}, which needs this machine's Docker`,
+        'remove it, or ask a user to deploy',
+      );
     if (setting && !isLocal) session.info(`${build.service} has ${setting}, so it is built with this machine's Docker`);
     const digest = await (setting || isLocal
       ? buildLocally(session, build, TAG, flags.registry)
@@ -85,6 +92,10 @@ function localOnlySetting(build: Build): string | undefined {
 
 async function buildOnMesh(session: Session, stack: string, build: Build, { buildMemory }: StackDeployFlags) {
   const { context, dockerfile, dockerfileInline, target, args } = build;
+  const recipePath = resolve(context, dockerfile ?? 'Dockerfile');
+  // The upload follows links only for these.
+  for (const path of [context, recipePath, `${recipePath}.dockerignore`, resolve(context, '.dockerignore')])
+    checkInside(session.io, path);
   session.info(`building ${build.service}`);
   const queued = await uploadBuild(session, {
     stack,

@@ -1,7 +1,9 @@
+import { resolve } from 'node:path';
 import { withBuiltImages } from '../../../protocol/compose/source/built-images.ts';
 import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
+import { checkInside } from '../disk-files.ts';
 import { readVariables, type StackDeployFlags, settingsOf } from '../flags/stack.ts';
 import type { Session } from '../session.ts';
 import { applyPlan, applyRequest, type Content, requestPlan } from './apply-request.ts';
@@ -15,7 +17,7 @@ import { listDirectories, withSeeds } from './with-seeds.ts';
 
 /** Runs `shoal stack deploy` and `shoal up`. Without a Compose file, it deploys the stored source. */
 export async function deployStack(session: Session, flags: StackDeployFlags, given: string | undefined): Promise<void> {
-  const { name, usage, notices } = findProject(given, flags, session.io.env);
+  const { name, usage, notices } = findProject(given, flags, session.io);
   if (name === undefined) return refuse(session, notices);
   const stored = await findSource(session, name);
   const linkedVariables = (await fetchLinks(session, name)).map(({ env }) => env);
@@ -49,6 +51,9 @@ async function deployFiles(
   const own = loaded.notices.filter(({ codedDetail }) => !codedDetail?.code.startsWith('sources.'));
   if (loaded.document === undefined || loaded.project === undefined) return refuse(session, own);
   const { directory } = loaded.project;
+  for (const { source, seed } of loaded.document.volumes ?? [])
+    for (const path of [source?.path ?? [], seed?.directory ?? []].flat())
+      checkInside(session.io, resolve(directory, path));
   const images = await buildImages(session, name, loaded, flags);
   const listed = await listDirectories(directory, withBuiltImages(loaded.document, loaded.builds, images), partial);
   const contentOf = (document: StackDocument): Content => {

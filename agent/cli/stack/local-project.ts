@@ -8,7 +8,7 @@ import { fileValuesOf } from '../../../protocol/compose/source/variables.ts';
 import { SUMMARY_PATH } from '../../../protocol/exported-files.ts';
 import type { ComposeSource, StackExport, StackSettings } from '../../../protocol/schemas/stacks/stack-source.ts';
 import { usageError } from '../cli-error.ts';
-import { diskFiles } from '../disk-files.ts';
+import { diskFiles, filesOf } from '../disk-files.ts';
 import type { ComposeFlags } from '../flags/stack.ts';
 import type { Session } from '../session.ts';
 import { printableLine } from '../view/format.ts';
@@ -76,8 +76,9 @@ function sourceOf({ files, variables, ...options }: StackExport): StackSource {
   };
 }
 
-/** Reading values is audited, so the CLI asks only if the stack has some that this machine lacks. */
+/** Reading values is audited, so the CLI asks only if the stack has some that this machine lacks. A coding agent may not ask. */
 function needsValues(session: Session, { usage, stored, settings }: LocalStack): boolean {
+  if (session.io.confinement) return false;
   const inFiles = fileValuesOf(usage);
   const isOwnEnvFile = stored?.envFiles.every((path) => usage.envPaths.some((each) => each.endsWith(`/${path}`)));
   return (stored?.variables ?? []).some(
@@ -154,7 +155,7 @@ export async function loadLocalProject(
   const exported = existsSync(resolve(root, SUMMARY_PATH)) ? (stored?.files ?? []) : [];
   const partial = new Set(exported.flatMap(({ path, isPartial }) => (isPartial ? resolve(root, path) : [])));
   const tree: ProjectFiles = {
-    ...diskFiles,
+    ...filesOf(session.io),
     stat(path) {
       const stat = hidden.includes(path) ? undefined : diskFiles.stat(path);
       return stat && { ...stat, isPartial: partial.has(path) };

@@ -1,6 +1,7 @@
 import { loadProject } from '../../../protocol/compose/load-project.ts';
 import { mapProject } from '../../../protocol/compose/map-project.ts';
-import { diskFiles } from '../disk-files.ts';
+import type { Confined } from '../disk-files.ts';
+import { diskFiles, filesOf } from '../disk-files.ts';
 import type { ComposeFlags } from '../flags/stack.ts';
 import type { Io } from '../io.ts';
 import { parseName } from '../parse/values.ts';
@@ -9,12 +10,12 @@ export const environmentOf = (env: Io['env']): Record<string, string> =>
   Object.fromEntries(Object.entries(env).map(([key, value = '']) => [key, value]));
 
 /** Loads Compose files without a stored source. Without `given`, the stack is named after the Compose project. */
-export function findProject(given: string | undefined, flags: ComposeFlags, env: Io['env']) {
+export function findProject(given: string | undefined, flags: ComposeFlags, io: Pick<Io, 'env'> & Confined) {
   const loaded = loadProject({
-    files: diskFiles,
+    files: filesOf(io),
     workingDirectory: process.cwd(),
     composeFiles: flags.file ?? [],
-    variables: environmentOf(env),
+    variables: environmentOf(io.env),
     stackVariables: new Map(),
     ...(flags.envFile && { envFiles: flags.envFile }),
     ...(flags.profile && { profiles: flags.profile }),
@@ -26,7 +27,7 @@ export function findProject(given: string | undefined, flags: ComposeFlags, env:
 
 /** Loads and maps Compose files. `document` is absent if a notice is an error. */
 export function readSavedStack(given: string | undefined, flags: ComposeFlags, env: Io['env']) {
-  const { name, project, notices } = findProject(given, flags, env);
+  const { name, project, notices } = findProject(given, flags, { env });
   if (project === undefined || name === undefined) return { notices };
   const mapped = mapProject(project, { stack: name, files: diskFiles, routes: [...(flags.route ?? [])] });
   return { name, model: project.model, document: mapped.document, notices: [...notices, ...mapped.notices] };

@@ -4,7 +4,7 @@ import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { OwnedKind, RoleInTeam } from '../../../protocol/schemas/tenancy/team.ts';
 import type { Actor, Resource } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
-import { may, ownerOf } from './core/access.ts';
+import { may, ownerOf, refuseRestricted } from './core/access.ts';
 import { tenantOf, tenantOfStack } from './core/tenants.ts';
 import { teamsOf } from './core/users.ts';
 import { ownerRecords } from './records.ts';
@@ -29,7 +29,10 @@ export class AccessControl {
   /** @throws ShoalError not-found if the actor may not see the resource, forbidden if its role is too low */
   authorize(actor: Actor, action: AccessAction, resource: Resource): void {
     const verdict = may(actor, action, resource, this.#records);
-    if (!verdict.ok && !this.#canAcquire(actor, action, resource)) throw new ShoalError(verdict.code, verdict.reason);
+    if (verdict.ok) return;
+    // A free name makes up for a missing role, but not for a restriction.
+    if (refuseRestricted(actor, action, resource, this.#records) || !this.#canAcquire(actor, action, resource))
+      throw new ShoalError(verdict.code, verdict.reason);
   }
 
   /** Returns the team that owns something, if any. */

@@ -22,6 +22,8 @@ const downloads: ReadonlySet<string> = new Set([
   'exportAudit',
   'exportBackup',
 ]);
+/** A restricted actor polls while it waits, so repeats of a read are recorded once in this time. */
+const REPEAT_MS = 60_000;
 const teamName = new RegExp(NAME_PATTERN);
 
 type Platform = AuditApi & AccessApi & HostsApi & OperationsApi;
@@ -35,9 +37,10 @@ interface Notes {
   readonly response?: unknown;
 }
 
-/** Records every change, sensitive download and denied request, on all routes of the server. */
+/** Records every change, sensitive download, denied request and request of a restricted actor, on all routes of the server. */
 export const recordRequests: Routes<Platform> = (app, { platform }) => {
   const notes = new WeakMap<FastifyRequest, Notes>();
+  const isRepeat = createRepeatFilter();
   app.addHook('preHandler', async (request) => {
     if (!isAlwaysRecorded(request)) return;
     const details = detailsOf(fieldsOf(request));
@@ -57,7 +60,9 @@ export const recordRequests: Routes<Platform> = (app, { platform }) => {
       statusCode === 403 ||
       (statusCode === 429 && request.actor === undefined) ||
       codedDetail?.code === 'access.not-found';
-    if (isDenied || isAlwaysRecorded(request)) {
+    const { restriction } = request.actor ?? {};
+    const isRestricted = restriction !== undefined && (isFailed || !isRepeat(request));
+    if (isDenied || isAlwaysRecorded(request) || isRestricted) {
       platform.audit.record({
         // A sign-in has no actor yet, but its response names the user.
         actor: request.actor?.id ?? user,
@@ -67,12 +72,34 @@ export const recordRequests: Routes<Platform> = (app, { platform }) => {
         result: isDenied ? 'denied' : isFailed ? 'failed' : 'succeeded',
         code: isFailed ? code : undefined,
         teams: [...teams, ...teamsOf(request, platform, isFailed ? {} : fieldsOf(request))],
-        details: [...new Set([...details, ...(typeof id === 'string' ? [`id=${id}`] : [])])],
+        details: [
+          ...new Set([
+            ...(restriction ? [`restriction=${restriction}`] : []),
+            ...details,
+            ...(typeof id === 'string' ? [`id=${id}`] : []),
+          ]),
+        ],
       });
     }
     done();
   });
 };
+
+/** Returns a function that checks whether an actor has sent the same request lately. It forgets all of them once a minute. */
+function createRepeatFilter(): (request: FastifyRequest) => boolean {
+  const seen = new Set<string>();
+  let clearedAtMs = 0;
+  return (request) => {
+    if (Math.abs(Date.now() - clearedAtMs) > REPEAT_MS) {
+      seen.clear();
+      clearedAtMs = Date.now();
+    }
+    const key = `${request.actor?.id} ${request.method} ${pathOf(request)}`;
+    const isSeen = seen.has(key);
+    seen.add(key);
+    return isSeen;
+  };
+}
 
 /** Returns the path as the router understood it, so that an unusual spelling cannot hide it. The query can contain a ticket. */
 const pathOf = ({ routeOptions, params, url }: FastifyRequest): string | undefined =>

@@ -1,5 +1,6 @@
 import rateLimit from '@fastify/rate-limit';
 import type { FastifyRequest } from 'fastify';
+import { RESTRICTION_HEADER } from '../../../protocol/actions.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -41,7 +42,8 @@ export async function registerAuth(app: Api, platform: Authenticator): Promise<v
   app.addHook('onRequest', async (request, reply) => {
     if (request.routeOptions.config.permission === 'public') return;
     const token = bearerToken(request);
-    request.actor = token === undefined ? undefined : await platform.authenticate(token, request.ip);
+    const actor = token === undefined ? undefined : await platform.authenticate(token, request.ip);
+    request.actor = actor && withRestriction(actor, request);
     if (request.actor !== undefined) return;
     const count = await countFailure(request);
     if (!count.isAllowed && count.isExceeded) {
@@ -54,6 +56,17 @@ export async function registerAuth(app: Api, platform: Authenticator): Promise<v
     reply.header('www-authenticate', 'Bearer');
     throw new ShoalError('unauthenticated', msg('http.token-required'));
   });
+}
+
+/** Applies the restriction that a request asks for. @throws ShoalError invalid-request, so that a misspelled one allows nothing */
+function withRestriction(actor: Actor, { headers }: FastifyRequest): Actor {
+  const restriction = headers[RESTRICTION_HEADER];
+  if (restriction === undefined) return actor;
+  if (restriction === 'read' || restriction === 'deploy') return { ...actor, restriction };
+  throw new ShoalError(
+    'invalid-request',
+    msg('common.labelled', { label: RESTRICTION_HEADER, text: msg('http.field-invalid') }),
+  );
 }
 
 /** Returns the token in a request's `Authorization` header. */

@@ -117,7 +117,8 @@ export class EventStreams {
   ): FastifyReply {
     this.#checkCanOpen(reply.request);
     const gone = new AbortController();
-    const stream = Readable.from(make(gone.signal), { objectMode: false, highWaterMark: TEXT_BUFFER_BYTES });
+    const chunks = reply.request.actor?.restriction ? masking(reply.request, type, make) : make;
+    const stream = Readable.from(chunks(gone.signal), { objectMode: false, highWaterMark: TEXT_BUFFER_BYTES });
     this.#track(stream, reply);
     stream.once('close', () => gone.abort());
     return reply.type(type).header('cache-control', 'no-store').send(stream);
@@ -168,6 +169,22 @@ export class EventStreams {
     const tenant = actor && request.tenant();
     if (!this.#limit.hasRoomFor(tenant)) throw new ShoalError('rate-limited', this.#limit.refusalOf(tenant));
   }
+}
+
+/** Masks the JSON lines of a stack, which arrive as whole lines. @throws ShoalError forbidden for any other stream */
+function masking(
+  request: FastifyRequest,
+  type: string,
+  make: (signal: AbortSignal) => AsyncIterable<string | Uint8Array>,
+) {
+  const mask = type === 'application/x-ndjson' && request.mask();
+  if (!mask) throw new ShoalError('forbidden', msg('access.restricted', { what: type }));
+  return async function* (signal: AbortSignal) {
+    for await (const chunk of make(signal))
+      yield Buffer.from(chunk)
+        .toString()
+        .replace(/[^\n]+/g, (line) => JSON.stringify(mask(JSON.parse(line))));
+  };
 }
 
 const end = (stream: EventStream | Readable): void => {

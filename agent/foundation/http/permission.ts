@@ -1,6 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import type { AccessAction } from '../../../protocol/actions.ts';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { namespaceOf } from '../../../protocol/image-reference.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { Actor, Resource, ResourceType } from '../catalog/core/permission.ts';
 import { actorOf } from './command.ts';
@@ -13,6 +15,8 @@ interface NeededPermission {
   readonly action: AccessAction;
   readonly resource: Resource;
 }
+
+type Mask = (body: unknown) => unknown;
 
 /** Decides what an actor may do and see. The `access` module provides it. */
 export interface AccessPolicy {
@@ -27,6 +31,8 @@ export interface AccessPolicy {
    * @param hasStackFilter whether the query names a stack. That does not prove that the body has nothing of other stacks.
    */
   visibleTo(actor: Actor, body: unknown, needed: NeededPermission, hasStackFilter: boolean): unknown;
+  /** Returns what hides the secrets and variables of a resource's stack in a body. Undefined if the actor sees no such stack. */
+  maskFor(actor: Actor, resource: Resource): Mask | undefined;
 }
 
 declare module 'fastify' {
@@ -41,6 +47,8 @@ declare module 'fastify' {
     tenant(): Tenant;
     /** Returns a response body or a stream event as the sender may see it. */
     redact(body: unknown): unknown;
+    /** Returns what hides a stack's secrets and variables in free text. Undefined unless a restricted actor asks about one stack. */
+    mask(): Mask | undefined;
   }
   interface FastifyContextConfig {
     /** Required on every route: the server does not start otherwise. */
@@ -76,17 +84,25 @@ export function registerPermissions(app: Api, policy: AccessPolicy): void {
     if (this.actor === undefined || needed === undefined) return body;
     return policy.visibleTo(this.actor, body, needed, 'stack' in filtersOf(this));
   });
+  app.decorateRequest('mask', function () {
+    const needed = permissionOf(this);
+    return this.actor?.restriction && needed && policy.maskFor(this.actor, needed.resource);
+  });
   app.addHook('onRoute', ({ method, url, config }) => {
     if (config?.permission === undefined) throw new Error(`${method} ${url} states no permission`);
   });
   app.addHook('preValidation', async (request) => {
     const needed = permissionOf(request);
     if (needed !== undefined) request.authorize(needed.action, needed.resource);
+    // Such a request does more than read, for example by signing in to a protected route.
+    if (request.actor?.restriction && needed?.action === 'read' && request.method !== 'GET')
+      throw new ShoalError('forbidden', msg('access.restricted', { what: request.method }));
   });
-  // The response to an invalid request quotes only that request.
-  app.addHook('preSerialization', async (request, reply, body) =>
-    reply.statusCode === 400 ? body : request.redact(body),
-  );
+  app.addHook('preSerialization', async (request, reply, body) => {
+    // The response to an invalid request quotes only that request.
+    const visible = reply.statusCode === 400 ? body : request.redact(body);
+    return request.mask()?.(visible) ?? visible;
+  });
 }
 
 /** Returns the items that belong to stacks that the sender may read. */

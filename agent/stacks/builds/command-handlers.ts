@@ -1,7 +1,12 @@
+import { ShoalError } from '../../../protocol/errors.ts';
 import { namespaceOf } from '../../../protocol/image-reference.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { BuildDefinitionSpec, GitAuth } from '../../../protocol/schemas/stacks/build-definition.ts';
+import { ownerOf } from '../../foundation/access/core/access.ts';
+import { TEAMLESS_PUSH } from '../../foundation/access/core/push-actors.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
 import { buildActor, ownedNow } from './core/rights.ts';
@@ -41,8 +46,26 @@ export async function submitBuild(
   command: CommandOf<'build.upload' | 'build.commit'>,
   context: CommandContext,
 ) {
-  await acquireNamespace(deps, command.stack, command.repository, context);
-  return submitWithStack(deps, command, context);
+  const builder = context.actor.restriction ? restrictedBuilder(deps, command, context.actor) : context.actor;
+  await acquireNamespace(deps, command.stack, command.repository, { ...context, actor: builder });
+  return submitWithStack(deps, command, { ...context, actor: builder });
+}
+
+/** Returns who builds for a restricted actor. Like a push, it must not get at the images of teams. @throws ShoalError forbidden */
+function restrictedBuilder(
+  { records }: BuildsDeps,
+  command: CommandOf<'build.upload' | 'build.commit'>,
+  actor: Actor,
+): Actor {
+  const { stack, repository, recipe } = command;
+  const refusal = (what: string) => new ShoalError('forbidden', msg('access.restricted', { what }));
+  if (recipe.secrets?.length) throw refusal('recipe.secrets');
+  const team = ownerOf(records, 'stack', stack);
+  if (namespaceOf(repository) !== stack || (ownerOf(records, 'namespace', stack) ?? team) !== team)
+    throw refusal(`repository=${repository}`);
+  // The build may have to create its stack, which a restricted actor cannot do by itself.
+  const { restriction: _checked, ...builder } = actor;
+  return team === undefined ? { ...builder, id: TEAMLESS_PUSH } : builder;
 }
 
 function acquireNamespace(deps: BuildsDeps, stack: string, repository: string, { actor, signal }: CommandContext) {

@@ -1,3 +1,4 @@
+import type { Values } from '../../../protocol/mask-text.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Stack, StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import type { FieldChange, RevisionDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
@@ -19,6 +20,8 @@ export interface StacksApi {
     source(name: string, level: 'names' | 'files' | 'values'): Promise<StackExport>;
     /** Returns the command that saves variables and options for the next deploy. @throws ShoalError invalid-request */
     settingsCommand(name: string, settings: StackSettings): Promise<CommandOf<'stack.save'>>;
+    /** Lists the values of a stack's secrets and variables. They are for masking text, and no route returns them. @throws ShoalError not-ready */
+    knownValues(name: string): Values;
     /** Lists the changes that were made outside a stack's source, with secrets masked. */
     overrides(name: string): FieldChange[];
     /** Lists the differences between what two stacks run, with secrets masked. @throws ShoalError not-found */

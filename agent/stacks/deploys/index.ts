@@ -19,6 +19,7 @@ import { operationActor } from './core/stack-actor.ts';
 import { isCurrent } from './core/stacks.ts';
 import { performDeploy, planDeploy } from './deploy-stack.ts';
 import type { DeploysModuleDeps, StacksDeps } from './deps.ts';
+import { knownValuesOf } from './known-values.ts';
 import { diffRevision, diffStacks, listOverrides } from './overrides.ts';
 import { dependenciesOf, presentStack } from './present.ts';
 import { chunkRecords, settingsRecords } from './records.ts';
@@ -65,6 +66,7 @@ export function createDeploysModule(base: DeploysModuleDeps) {
       deployCommand: (...args) => planner.deployCommand(...args),
       source: (...args) => exportSource(deps, ...args),
       settingsCommand: (...args) => settingsCommand(deps, ...args),
+      knownValues: (name) => knownValuesOf(deps, name),
       overrides: (name) => listOverrides(deps, name),
       compare: (...args) => diffStacks(deps, ...args),
       diffRevision: (...args) => diffRevision(deps, ...args),

@@ -26,6 +26,7 @@ import { gitStackRecords } from './git-records.ts';
 import { reviewInputOf } from './overrides.ts';
 import { describeApp } from './present.ts';
 import { keyedHash, resolveDocument } from './resolve-document.ts';
+import { checkRestrictedRequest, refuseRestrictedPlan } from './restricted-deploys.ts';
 import { checkNeeds, type NeedsInput } from './source/foreign-source.ts';
 import type { LoadedRequest, PlanRequest } from './source/plan-request.ts';
 import { readableSource, summaryOf, withoutFiles } from './source/stored-source.ts';
@@ -130,6 +131,7 @@ export class StackPlanner {
 
   async #resolve(stack: string, request: PlanRequest, context: PlanContext): Promise<Resolved> {
     const deps = this.#deps;
+    checkRestrictedRequest(context.actor, request);
     const { document: given, compose, promote, tree, template, itemsOf: _, ...options } = request;
     if (options.reset && !(given ?? compose ?? promote ?? tree ?? template))
       return { ...this.#stateOf(stack), ...revisionToReset(deps, stack), options: { ...options, isRollback: true } };
@@ -203,7 +205,8 @@ export class StackPlanner {
       document.apps.flatMap((app) => wantedRoutes(records, stack, app)).flatMap(choicesOf),
     );
     const comparisons = await compareDirectories(this.#deps, { ...request, stack, document }, sender.signal);
-    const actor = actingFor(records, stack, sender.actor);
+    // A restricted actor may send none of these commands by itself. Its plan is checked as a whole.
+    const { restriction, ...actor } = actingFor(records, stack, sender.actor);
     const context = localContext(this.#deps, actor);
     const draft = new Draft(records, (command, drafted) => {
       runner.authorize(command, actor);
@@ -233,6 +236,7 @@ export class StackPlanner {
         return Buffer.from(content).toString('base64');
       },
     });
+    if (restriction) refuseRestrictedPlan(this.#deps, draft, stack, planned, actor);
     // Otherwise a route that not all members support would fail the deploy only after its app has been replaced.
     for (const [put] of planned.changes.apps.flatMap(({ routes }) => routes)) {
       const refusal = await failureOf((async () => put && runner.validate(put))());

@@ -1,10 +1,13 @@
+import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
+import { Client } from '@modelcontextprotocol/client';
+import { StdioServerTransport } from '@modelcontextprotocol/server/stdio';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { pushBaseImage } from '../../framework/real-builds.ts';
-import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
+import { RealCluster, runInCluster, spawnInCluster } from '../../framework/real-cluster.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -101,4 +104,32 @@ it('promotes what each pipeline deployed, with the variables and routes of produ
     });
     await expect.poll(() => pageOf('shop.example.com')).toContain(`${name} in production`);
   }
+});
+
+it('lets a coding agent deploy a project over stdio', async () => {
+  const project = directoryWith('agent', { ...sourceWith('agent'), '.env': 'STAGE=a-test' });
+  const child = spawnInCluster(
+    cluster,
+    'exec',
+    'h1',
+    '--',
+    'shoal',
+    'mcp',
+    '--write',
+    '--team=shop',
+    `--directory=${project}`,
+  );
+  const client = new Client({ name: 'test', version: '1' });
+  const errors: Error[] = [];
+  client.onerror = (error) => errors.push(error);
+  // Both directions have the same framing.
+  await client.connect(new StdioServerTransport(child.stdout, child.stdin));
+  const call = async (name: string, args: object) =>
+    JSON.stringify(await client.callTool({ name, arguments: { stack: 'trial', ...args } }));
+  let answer = await call('deploy', { routes: ['web=trial.example.com:8000'] });
+  while (answer.includes('call wait')) answer = await call('wait', {});
+  expect(answer).toContain('"isError":false');
+  await expect.poll(() => pageOf('trial.example.com')).toContain('agent in a-test');
+  child.stdin.end();
+  expect([(await once(child, 'close'))[0], errors]).toEqual([0, []]);
 });

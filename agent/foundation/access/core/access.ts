@@ -1,4 +1,5 @@
 import { type AccessAction, accessActions } from '../../../../protocol/actions.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { upstreamOf } from '../../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
@@ -8,7 +9,7 @@ import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { memberRecords, ownerRecords } from '../records.ts';
 import { TEAMLESS_PUSH } from './push-actors.ts';
-import { isIssuingAction, isRegistryAction, roleAllows, roleNeededFor } from './roles.ts';
+import { isIssuingAction, isRegistryAction, restrictionAllows, roleAllows, roleNeededFor } from './roles.ts';
 import { refuseSuspended } from './suspension.ts';
 
 /** The result of an access check. What the actor may not even see is `not-found`, whether or not it exists. */
@@ -23,8 +24,8 @@ const forbidden = (reason: Message): AccessVerdict => ({ ok: false, code: 'forbi
 
 /** Decides whether an actor may perform an action. All access checks go through this function. */
 export function may(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {
-  const suspended = refuseSuspended(actor, action);
-  if (suspended !== undefined) return suspended;
+  const withheld = refuseSuspended(actor, action) ?? refuseRestricted(actor, action, resource, records);
+  if (withheld !== undefined) return withheld;
   if (actor.scope === 'registry' && !isRegistryAction(action)) return forbidden(msg('access.registry-only'));
   if (actor.isDelegated && isIssuingAction(action)) return forbidden(msg('users.session-required'));
   // Anyone who can push to the repository of a mesh admin's stack must not get at the images of teams.
@@ -41,6 +42,25 @@ export function may(actor: Actor, action: AccessAction, resource: Resource, reco
     return verdict.ok ? verdict : forbidden(msg('access.admin-required', { action, actor: actor.id }));
   }
   return decideByTeams(actor, action, resource, records);
+}
+
+/** Returns why a restricted actor may not perform an action. That of a mesh admin changes a team's stacks only if it acts for that team. */
+export function refuseRestricted(actor: Actor, action: AccessAction, resource: Resource, records: Records) {
+  const { restriction, role, chosenTeam } = actor;
+  if (restriction === undefined || restrictionAllows('read', action)) return undefined;
+  if (!restrictionAllows(restriction, action)) return forbidden(msg('access.restricted', { what: action }));
+  const team = 'stack' in resource ? ownerOf(records, 'stack', resource.stack ?? '') : undefined;
+  if (role !== 'admin' || team === undefined || team === chosenTeam) return undefined;
+  return roleAllows(roleIn(actor, team) ?? 'guest', action)
+    ? undefined
+    : forbidden(msg('access.restricted-team', { team }));
+}
+
+/** Refuses a request of a restricted actor that sets other fields than the allowed ones. @throws ShoalError forbidden */
+export function checkRestrictedFields({ restriction }: Actor, request: object, allowedFields: readonly string[]): void {
+  const [what] =
+    Object.entries(request).find(([name, value]) => value !== undefined && !allowedFields.includes(name)) ?? [];
+  if (restriction && what !== undefined) throw new ShoalError('forbidden', msg('access.restricted', { what }));
 }
 
 function decideByTeams(actor: Actor, action: AccessAction, resource: Resource, records: Records): AccessVerdict {

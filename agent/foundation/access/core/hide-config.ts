@@ -60,6 +60,20 @@ function hideTexts(value: unknown): unknown {
   return typeof value === 'string' ? HIDDEN : value;
 }
 
+/** The fields that can quote a value, in plans, problems, builds and logs. Names and ids stay intact, because clients send them back. */
+const quotingFields = new Set(
+  'args detail from generatedCompose generatedDockerfile message params text to'.split(' '),
+);
+
+/** Applies a mask to the free texts of a response. */
+export function maskTexts(value: unknown, mask: (text: string) => string, isQuoting = false): unknown {
+  if (Array.isArray(value)) return value.map((item) => maskTexts(item, mask, isQuoting));
+  if (!isObject(value)) return isQuoting && typeof value === 'string' ? mask(value) : value;
+  // A parameter can be a message, whose code must stay intact.
+  const isInText = isQuoting && !('params' in value);
+  return mapValues(value, (key, part) => maskTexts(part, mask, isInText || quotingFields.has(key)));
+}
+
 /** Shows a `VersionChange` like the field of the spec that it points to. */
 function changeView({ path, ...sides }: Fields): Fields {
   const pointer = String(path);

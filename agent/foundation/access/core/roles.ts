@@ -1,4 +1,4 @@
-import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { AccessAction, Restriction } from '../../../../protocol/actions.ts';
 import { actionOf } from '../../../../protocol/actions.ts';
 import { teamResourceKinds } from '../../../../protocol/schemas/resource-kinds.ts';
 import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
@@ -8,6 +8,7 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
   guest: ['read', 'image.pull'],
   developer: [
     'config.read',
+    'build-log.read',
     'shell.open',
     'container.power',
     'stack.put',
@@ -127,6 +128,18 @@ const registryActions = new Set<AccessAction>(['image.pull', 'image.push', 'imag
 
 /** Checks whether an action is within the token scope `registry`. */
 export const isRegistryAction = (action: AccessAction): boolean => registryActions.has(action);
+
+const readingActions: readonly AccessAction[] = ['read', 'image.pull', 'build-log.read'];
+
+/** Each action of `deploy` checks a restricted actor's request further: in the stack planner, the builds and the git stacks. */
+const actionsByRestriction: Readonly<Record<Restriction, readonly AccessAction[]>> = {
+  read: readingActions,
+  deploy: [...readingActions, 'stack.deploy', 'git-stack.put', 'build.upload', 'snapshot.add'],
+};
+
+/** Checks whether a restriction leaves an action to the actors that have it anyway. */
+export const restrictionAllows = (restriction: Restriction, action: AccessAction): boolean =>
+  actionsByRestriction[restriction].includes(action);
 
 const issuingActions = new Set<AccessAction>([
   'access-token.create',

@@ -1,4 +1,4 @@
-import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { AccessAction, Restriction } from '../../../../protocol/actions.ts';
 import type { Role } from '../../../../protocol/schemas/foundation/credential.ts';
 import type { RoleInTeam } from '../../../../protocol/schemas/tenancy/team.ts';
 
@@ -11,6 +11,8 @@ export interface Actor {
   readonly chosenTeam?: string;
   /** Restricts a token to pulling, pushing and deleting images. */
   readonly scope?: 'registry';
+  /** What the request has limited itself to. Stewards and operations do not get it, so the member that takes a request enforces it. */
+  readonly restriction?: Restriction;
   /** Why the sign-in policy withholds all permissions until the user acts. */
   readonly suspension?: 'setup-required' | 'sso-expired';
   /** Marks a personal token or a robot. */

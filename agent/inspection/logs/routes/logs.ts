@@ -209,6 +209,9 @@ function optionsOf(
   { follow, previous: _, history: _history, since, until, ...rest }: LogsQuery,
   { request }: FastifyReply,
 ): LogOptions {
+  // Hosts search the text before it is masked, so a search could spell out a secret.
+  if (request.actor?.restriction && rest.grep !== undefined)
+    throw new ShoalError('forbidden', msg('access.restricted', { what: 'grep' }));
   const nowMs = Date.now();
   const [agoMs, untilAgoMs] = [parseDuration(since ?? ''), parseDuration(until ?? '')];
   for (const [field, text = '0s'] of Object.entries({ since, until }))

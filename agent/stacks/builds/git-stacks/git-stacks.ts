@@ -4,6 +4,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { type GitHead, GitSettings, PushOptions } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackRequest } from '../../../../protocol/schemas/stacks/git-stack-requests.ts';
 import { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { checkRestrictedFields } from '../../../foundation/access/core/access.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { generatedKeyOf, pushesOf } from '../../deploys/core/push-states.ts';
@@ -60,6 +61,8 @@ export const createGitStacks = (deps: GitStacksDeps): GitStacksApi['gitStacks'] 
 
 /** Splits a request into the stack as it would be saved, the changes of its source, and the options of one push. */
 function readRequest({ records }: GitStacksDeps, stack: string, request: GitStackRequest, { actor }: PlanContext) {
+  // A restricted actor only asks for the head. It has confirmed no risk, so the push waits for a user if it has one.
+  checkRestrictedFields(actor, request, request.acceptedRisks?.length ? [] : ['acceptedRisks']);
   const before = records.get(gitStackRecords.key(stack));
   const edits = fieldsOf(request, GitSettings);
   const owned = ownedNow(records, stack);
@@ -80,7 +83,11 @@ function readRequest({ records }: GitStacksDeps, stack: string, request: GitStac
   };
   const { composeFiles: _inSettings, ...rest } = request;
   const changes: StackSettings = fieldsOf(rest, StackSettings);
-  return { stack: gitStack, changes, options: fieldsOf(request, PushOptions) };
+  return {
+    stack: gitStack,
+    changes,
+    options: actor.restriction ? { acceptedRisks: [] } : fieldsOf(request, PushOptions),
+  };
 }
 
 async function headOf(

@@ -1,5 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
+import type { Values } from '../../../../protocol/mask-text.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { GitHead, Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
@@ -22,7 +23,7 @@ import {
 } from '../../deploys/git-records.ts';
 import { currentSource, savedSettings } from '../../deploys/source/stored-source.ts';
 import { buildFailureOf, isUnderWay } from './core/images.ts';
-import { maskValues, storedNotices, type Values } from './core/mask-values.ts';
+import { maskValues, storedNotices } from './core/mask-values.ts';
 import { shortCommit } from './core/pushes.ts';
 import type { GitStacksDeps } from './deps.ts';
 import type { CommitPlan } from './plan-commit.ts';

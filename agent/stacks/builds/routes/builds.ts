@@ -56,7 +56,7 @@ export const buildRoutes = defineRoutes<BuildsPlatform>('builds', (api, { platfo
 
   api.get(`${path}/log`, {
     id: 'readBuildLog',
-    needs: ['config.read', 'stack'],
+    needs: ['build-log.read', 'stack'],
     description:
       "Returns the log of a build's last attempt. With `after`, the request waits up to 5 seconds for new output.",
     params,

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { filesOfEntries } from '../../../../protocol/compose/memory-files.ts';
+import { noticeOf } from '../../../../protocol/compose/notices.ts';
 import type { ProjectFiles } from '../../../../protocol/compose/project.ts';
 import { replacesFiles } from '../../../../protocol/compose/source/load-source.ts';
 import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
@@ -16,6 +17,7 @@ import { withListings } from '../directories.ts';
 import { deployedVersion } from '../resolve-document.ts';
 import { applyTemplate } from './apply-template.ts';
 import { checkLostVariables } from './lost-variables.ts';
+import { movedValues } from './moved-values.ts';
 import type { DirectoryReader, LoadedRequest, PlanRequest } from './plan-request.ts';
 import { loadPromotion } from './promotion.ts';
 import { type LoadedStack, StackLoader } from './stack-loader.ts';
@@ -91,6 +93,10 @@ export async function loadRequest(
   const promoted = request.promote && loadPromotion(loader, request.promote, request.compose ?? {}, context);
   const loaded = review(promoted?.loaded ?? loader.load(request));
   const { source, document, project, unsetVariables } = loaded;
+  const moved = context.actor.restriction ? movedValues(loader, request, loaded) : [];
+  // Other notices could quote a part of the value.
+  if (moved.length > 0)
+    return { source, notices: noticeOf('error', moved, (names) => msg('sources.restricted-value', { names })) };
   const notices = [...loaded.notices];
   const unbuilt = loaded.builds.filter((build) => !source.images.some(({ service }) => service === build.service));
   for (const { service } of request.skipsBuilds ? [] : unbuilt) {

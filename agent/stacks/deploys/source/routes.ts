@@ -2,7 +2,8 @@ import Type from 'typebox';
 import { limits } from '../../../../protocol/limits.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
-import { run } from '../../../foundation/http/command.ts';
+import { checkRestrictedFields } from '../../../foundation/access/core/access.ts';
+import { actorOf, run } from '../../../foundation/http/command.ts';
 import { requires } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { ref, responses } from '../../../foundation/http/schemas.ts';
@@ -62,6 +63,8 @@ export const sourceRoutes: Routes<StacksPlatform> = (app, { platform }) => {
       },
     },
     async (request, reply) => {
+      // Saved settings would reach the next deploy of a user without a plan of their own.
+      checkRestrictedFields(actorOf(request), request.body, []);
       await run(platform, request, reply, await platform.stacks.settingsCommand(request.params.stack, request.body));
       return {};
     },

@@ -11,6 +11,8 @@ export const access: Record<keyof typeof english, string> = {
   'access.credential-not-found': '凭据“{id}”不存在。',
   'access.last-admin': '“{id}”是最后一个管理员，无法吊销。请先创建另一个管理员凭据。',
   'access.registry-only': '此令牌只能用于镜像仓库。要使用 API，请创建不带该范围的令牌。',
+  'access.restricted': '编码代理不能执行此操作（{what}）。请让用户来执行。',
+  'access.restricted-team': '编码代理不能更改团队 {team} 的堆栈，因为其用户不是该团队的开发者。请让用户来执行。',
   'access.mesh-admin-required': '只有 mesh 管理员可以执行此操作（{action}）。',
   'access.team-role-required': '操作 {action} 需要团队角色 {role}。请联系团队管理员。',
   'access.not-found': '{kind}“{name}”不存在，或者你无权访问。',

@@ -32,6 +32,8 @@ const actors = {
   'team-admin': inTeam(VICTIM, 'admin'),
   'mesh-guest': { id: 'grafana', role: 'guest' },
   'mesh-admin': { id: 'admin', role: 'admin' },
+  'read-restricted': { id: 'admin', role: 'admin', restriction: 'read' },
+  'deploy-restricted': { id: 'admin', role: 'admin', restriction: 'deploy', teams: [{ team: VICTIM, role: 'admin' }] },
 } satisfies Record<string, Actor | undefined>;
 type Caller = keyof typeof actors;
 const callers = Object.keys(actors) as Caller[];
@@ -106,7 +108,9 @@ const isDenied = ({ status, text }: Attempt) => [401, 403].includes(status) || t
 
 it('admits exactly the callers in the reviewed table', async () => {
   const lines = [...Map.groupBy(attempts, ({ route }) => route)].map(([route, tries]) => {
-    const admitted = tries.filter((attempt) => !isDenied(attempt)).map(({ caller }) => caller);
+    const admitted = tries
+      .filter((attempt) => !isDenied(attempt) && !attempt.caller.endsWith('restricted'))
+      .map(({ caller }) => caller);
     return `${route}: ${admitted.join(' ')}\n`;
   });
   await expect(lines.sort().join('')).toMatchFileSnapshot('./admitted-callers.txt');
@@ -174,6 +178,31 @@ it('lets guests and other teams change nothing', () => {
   const changing = (...wanted: Caller[]) => routesOf(by(...wanted).filter((attempt) => attempt.commands.length > 0));
   expect(changing('developer')).toContain('DELETE /v1/stacks/{stack}/apps/{app}');
   expect(changing('anonymous', 'other-developer', 'other-admin', 'team-guest', 'mesh-guest')).toEqual([]);
+});
+
+it('lets a restricted mesh admin do no more than a mesh guest, except read build logs and deploy stacks', () => {
+  const admitted = (caller: Caller) => routesOf(by(caller).filter((attempt) => !isDenied(attempt)));
+  const beyond = (caller: Caller, other: Caller) => [...new Set(admitted(caller)).difference(new Set(admitted(other)))];
+  expect(beyond('read-restricted', 'anonymous').filter((route) => !route.startsWith('GET'))).toEqual([]);
+  expect(beyond('read-restricted', 'mesh-guest')).toEqual(['GET /v1/stacks/{stack}/builds/{build}/log']);
+  expect(
+    beyond('deploy-restricted', 'read-restricted')
+      .map((route) => route.replace('/v1/stacks/{stack}', '.'))
+      .sort(),
+  ).toMatchInlineSnapshot(`
+    [
+      "POST ./build-contexts",
+      "POST ./builds",
+      "POST ./git/plan",
+      "POST ./plan",
+      "POST ./rollback",
+      "POST ./rollback/plan",
+      "POST ./volumes/{volume}/import",
+      "PUT .",
+      "PUT ./git",
+      "PUT ./settings",
+    ]
+  `);
 });
 
 it('never fails with an internal error', () => {

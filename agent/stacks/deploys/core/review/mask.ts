@@ -8,7 +8,8 @@ export interface Mask {
   readonly words: ReadonlySet<string>;
 }
 
-const SECRET_NAME =
+/** Matches the names of variables and options that usually hold a credential. */
+export const SECRET_NAME =
   /pass|pwd|secret|token|key|auth|credential|salt|private|cookie|bearer|dsn|webhook|(^|[_.-])(pw|pin)\b/i;
 /** Options such as those of `mysql -pWORD`, `redis-cli -a WORD` and `curl -u USER:WORD`. */
 const SECRET_OPTION = /^(-[pPauw]|--user)/;

@@ -1,0 +1,54 @@
+import { fromAllContainers } from '../../../protocol/extra-containers.ts';
+import type { Values } from '../../../protocol/mask-text.ts';
+import { databaseRecords } from '../../storage/volumes/records.ts';
+import { linksOf } from '../../traffic/network/core/database-links.ts';
+import { versionRecords } from '../../workloads/apps/records.ts';
+import { secretVersionRecords } from '../../workloads/secrets/records.ts';
+import { SECRET_NAME } from './core/review/mask.ts';
+import type { StacksDeps } from './deps.ts';
+import { currentChanges, savedSettings } from './source/stored-source.ts';
+import { latestChanges } from './stored-changes.ts';
+
+/** A shorter line of a longer value, such as `}` in a JSON key file, says nothing about it. */
+const LINE_LENGTH_MIN = 12;
+
+/**
+ * Lists what a stack's containers may print and a restricted actor must not read: its variables, its secrets, the passwords of its
+ * linked databases, and the values in its specs whose names look like those of credentials.
+ *
+ * @throws ShoalError not-ready if this member cannot decrypt them yet
+ */
+export function knownValuesOf(deps: StacksDeps, stack: string): Values {
+  const { records, secretValues } = deps;
+  const secretsOf = (owner: string, ...name: string[]): Values =>
+    records
+      .list(secretVersionRecords.prefix(owner, ...name))
+      .map(({ value }) => [value.name, secretValues.decrypt(value).toString()]);
+  const passwords = linksOf(records, stack).flatMap(({ database }) => {
+    const found = records.get(databaseRecords.key(database.stack, database.name));
+    return found ? secretsOf(database.stack, found.passwordSecret) : [];
+  });
+  const variables = [latestChanges(deps, stack), currentChanges(deps, stack)]
+    .flatMap((changes) => changes?.source?.variables ?? [])
+    .flatMap(
+      ({ name, value = '', fileValue = '' }): Values => [
+        [name, value],
+        [name, fileValue],
+      ],
+    );
+  const inSpecs = records
+    .list(versionRecords.prefix(stack))
+    .flatMap(({ value }) => fromAllContainers(value.spec, ({ env = {} }) => Object.entries(env)))
+    .filter(([name]) => SECRET_NAME.test(name));
+  const saved = Object.entries(savedSettings(deps, stack).settings.set ?? {});
+  // A log has one entry for each line. The name of the stack is no secret, although a variable often repeats it.
+  const names = new Map(
+    [...inSpecs, ...saved, ...variables, ...passwords, ...secretsOf(stack)].flatMap(([name, value]) =>
+      [value.trim(), ...value.split(/\r?\n/).filter(({ length }) => length >= LINE_LENGTH_MIN)].map(
+        (part) => [part, name] as const,
+      ),
+    ),
+  );
+  names.delete(stack);
+  return [...names].map(([value, name]) => [name, value]);
+}
