@@ -20,6 +20,7 @@ const generators: readonly ((root: string) => Promise<readonly Generated[]>)[] =
   async () => (await import('./generate/cli-reference.ts')).cliReference(),
   async () => (await import('./generate/command-reference.ts')).commandReference(),
   async (root) => (await import('./generate/compose-reference.ts')).composeReference(root),
+  async (root) => (await import('./generate/option-reference.ts')).optionReference(root),
 ];
 
 const root = join(import.meta.dirname, '..');

@@ -32,7 +32,6 @@ export const logs = {
   'logs.field-not-with-previous': 'cannot be combined with previous',
   // Managing log forwards
   'logs.url-invalid': 'The URL of the collector must include a valid host.',
-  'logs.field-required': 'is required',
   // The last error of a log forward
   'logs.collector-unavailable': 'Cannot send logs to {host}: {reason}',
   'logs.collector-timeout': 'the collector did not respond in time',

@@ -22,12 +22,9 @@ import { meshKeyCommands } from './foundation/mesh-key.ts';
 import { operationCommands } from './foundation/operation-step.ts';
 import { secondFactorCommands } from './foundation/second-factor.ts';
 import { userCommands } from './foundation/user.ts';
-import { notificationChannels } from './health/notification.ts';
-import { heartbeat, smtp } from './health/notification-settings.ts';
 import { silenceCommands } from './health/silence.ts';
 import { imageCommands } from './images/image-requests.ts';
 import { registryStorageCommands } from './images/registry-storage.ts';
-import { logForwards } from './inspection/log-forward.ts';
 import { sshCommands } from './inspection/ssh.ts';
 import { autoscaleCommands } from './stacks/autoscale.ts';
 import { buildCommands } from './stacks/build.ts';
@@ -54,6 +51,9 @@ import { moveCommands } from './workloads/move.ts';
 import { runCommands } from './workloads/run-request.ts';
 import { secretCommands } from './workloads/secret.ts';
 import { stackRecordCommands } from './workloads/stack.ts';
+import { notificationChannels } from './health/notification.ts';
+import { heartbeat, smtp } from './health/notification-settings.ts';
+import { logForwards } from './inspection/log-forward.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
 export const Command = Type.Union([

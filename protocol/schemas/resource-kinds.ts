@@ -5,7 +5,12 @@ import { heartbeat, smtp } from './health/notification-settings.ts';
 import { logForwards } from './inspection/log-forward.ts';
 
 /** Every kind of resource. */
-export const resourceKinds: readonly ResourceKind[] = [notificationChannels, smtp, heartbeat, logForwards];
+export const resourceKinds: readonly ResourceKind[] = [
+  notificationChannels,
+  smtp,
+  heartbeat,
+  logForwards,
+];
 
 /** The kinds of which a team can have its own items. */
 export const teamResourceKinds = resourceKinds.filter(({ collection }) => collection?.max.team !== undefined);

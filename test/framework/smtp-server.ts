@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { SendMail } from '../../agent/health/notifications/send-mail.ts';
 
+type SmtpSettings = Parameters<SendMail>[0];
+
 const LOGIN = { username: 'shoal', password: 'correct "horse" $täple' };
 
 export interface ReceivedMail {
@@ -19,7 +21,7 @@ export interface ReceivedMail {
 
 interface Options {
   /** Default: starttls. */
-  readonly security?: Parameters<SendMail>[0];
+  readonly security?: SmtpSettings['security'];
   /** Default: true. */
   readonly hasLogin?: boolean;
   /** A process in whose network namespace the server listens, at `ip`. Default: loopback. */
@@ -48,7 +50,7 @@ export class SmtpServer implements AsyncDisposable {
   }
 
   /** The body of `putSmtp` for this server. */
-  get settings(): SmtpSettings & { readonly caPem: string; readonly password?: string } {
+  get settings(): SmtpSettings & { readonly caPem: string } {
     const { ip: host, security, hasLogin } = this.#options;
     const caPem = readFileSync(join(this.#folder, 'server.pem'), 'utf8');
     return { host, port: this.#port, security, from: 'shoal@example.com', caPem, ...(hasLogin && LOGIN) };

@@ -4,8 +4,8 @@ import { extraFields, extrasOf } from '../../../protocol/extra-containers.ts';
 import { ExtraSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { splitCommand } from '../../../protocol/split-command.ts';
 import { forFlag, usageError } from '../cli-error.ts';
-import { flagNameOf } from '../parse/container-options.ts';
 import { type DraftSpec, type SpecFlags, type SpecSources, specFromFlags } from '../parse/spec.ts';
+import { flagNameOf } from './container-options.ts';
 import { repeatable } from './option.ts';
 import { refuseRepeatedFlags } from './repeated-flags.ts';
 

@@ -7,7 +7,7 @@ import { formatMessage, fromDetail } from '../../../protocol/messages/message.ts
 import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import { formatDuration, writeBytes, writeCores, writeDuration } from '../../../protocol/units.ts';
 import { CliError } from '../cli-error.ts';
-import { flagNameOf } from '../parse/container-options.ts';
+import { flagNameOf } from './container-options.ts';
 
 /** API fields whose flag has a different name. Other fields match their flag once the unit suffix is removed. */
 const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([

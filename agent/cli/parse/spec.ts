@@ -3,6 +3,7 @@ import type { Priority } from '../../../protocol/priority.ts';
 import { readRoleFlag } from '../../../protocol/role-settings.ts';
 import type { RoleSpec, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import { forFlag, usageError } from '../cli-error.ts';
+import { optionsFromFlags } from '../flags/container-options.ts';
 import { mergeFiles, parseConfigFile, type ReadFile } from './config-file.ts';
 import {
   parseAffinity,
@@ -14,7 +15,6 @@ import {
   parseSpread,
   parseVolume,
 } from './container.ts';
-import { optionsFromFlags } from './container-options.ts';
 import { networksFromFlags } from './networks.ts';
 import { parseSecret } from './secret.ts';
 import { type Limit, parsePair, wholeNumber } from './values.ts';

@@ -1,3 +1,4 @@
+import { optionsOf, optionsWhere } from '../../../protocol/container-options.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { extraName, extrasOf, fromAllContainers, PAUSE } from '../../../protocol/extra-containers.ts';
 import type { MeshId } from '../../../protocol/ids.ts';
@@ -96,19 +97,14 @@ export class ExtraCreator {
   }
 }
 
+const SHARED_OPTIONS = optionsWhere(({ isPerReplica }) => isPerReplica);
+const OWN_OPTIONS = optionsWhere(({ isPerReplica }) => !isPerReplica);
+
 /** Docker accepts these settings only on the container that owns the network. */
-function splitNetworkOptions({ options = {} }: CreateContainer) {
-  const { hostname, domainname, extraHosts, dns, dnsSearch, dnsOptions, ...own } = options;
-  const shared = {
-    ...(hostname && { hostname }),
-    ...(domainname && { domainname }),
-    ...(extraHosts && { extraHosts }),
-    ...(dns && { dns }),
-    ...(dnsSearch && { dnsSearch }),
-    ...(dnsOptions && { dnsOptions }),
-  };
-  return { shared, own };
-}
+const splitNetworkOptions = ({ options = {} }: CreateContainer) => ({
+  shared: optionsOf(options, SHARED_OPTIONS),
+  own: optionsOf(options, OWN_OPTIONS),
+});
 
 const withoutNetwork = (request: CreateContainer): CreateContainer => ({
   ...request,

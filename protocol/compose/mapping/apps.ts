@@ -1,3 +1,4 @@
+import { containerOptions, optionsWhere } from '../../container-options.ts';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
 import type { StackApp } from '../../schemas/stacks/stack-document.ts';
@@ -13,12 +14,7 @@ const conditions = { service_started: 'started', service_healthy: 'healthy', [CO
 const MAIN_KEYS = [
   'ports',
   'networks',
-  'hostname',
-  'domainname',
-  'extra_hosts',
-  'dns',
-  'dns_search',
-  'dns_opt',
+  ...optionsWhere(({ isPerReplica }) => isPerReplica).map((name) => containerOptions[name].compose),
   'x-shoal',
 ];
 

@@ -1,4 +1,10 @@
-import { DEFAULT_PIDS_LIMIT, type OptionName, optionFormats } from '../../container-options.ts';
+import {
+  type ContainerOptions,
+  containerOptions,
+  DEFAULT_PIDS_LIMIT,
+  mapOptions,
+  type OptionName,
+} from '../../container-options.ts';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
 import { type HealthSpec, KEY_PATTERN } from '../../schemas/workloads/version.ts';
@@ -8,43 +14,9 @@ import type { Field } from './field.ts';
 
 export const UNKNOWN_TEMPLATE = msg('mapping.unknown-template', { names: PLACEHOLDERS.map((name) => `.${name}`) });
 
-/** The Compose key of each container option. */
-export const optionKeys: Readonly<Record<OptionName, string>> = {
-  user: 'user',
-  groupAdd: 'group_add',
-  workdir: 'working_dir',
-  hostname: 'hostname',
-  domainname: 'domainname',
-  extraHosts: 'extra_hosts',
-  dns: 'dns',
-  dnsSearch: 'dns_search',
-  dnsOptions: 'dns_opt',
-  binds: 'volumes',
-  tmpfs: 'tmpfs',
-  shmSizeBytes: 'shm_size',
-  readOnly: 'read_only',
-  ulimits: 'ulimits',
-  pidsLimit: 'pids_limit',
-  memorySwap: 'memswap_limit',
-  cpuShares: 'cpu_shares',
-  cpusetCpus: 'cpuset',
-  sysctls: 'sysctls',
-  capAdd: 'cap_add',
-  capDrop: 'cap_drop',
-  securityOpt: 'security_opt',
-  devices: 'devices',
-  gpus: 'gpus',
-  runtime: 'runtime',
-  privileged: 'privileged',
-  pid: 'pid',
-  ipc: 'ipc',
-  tty: 'tty',
-  interactive: 'stdin_open',
-};
-
 /** Reports a value that is not in the notation of a container option. Returns the value. */
 export function checkOption(field: Field, name: OptionName, value: string): string {
-  const format = optionFormats[name];
+  const format = containerOptions[name];
   if ('pattern' in format && !format.pattern.test(value))
     field.error(
       name === 'hostname' && value.includes('{{')
@@ -75,8 +47,8 @@ export function mapContainer(service: Field) {
       init: service.get('init').flag() ?? false,
       stopSignal: service.get('stop_signal').text()?.toUpperCase() || undefined,
       stopGraceMs: atMost(service.get('stop_grace_period'), 600_000),
+      ...(mapOptions((name) => optionOf(service, name)) as ContainerOptions),
       ...resourcesOf(service),
-      ...optionsOf(service),
     }),
   };
 }
@@ -114,9 +86,7 @@ function resourcesOf(service: Field) {
     memorySwap: (service.get('memswap_limit').bytes() || undefined)?.toString(),
     cpuMilli: positive(Math.round((limit('cpus', 'cpus').number() || quota) * 1_000)),
     cpuReservationMilli: positive(Math.round((resources.get('reservations', 'cpus').number() ?? 0) * 1_000)),
-    cpuShares: positive(service.get('cpu_shares').number()),
     pidsLimit: positive(pids.number()),
-    shmSizeBytes: positive(service.get('shm_size').bytes()),
     gpus: gpusOf([...service.get('gpus').items(), ...resources.get('reservations', 'devices').items()]),
   };
 }
@@ -134,50 +104,33 @@ function gpusOf([request, second]: readonly Field[]): string | undefined {
   return checkOption(request, 'gpus', ids.length > 0 ? `device=${ids.join(',')}` : count);
 }
 
-function optionsOf(service: Field) {
-  const field = (name: OptionName) => service.get(optionKeys[name]);
-  const text = (name: OptionName) => field(name).parse('', (value) => checkOption(field(name), name, value));
-  const flag = (name: OptionName) => field(name).flag() || undefined;
-  const list = (name: OptionName, write = (item: Field) => item.text()) =>
-    field(name)
-      .items()
-      .map((item) => checkOption(item, name, write(item) ?? ''));
-  const pairs = (name: OptionName, write = (item: Field) => item.text()) =>
-    field(name)
-      .entries()
-      .map((entry) => checkOption(entry, name, `${entry.key}=${write(entry) ?? ''}`));
-  const joined =
-    (...keys: string[]) =>
-    (item: Field) =>
-      item.isMapping ? keys.flatMap((key) => item.get(key).text() || []).join(':') : item.text();
-  return {
-    user: text('user'),
-    groupAdd: list('groupAdd'),
-    workdir: text('workdir'),
-    hostname: text('hostname'),
-    domainname: text('domainname'),
-    extraHosts: list('extraHosts', (item) => item.text()?.replaceAll(/[[\]]/g, '')).sort(),
-    dns: list('dns'),
-    dnsSearch: list('dnsSearch'),
-    dnsOptions: list('dnsOptions'),
-    readOnly: flag('readOnly'),
-    // Docker Compose omits a limit of 0.
-    ulimits: pairs('ulimits', (item) =>
-      item.isMapping ? `${item.get('soft').number() ?? 0}:${item.get('hard').number() ?? 0}` : item.text(),
-    ),
-    cpusetCpus: text('cpusetCpus'),
-    sysctls: pairs('sysctls'),
-    capAdd: list('capAdd'),
-    capDrop: list('capDrop'),
-    securityOpt: list('securityOpt'),
-    devices: list('devices', joined('source', 'target', 'permissions')),
-    runtime: text('runtime'),
-    privileged: flag('privileged'),
-    pid: text('pid'),
-    ipc: text('ipc'),
-    tty: flag('tty'),
-    interactive: flag('interactive'),
-  };
+/** These options have several sources, so they are mapped with the mounts or the resources. */
+const MAPPED_ELSEWHERE: readonly OptionName[] = ['binds', 'tmpfs', 'gpus', 'memorySwap', 'pidsLimit'];
+
+/** Writes an entry of a list in the notation of `docker run`, where a Compose file has another. */
+const entryWriters: Partial<Record<OptionName, (item: Field) => string | undefined>> = {
+  extraHosts: (item) => item.text()?.replaceAll(/[[\]]/g, ''),
+  // Docker Compose omits a limit of 0.
+  ulimits: (item) =>
+    item.isMapping ? `${item.get('soft').number() ?? 0}:${item.get('hard').number() ?? 0}` : item.text(),
+  devices: (item) =>
+    item.isMapping
+      ? ['source', 'target', 'permissions'].flatMap((key) => item.get(key).text() || []).join(':')
+      : item.text(),
+};
+
+function optionOf(service: Field, name: OptionName): ContainerOptions[OptionName] {
+  if (MAPPED_ELSEWHERE.includes(name)) return undefined;
+  const { kind, compose } = containerOptions[name];
+  const field = service.get(compose);
+  if (kind === 'toggle') return field.flag() || undefined;
+  if (kind === 'text') return field.parse('', (value) => checkOption(field, name, value));
+  if (kind !== 'list') return positive(kind === 'size' ? field.bytes() : field.number());
+  const write = entryWriters[name] ?? ((item: Field) => item.text());
+  if (name === 'ulimits' || name === 'sysctls')
+    return field.entries().map((entry) => checkOption(entry, name, `${entry.key}=${write(entry) ?? ''}`));
+  const entries = field.items().map((item) => checkOption(item, name, write(item) ?? ''));
+  return name === 'extraHosts' ? entries.sort() : entries;
 }
 
 const HEALTH_RETRIES_MAX = 100;

@@ -1,3 +1,4 @@
+import { containerOptions } from '../../container-options.ts';
 import { type Message, msg } from '../../messages/message.ts';
 
 /** How Shoal treats some keys. The keys below them are checked only if the table has a section for them. */
@@ -22,6 +23,18 @@ const gpuRequest = [
   refused('options', noOption),
 ];
 
+/** Adds the keys of the container options that no rule explains. A row of that table overrides a rule that refuses or ignores its key. */
+function withOptions(rules: readonly KeyRule[]): KeyRule[] {
+  const { true: kept = [], false: others = [] } = Object.groupBy(rules, ({ support }) => `${support === 'supported'}`);
+  const options = Object.values(containerOptions).map(({ compose }) => compose);
+  const added = options.filter((key) => !kept.some(({ keys }) => keys.includes(key)));
+  return [
+    ...kept,
+    supported(added.join(' '), 'With the values of the [container options](spec-file.md#container-options)'),
+    ...others.map((rule) => ({ ...rule, keys: rule.keys.filter((key) => !options.includes(key)) })),
+  ];
+}
+
 /** Every key of the Compose Specification, by the path of its parent. `*` is any name, and list indexes are left out. */
 export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
   Object.entries({
@@ -31,7 +44,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       supported('version', 'Has no effect, as in Docker Compose'),
       refused('models', noPlugins),
     ],
-    'services.*': [
+    'services.*': withOptions([
       supported('image build command entrypoint environment env_file labels label_file extends profiles'),
       supported('depends_on deploy scale healthcheck init stop_signal stop_grace_period'),
       supported('restart', 'See [Services and jobs](#services-and-jobs) and [Restarts](#restarts)'),
@@ -43,13 +56,8 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       supported('container_name', 'A DNS name. Shoal names the containers itself'),
       supported('hostname', 'With [Swarm templates](../guides/networking.md#templates)'),
       supported('network_mode', '`host`, `none`, `bridge` or `service:NAME`'),
-      supported('user group_add domainname working_dir read_only tty stdin_open sysctls ulimits'),
-      supported('cpus cpu_shares cpuset mem_limit mem_reservation memswap_limit pids_limit shm_size'),
+      supported('cpus mem_limit mem_reservation'),
       supported('cpu_quota cpu_period', 'Their ratio becomes `cpus`'),
-      supported(
-        'cap_add cap_drop devices gpus ipc pid privileged runtime security_opt',
-        'With the values of the [container options](spec-file.md#container-options)',
-      ),
       supported('platform', 'Selects hosts with that architecture'),
       supported(
         'pull_policy',
@@ -68,7 +76,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       refused('cpu_count cpu_percent credential_spec isolation', msg('mapping.why-windows')),
       refused('blkio_config cgroup_parent cpu_rt_period cpu_rt_runtime oom_kill_disable', msg('mapping.why-resources')),
       refused('annotations cgroup device_cgroup_rules storage_opt use_api_socket userns_mode uts', noOption),
-    ],
+    ]),
     'services.*.build': [
       supported('context dockerfile dockerfile_inline args target'),
       supported('labels network no_cache extra_hosts shm_size', 'The service is built with your local Docker'),

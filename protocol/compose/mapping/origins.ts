@@ -1,7 +1,7 @@
 import { Check, Errors } from 'typebox/value';
+import { containerOptions, mapOptions } from '../../container-options.ts';
 import { msg } from '../../messages/message.ts';
 import { type SourceLocation, StackDocument } from '../../schemas/stacks/stack-document.ts';
-import { optionKeys } from './container.ts';
 import type { App } from './context.ts';
 import type { Field, Notices } from './field.ts';
 
@@ -9,7 +9,7 @@ import type { Field, Notices } from './field.ts';
 type Sources = Readonly<Record<string, string>>;
 
 const containerSources: Sources = {
-  ...optionKeys,
+  ...mapOptions((name) => containerOptions[name].compose),
   image: 'build image',
   command: 'command',
   entrypoint: 'entrypoint',

@@ -18,7 +18,7 @@ import { Platforms, ResolvedImageName } from '../images/image.ts';
 import { logSourceFields } from '../inspection/log-sources.ts';
 import { Subpath } from '../storage/seed.ts';
 import { Ipv4, networkSpecFields } from '../traffic/network.ts';
-import { ContainerOptions } from './container-options.ts';
+import { extraOptions, mainOptions } from './container-options.ts';
 import { FileSpec, StoredFile } from './file.ts';
 import { RoleName } from './role.ts';
 import { SecretRef } from './secret-ref.ts';
@@ -296,7 +296,7 @@ const MainSpec = Type.Object(
     ),
     files: Type.Optional(Type.Array(FileSpec, { maxItems: limits.files })),
     secrets: Type.Optional(Type.Array(SecretRef, { maxItems: limits.secrets })),
-    ...ContainerOptions.properties,
+    ...mainOptions,
     restart: Type.Optional(RestartPolicy),
     restartRules: Type.Optional(RestartRules),
     retries: Type.Optional(
@@ -374,17 +374,6 @@ const MainSpec = Type.Object(
   closed,
 );
 
-/** A replica has one network, so these options are set only on its main container. */
-const {
-  hostname: _hostname,
-  domainname: _domainname,
-  extraHosts: _hosts,
-  dns: _dns,
-  dnsSearch: _search,
-  dnsOptions: _options,
-  ...ownOptions
-} = ContainerOptions.properties;
-
 /** A sidecar or an init container. Its fields mean the same as those of the main container. */
 export const ExtraSpec = Type.Object(
   {
@@ -401,7 +390,7 @@ export const ExtraSpec = Type.Object(
       'cpuReservationMilli',
     ]).properties,
     ...Type.Pick(MainSpec, ['volumes', 'scratch', 'files', 'secrets', 'init', 'stopSignal', 'stopGraceMs']).properties,
-    ...ownOptions,
+    ...extraOptions,
   },
   closed,
 );

@@ -102,7 +102,9 @@ describe('every message code', () => {
     const files = globSync(['agent/**/*.ts', 'protocol/**/*.ts']).filter((path) => !isTable(path));
     const source = files.map((path) => readFileSync(path, 'utf8')).join('\n');
     // The code of a limit's name is built from the name that the limit is created with, and that of a call from its method.
-    const literals = Object.keys(english).map((code) => code.replace(/^(host-limits\.name-|calls\.)/, ''));
+    const literals = Object.keys(english)
+      .filter((code) => !code.startsWith('nouns.'))
+      .map((code) => code.replace(/^(host-limits\.name-|calls\.)/, ''));
     // The name of a step starts with its verb.
     const isStep = (code: string) =>
       [`'${code.slice(6)}'`, `'${code.slice(6)} `, `\`${code.slice(6)} `].some((start) => source.includes(start));

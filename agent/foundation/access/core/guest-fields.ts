@@ -1,6 +1,8 @@
 // The texts that a guest sees. Any other is hidden, so a new field or parameter stays hidden until it is listed here.
 // List names, ids, states and times. Never list what users or their programs write freely: a variable can end up in any of it.
 
+import { optionsWhere } from '../../../../protocol/container-options.ts';
+
 const setOf = (...lists: string[]): ReadonlySet<string> => new Set(lists.join(' ').match(/\S+/g));
 
 const states = `accessLog actorRole alertKind breaker by cause change code crashes down endpointMode engine errorPercent event health
@@ -33,9 +35,9 @@ const details = `$.adopt $.allowList $.changedFiles $.command $.confinedTo $.des
   lostAfter push.options pushes.options silencedUntil`;
 
 /** Options of a container that have a fixed notation, without room for other text. */
-const options = 'capAdd capDrop cpusetCpus dns gpus ipc memorySwap pid runtime stopSignal ulimits';
+const options = ['stopSignal', ...optionsWhere(({ isShownToGuests }) => isShownToGuests)];
 
-const fields = setOf(states, names, groups, details, options);
+const fields = setOf(states, names, groups, details, ...options);
 
 /**
  * Checks whether a guest sees a field of something in a stack. An entry above names a field wherever it is, or together with its

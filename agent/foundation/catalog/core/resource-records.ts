@@ -9,13 +9,16 @@ import type { CatalogView } from './verdict.ts';
 /** The catalog records of a kind of resource. */
 export type ResourceRecords<K extends ResourceKind> = RecordKind<TypeOf<K, 'record'>, [id?: ResourceId]>;
 
+/** Returns the first segment of the keys of a collection, which may contain only letters. */
+export const recordNameOf = ({ name }: Pick<ResourceKind, 'name'>): string => pluralOf(name).replaceAll('-', '');
+
 /** Returns the record kind that stores a kind of resource. `serveResource` lists it in its module's declaration. */
 export function resourceRecords<K extends ResourceKind>(kind: K, topics: readonly Topic[] = []): ResourceRecords<K> {
   const common = { schema: kind.record, topics: ['hosts', ...topics] } as const;
   const records = kind.collection
     ? defineRecordKind({
         ...common,
-        name: pluralOf(kind.name),
+        name: recordNameOf(kind),
         path: (id: ResourceId = {}) => pathOf(id),
         idOf: (record) => [record] as const,
       })

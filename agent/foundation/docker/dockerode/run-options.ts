@@ -1,46 +1,51 @@
 import type Docker from 'dockerode';
-import { DEFAULT_PIDS_LIMIT } from '../../../../protocol/container-options.ts';
-import type { ContainerOptions } from '../../../../protocol/schemas/workloads/container-options.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import {
+  type ContainerOptions,
+  containerOptions,
+  DEFAULT_PIDS_LIMIT,
+  type OptionName,
+  type OptionRows,
+  optionsWhere,
+} from '../../../../protocol/container-options.ts';
+
+type At<Type, Key> = Key extends keyof Type ? Type[Key] : never;
+type Value<Name extends OptionName> = NonNullable<ContainerOptions[Name]>;
+/** The type of the field of the create request that an option's row names. */
+type Field<Name extends OptionName, Row = OptionRows[Name]> = Row extends { config: infer Key }
+  ? At<Docker.ContainerCreateOptions, Key>
+  : At<Docker.HostConfig, Row extends { hostConfig: infer Key } ? Key : Capitalize<Name>>;
+type Converters = { [Name in OptionName]?: (value: Value<Name>) => Field<Name> };
+type Mismatched = { [Name in OptionName]: Value<Name> extends Field<Name> ? never : Name }[OptionName];
+
+/** Converts the values that Docker's API takes in another form than its CLI. The type requires one where the types differ. */
+const converters: Converters & Record<Mismatched, unknown> = {
+  extraHosts: (entries) => entries.map((entry) => entry.replace('=', ':')),
+  tmpfs: (entries) => Object.fromEntries(entries.map((entry) => splitAt(':', entry))),
+  ulimits: (entries) => entries.map(ulimitOf),
+  sysctls: (entries) => Object.fromEntries(entries.map((entry) => splitAt('=', entry))),
+  devices: (entries) => entries.map(deviceOf),
+  gpus: (text) => [gpuRequestOf(text)],
+  // It depends on the memory limit, and is set with it.
+  memorySwap: () => undefined,
+};
+
+function fieldsOf(options: ContainerOptions, isConfig: boolean) {
+  const entries = optionsWhere(({ config }) => isConfig === Boolean(config)).map((name) => {
+    const { hostConfig, config = hostConfig } = containerOptions[name];
+    const convert = converters[name] as ((value: unknown) => unknown) | undefined;
+    return [config, options[name] && convert ? convert(options[name]) : options[name]];
+  });
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
 
 /** Translates container options to the fields of a create request outside `HostConfig`. */
-export const configOf = ({ user, workdir, hostname, domainname, tty, interactive }: ContainerOptions) =>
-  withoutUndefined({
-    User: user,
-    WorkingDir: workdir,
-    Hostname: hostname,
-    Domainname: domainname,
-    Tty: tty,
-    OpenStdin: interactive,
-  });
+export const configOf = (options: ContainerOptions): Docker.ContainerCreateOptions => fieldsOf(options, true);
 
-/** Translates container options to `HostConfig`, as the `docker` CLI does. They must match their `optionFormats`. */
-export const hostConfigOf = (options: ContainerOptions): Docker.HostConfig =>
-  withoutUndefined({
-    GroupAdd: options.groupAdd,
-    ExtraHosts: options.extraHosts?.map((entry) => entry.replace('=', ':')),
-    Dns: options.dns,
-    DnsSearch: options.dnsSearch,
-    DnsOptions: options.dnsOptions,
-    Binds: options.binds,
-    Tmpfs: options.tmpfs && Object.fromEntries(options.tmpfs.map((entry) => splitAt(':', entry))),
-    ShmSize: options.shmSizeBytes,
-    ReadonlyRootfs: options.readOnly,
-    Ulimits: options.ulimits?.map(ulimitOf),
-    PidsLimit: options.pidsLimit ?? DEFAULT_PIDS_LIMIT,
-    CpuShares: options.cpuShares,
-    CpusetCpus: options.cpusetCpus,
-    Runtime: options.runtime,
-    Sysctls: options.sysctls && Object.fromEntries(options.sysctls.map((entry) => splitAt('=', entry))),
-    CapAdd: options.capAdd,
-    CapDrop: options.capDrop,
-    SecurityOpt: options.securityOpt,
-    Devices: options.devices?.map(deviceOf),
-    DeviceRequests: options.gpus === undefined ? undefined : [gpuRequestOf(options.gpus)],
-    Privileged: options.privileged,
-    PidMode: options.pid,
-    IpcMode: options.ipc,
-  });
+/** Translates container options to `HostConfig`, as the `docker` CLI does. They must be in the notation of their rows. */
+export const hostConfigOf = (options: ContainerOptions): Docker.HostConfig => ({
+  PidsLimit: DEFAULT_PIDS_LIMIT,
+  ...fieldsOf(options, false),
+});
 
 function ulimitOf(text: string): Docker.Ulimit {
   const [name = '', soft, hard = soft] = text.split(/[=:]/);

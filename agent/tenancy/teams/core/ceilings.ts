@@ -1,6 +1,6 @@
+import type { ContainerOptions } from '../../../../protocol/container-options.ts';
 import { extrasWithPointers } from '../../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import type { ContainerOptions } from '../../../../protocol/schemas/workloads/container-options.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { formatBytes, parseBytes } from '../../../../protocol/units.ts';
 

@@ -1,3 +1,4 @@
+import { optionsWhere } from '../../../../protocol/container-options.ts';
 import { extrasOf, fromAllContainers, pinnedImageOf } from '../../../../protocol/extra-containers.ts';
 import { GPU_VARIABLE, hasGpuVariable } from '../../../../protocol/host-grants.ts';
 import { parseImageReference, parseResolvedImage } from '../../../../protocol/image-reference.ts';
@@ -26,20 +27,19 @@ import { domainOf } from './names.ts';
 
 /** The fields of a container that reach nothing outside its stack, whatever their value. */
 const CONFINED_FIELDS = `
-  name description compose command entrypoint unsetEnv user groupAdd workdir hostname domainname extraHosts dns dnsSearch
-  dnsOptions readOnly capDrop tty interactive init scratch files secrets labels endpointMode zoneRouting memoryBytes
-  memoryReservationBytes cpuMilli cpuReservationMilli cpusetCpus restart restartRules retries timeoutMs health imageHealth
+  name description compose command entrypoint unsetEnv init scratch files secrets labels endpointMode zoneRouting memoryBytes
+  memoryReservationBytes cpuMilli cpuReservationMilli restart restartRules retries timeoutMs health imageHealth
   roles logFiles devLog constraints allowWorkers spread maxPerHost stopFirst stopSignal stopGraceMs
 `;
 
 /** The fields whose values this file checks, also through `hostAccessFields` and `excessesOf`. */
-const CHECKED_FIELDS = `
-  image env ports networks volumes affinity priority initContainers sidecars capAdd ipc networkMode privileged securityOpt
-  ulimits pidsLimit cpuShares memorySwap shmSizeBytes tmpfs sysctls
-`;
+const CHECKED_FIELDS = 'image env ports networks volumes affinity priority initContainers sidecars networkMode';
 
 /** Every value of any other field is a need. That includes a field that is added later. */
-const KNOWN_FIELDS = new Set(`${CONFINED_FIELDS} ${CHECKED_FIELDS}`.trim().split(/\s+/));
+const KNOWN_FIELDS = new Set([
+  ...`${CONFINED_FIELDS} ${CHECKED_FIELDS}`.trim().split(/\s+/),
+  ...optionsWhere(({ reach }) => reach !== 'grant'),
+]);
 
 interface Scope {
   readonly view: CatalogView;

@@ -1,3 +1,4 @@
+import { type OptionsWith, optionsWhere } from '../../../../protocol/container-options.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 
 /** The Linux capabilities, from capabilities(7). */
@@ -19,6 +20,8 @@ const DEFAULT =
 /** Returns whether containers have a capability anyway, so that adding it only undoes `--cap-drop`. */
 export const isDefaultCapability = (name: string): boolean => DEFAULT.test(name);
 
+const HOST_OPTIONS = optionsWhere(({ reach }) => reach === 'host');
+
 /** Returns the fields with which a container could take control of its host, or read other containers' data. */
 export function hostAccessFields(spec: Omit<VersionSpec, 'files'>): string[] {
   const { capAdd = [], securityOpt = [], ulimits = [] } = spec;
@@ -26,12 +29,13 @@ export function hostAccessFields(spec: Omit<VersionSpec, 'files'>): string[] {
     capAdd: !capAdd.every(isDefaultCapability),
     ipc: spec.ipc === 'host',
     networkMode: spec.networkMode === 'host',
-    pid: spec.pid !== undefined,
-    privileged: spec.privileged === true,
     runtime: spec.runtime !== undefined && spec.runtime !== 'nvidia',
     securityOpt: securityOpt.some((option) => !option.startsWith('no-new-privileges')),
     // A real-time process can starve the agent.
     ulimits: ulimits.some((limit) => limit.startsWith('rtprio=')),
-  };
-  return Object.entries(used).flatMap(([field, isUsed]) => (isUsed ? field : []));
+  } satisfies Record<OptionsWith<{ reach: 'value' }>, boolean> & Record<string, boolean>;
+  return [
+    ...Object.entries(used).flatMap(([field, isUsed]) => (isUsed ? field : [])),
+    ...HOST_OPTIONS.filter((name) => [spec[name] ?? []].flat().some((value) => value !== false)),
+  ].sort();
 }

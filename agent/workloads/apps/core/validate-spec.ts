@@ -1,4 +1,4 @@
-import { optionFormats, optionNames } from '../../../../protocol/container-options.ts';
+import { containerOptions, optionNames } from '../../../../protocol/container-options.ts';
 import type { CpuSpec } from '../../../../protocol/cpu.ts';
 import type { FieldError } from '../../../../protocol/errors.ts';
 import { extrasWithPointers } from '../../../../protocol/extra-containers.ts';
@@ -69,7 +69,7 @@ function validateSecretRefs({ secrets = [], env = {} }: Pick<VersionSpec, 'secre
 /** Checks the notation of a spec's container options. The pointers start at the command's `spec` field. */
 function validateContainerOptions(spec: VersionSpec): FieldError[] {
   return optionNames.flatMap((name) => {
-    const format = optionFormats[name];
+    const format = containerOptions[name];
     if (!('pattern' in format)) return [];
     return [spec[name] ?? []].flat().flatMap((value, index) => {
       const pointer = format.kind === 'list' ? `/spec/${name}/${index}` : `/spec/${name}`;

@@ -1,11 +1,10 @@
 import type Type from 'typebox';
-import type { OptionName } from '../../../../protocol/container-options.ts';
-import { optionFormats, optionNames } from '../../../../protocol/container-options.ts';
+import type { ContainerOptions, OptionName } from '../../../../protocol/container-options.ts';
+import { containerOptions, mapOptions, optionNames } from '../../../../protocol/container-options.ts';
 import { isLogFilePath } from '../../../../protocol/log-sources.ts';
 import { parseAffinity } from '../../../../protocol/parse-affinity.ts';
 import type { RouteEntry } from '../../../../protocol/route-settings.ts';
 import type { AppMode, DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
-import type { ContainerOptions } from '../../../../protocol/schemas/workloads/container-options.ts';
 import type { VersionSpec, VolumeSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { parseSecretRef, writeSecretRef } from '../../../../protocol/secret-refs.ts';
 import {
@@ -54,11 +53,11 @@ type Policy = NonNullable<Request['rollout']>;
 type OptionDraft = Readonly<Record<OptionName, string>>;
 
 const optionDraftOf = (options: ContainerOptions = {}): OptionDraft =>
-  Object.fromEntries(optionNames.map((name) => [name, writeOption(name, options[name])])) as OptionDraft;
+  mapOptions((name) => writeOption(name, options[name]));
 
 function writeOption(name: OptionName, value: ContainerOptions[OptionName]): string {
   if (value === undefined || value === false) return '';
-  return optionFormats[name].kind === 'size' ? writeBytes(Number(value)) : [value].flat().join('\n');
+  return containerOptions[name].kind === 'size' ? writeBytes(Number(value)) : [value].flat().join('\n');
 }
 
 const parsers = {
@@ -70,7 +69,7 @@ const parsers = {
 };
 
 /** Parses the text of a field that is not empty. Returns undefined if it is invalid. */
-const parseOption = (name: OptionName, text: string): unknown => parsers[optionFormats[name].kind](text);
+const parseOption = (name: OptionName, text: string): unknown => parsers[containerOptions[name].kind](text);
 
 /** The raw values of the form's fields. */
 export interface Form extends ScheduleDraft, OptionDraft {

@@ -96,14 +96,18 @@ export function fieldsOf({ form, errors, unparsed, wasSubmitted, onChange }: Fie
     return pointer === undefined || (form[field] === '' && !wasSubmitted) ? undefined : errorAt(errors, pointer);
   };
   /** Returns the props of a control for a field's text. */
-  const bind = (field: FieldName, label: MessageKey, hint?: MessageKey) => ({
-    label: t(label),
-    hint: hint && t(hint),
+  const control = (field: FieldName) => ({
     error: errorOf(field),
     value: form[field],
     onText: (text: string) => onChange({ [field]: text }),
   });
+  const bind = (field: FieldName, label: MessageKey, hint?: MessageKey) => ({
+    label: t(label),
+    hint: hint && t(hint),
+    ...control(field),
+  });
   return {
+    control,
     bind,
     /** Returns whether any of the fields has an error. */
     hasError: (...fields: readonly FieldName[]): boolean => fields.some((field) => errorOf(field) !== undefined),

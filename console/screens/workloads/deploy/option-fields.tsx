@@ -1,4 +1,4 @@
-import { type OptionName, optionFormats, optionNames } from '../../../../protocol/container-options.ts';
+import { containerOptions, type OptionName, optionNames } from '../../../../protocol/container-options.ts';
 import {
   type Cells,
   extraHost,
@@ -11,6 +11,7 @@ import {
   ulimit,
 } from '../../../format/row-formats.ts';
 import { fieldText } from '../../../text/field-text.ts';
+import { optionText } from '../../../text/option-text.ts';
 import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { Collapsible } from '../../../ui/collapsible.tsx';
@@ -33,10 +34,6 @@ const suggestions: Partial<Record<OptionName, readonly string[]>> = {
   dnsOptions: ['ndots:1', 'timeout:2', 'attempts:2', 'rotate'],
   runtime: ['runc', 'runsc', 'nvidia'],
   user: ['1000', '1000:1000', 'nobody'],
-};
-const choices: Partial<Record<OptionName, readonly string[]>> = {
-  pid: ['host'],
-  ipc: ['host', 'private', 'shareable', 'none'],
 };
 
 /** Returns the format and the columns of an option whose entries have several parts. */
@@ -110,11 +107,12 @@ const securityColumns = ({ kind }: Cells): RowColumn[] => [
 
 /** Edits the options that Shoal shares with `docker run`. */
 export function OptionFields(props: FieldsProps) {
-  const { bind, hasError } = fieldsOf(props);
+  const { control, hasError } = fieldsOf(props);
   const fieldOf = (name: OptionName) => {
-    const [{ kind }, field] = [optionFormats[name], bind(name, `deploy.option.${name}`)];
+    const option = containerOptions[name];
+    const [{ kind }, field] = [option, { ...control(name), label: optionText(name) }];
     const [format, ...columns] = tableOf(name) ?? [];
-    const values = choices[name];
+    const values = 'choices' in option ? option.choices : undefined;
     if (format !== undefined) return <LineRows {...field} format={format} columns={() => columns} />;
     if (name === 'gpus') return <LineRows {...field} isSingle format={gpus} columns={gpuColumns} />;
     if (name === 'securityOpt') return <LineRows {...field} format={securityOption} columns={securityColumns} />;
@@ -140,12 +138,12 @@ export function OptionFields(props: FieldsProps) {
   };
   const isWide = (name: OptionName) => name === 'gpus' || name === 'securityOpt' || tableOf(name) !== undefined;
   const ofKind = (...kinds: string[]) =>
-    optionNames.filter((name) => kinds.includes(optionFormats[name].kind) && !isWide(name));
+    optionNames.filter((name) => kinds.includes(containerOptions[name].kind) && !isWide(name));
   const used = optionNames.filter((name) => props.form[name].trim() !== '');
   return (
     <Collapsible
       title={t('deploy.options')}
-      summary={used.map((name) => t(`deploy.option.${name}`)).join(' · ') || t('deploy.optionsDefault')}
+      summary={used.map(optionText).join(' · ') || t('deploy.optionsDefault')}
       hasError={hasError(...optionNames)}
     >
       <div class="column">

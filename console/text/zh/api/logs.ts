@@ -22,7 +22,6 @@ export const logs: Record<keyof typeof english, string> = {
   'logs.follow-with-previous': '无法跟踪已移除容器的日志。`follow` 和 `previous` 只能选择其一。',
   'logs.field-not-with-previous': '不能与 previous 同时使用',
   'logs.url-invalid': '收集端地址必须包含有效的主机。',
-  'logs.field-required': '为必填项',
   'logs.collector-unavailable': '无法向 {host} 发送日志：{reason}',
   'logs.collector-timeout': '收集端未及时响应',
   'logs.collector-closed': '连接已关闭',

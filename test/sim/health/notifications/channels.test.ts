@@ -82,9 +82,9 @@ it('keeps the channels of teams apart, limits them, and removes them with their 
     expect((await call('blue', 'POST notification-channels/ops/test?team=blue')).status).toBe(404);
     await mesh.advance(10_000);
     expect(mesh.host(1).services.catalog.keys(channelRecords.prefix())).toEqual([
-      'notification-channels/ops',
-      'notification-channels/red/d',
-      'notification-channels/red/ops',
+      'notificationchannels/ops',
+      'notificationchannels/red/d',
+      'notificationchannels/red/ops',
     ]);
   }));
 

@@ -57,7 +57,7 @@ it('has considered every field. Decide in stack-needs.ts whether a new one reach
   const needs = Object.keys(VersionSpec.properties).filter(
     (field) => !structured.test(field) && needsOf({ [field]: ['1'] }).includes(`${field}=1`),
   );
-  expect(needs.join(' ')).toBe('binds memorySwap sysctls capAdd securityOpt devices gpus runtime pid');
+  expect(needs.join(' ')).toBe('binds memorySwap sysctls capAdd securityOpt devices gpus runtime privileged pid');
   const { networks, volumes } = StackDocument.properties;
   expect([StackDocument, StackApp, networks.items, volumes.items].map(fieldsOf)).toMatchInlineSnapshot(`
     [

@@ -1,3 +1,4 @@
+import { containerOptions, mapOptions, type OptionName } from '../../../../../protocol/container-options.ts';
 import { extraFields } from '../../../../../protocol/extra-containers.ts';
 import { type StoredExtra, StoredSpec } from '../../../../../protocol/schemas/workloads/version.ts';
 import { secretPathOf } from '../../../../../protocol/secret-refs.ts';
@@ -6,14 +7,10 @@ import { type Fields, fieldsOf, filterFields, parseValue, partOf, splitKey, type
 
 type KeyOf<List> = NonNullable<List> extends readonly (infer Item)[] ? (item: Item) => string : never;
 
-const upTo = (separator: string | RegExp) => (text: string) => text.split(separator)[0] ?? '';
-
 /** The lists that are merged entry by entry, with what identifies an entry. Any other list, such as `command`, is one value. */
 const LISTS: { readonly [Name in keyof StoredSpec]?: KeyOf<StoredSpec[Name]> } = {
   volumes: ({ target }) => target,
   scratch: ({ target }) => target,
-  binds: (bind) => bind.split(':')[1] ?? '',
-  tmpfs: upTo(':'),
   files: ({ path }) => path,
   secrets: (secret) => secret.env ?? secretPathOf(secret) ?? '',
   ports: ({ container, protocol = 'tcp' }) => `${container}/${protocol}`,
@@ -21,16 +18,10 @@ const LISTS: { readonly [Name in keyof StoredSpec]?: KeyOf<StoredSpec[Name]> } =
   affinity: ({ app }) => app,
   networks: ({ name }) => name,
   roles: ({ name }) => name,
-  extraHosts: upTo(/[:=]/),
-  ulimits: upTo('='),
-  sysctls: upTo('='),
-  devices: upTo(':'),
   unsetEnv: String,
   logFiles: String,
-  capAdd: String,
-  capDrop: String,
-  groupAdd: String,
 };
+const OPTION_LISTS = mapOptions((name) => containerOptions[name].keyOf);
 const MAPS = ['env', 'labels'];
 const PARTS = ['imageHealth', 'restartRules'];
 
@@ -43,7 +34,9 @@ const normalize = ({ ports, ...spec }: StoredSpec) => ({
 });
 
 function entriesOf(name: string, value: unknown): [string, Value][] {
-  const keyOf = LISTS[name as keyof StoredSpec] as ((item: unknown) => string) | undefined;
+  const keyOf = (LISTS[name as keyof StoredSpec] ?? OPTION_LISTS[name as OptionName]) as
+    | ((item: unknown) => string)
+    | undefined;
   if (keyOf !== undefined)
     return [...Map.groupBy(value as unknown[], keyOf)].map(([key, items]) => [`${name}.${key}`, canonicalJson(items)]);
   if (isExtra(name))

@@ -1,11 +1,11 @@
 import { namespaceOf } from '../../../../../protocol/image-reference.ts';
-import { pluralOf } from '../../../../../protocol/resources/resource.ts';
 import { resourceKinds } from '../../../../../protocol/schemas/resource-kinds.ts';
 import type { OwnedKind } from '../../../../../protocol/schemas/tenancy/team.ts';
 import { cacheNamespace } from '../../../../../protocol/upstream-cache.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { findUser, teamsOf } from '../../../../foundation/access/core/users.ts';
 import { credentialRecords } from '../../../../foundation/access/records.ts';
+import { recordNameOf } from '../../../../foundation/catalog/core/resource-records.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { senderIn } from '../../../../foundation/catalog/records.ts';
 import { invitedUserRecords } from '../../../../foundation/users/records.ts';
@@ -50,7 +50,7 @@ export const keysIn = ({ keys }: Fields): string[] =>
 /** The account of every record kind, by the first segment of its keys. Kinds that stay on disk must not read their fields. */
 export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...resourceKinds.flatMap(({ name, collection }) =>
-    collection ? each(pluralOf(name), collection.max.team ? byTeamInPath : byAdmins) : [],
+    collection ? each(recordNameOf({ name }), collection.max.team ? byTeamInPath : byAdmins) : [],
   ),
   ...each('stacks apps versions files runs ticks routes vips secrets secretversions stackchunks', byStack),
   ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byStack),
