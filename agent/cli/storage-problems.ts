@@ -4,15 +4,15 @@ import { replicationProblems } from './view/images.ts';
 
 /** Returns the problems of the image bucket and of replication, as far as the user may see them. */
 export async function storageProblems(api: Api): Promise<{ readonly what: string; readonly next: string }[]> {
-  const [bucket, replications] = await Promise.all([
-    api.call('getImageBucket').catch(ignoreRefusal),
-    api.list('listReplications').catch(ignoreRefusal),
+  const [storage, replicated] = await Promise.all([
+    api.call('getImageStorage', { query: { bucket: true } }).catch(ignoreRefusal),
+    api.list('listRepositories', { query: { replicated: true } }).catch(ignoreRefusal),
   ]);
   return [
-    ...(bucket?.problems ?? []).map(({ detail }) => ({ what: detail, next: 'shoal image bucket show' })),
-    ...(replications ?? [])
-      .flatMap((replication) => replicationProblems(replication).slice(0, 1))
-      .map((what) => ({ what, next: 'shoal image replication ls' })),
+    ...(storage?.bucket?.problems ?? []).map(({ detail }) => ({ what: detail, next: 'shoal image df' })),
+    ...(replicated ?? [])
+      .flatMap(({ replication }) => (replication ? replicationProblems(replication).slice(0, 1) : []))
+      .map((what) => ({ what, next: 'shoal image ls --replicated' })),
   ];
 }
 

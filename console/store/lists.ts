@@ -47,8 +47,7 @@ export const useStackDefaults = () => useItem('getStackDefaults', { topics: ['ap
 
 export const useClusters = () => useList('listClusters', { topics: ['apps', 'hosts'], keyOf: nameOf });
 
-export const useImageUsage = () =>
-  useList('listImageUsage', { topics: ['images', 'hosts'], keyOf: ({ hostId }) => hostId });
+export const useImageUsage = () => useItem('getImageStorage', { topics: ['images', 'hosts'] });
 
 export const useOperations = (query: ApiQuery<'listOperations'>) =>
   useList('listOperations', { query, topics: ['operations', 'containers', 'hosts'], keyOf: idOf });

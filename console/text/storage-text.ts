@@ -2,28 +2,13 @@ import { fill } from './messages.ts';
 import { language } from './text.ts';
 
 const en = {
-  bucket: 'Object storage',
-  bucketOff:
-    'Pushed images are stored only on the hosts. With an S3 bucket, hosts may evict the images that no app version uses.',
-  setBucket: 'Set bucket',
-  setBucketHint:
-    'The key is checked first. It must be allowed to list, read, write and delete objects. If you change the bucket, its images are copied to the new one.',
-  turnOff: 'Turn off',
-  turnOffDescription:
-    'All images are copied back to the hosts, which need space for them. Keep the bucket until it is no longer listed here. No object is deleted.',
+  bucket: 'Objects in the bucket',
   forget: 'Forget previous buckets',
   forgetDescription:
     'Use this only for a bucket that is gone. Images that only a previous bucket has can then no longer be pulled.',
   verify: 'Verify objects',
   verifyDescription: 'Reads every object and compares it with its digest. Your provider may bill the traffic.',
   location: 'Location',
-  name: 'Bucket',
-  endpoint: 'Endpoint',
-  region: 'Region',
-  prefix: 'Prefix',
-  virtualHosted: 'Put the name of the bucket in the host name',
-  accessKeyId: 'Access key ID',
-  secretAccessKey: 'Secret key',
   stored: 'Stored',
   backlog: 'Waiting for upload',
   total: '{count} blobs, {size}',
@@ -49,25 +34,12 @@ const en = {
 };
 
 const zh: typeof en = {
-  bucket: '对象存储',
-  bucketOff: '推送的镜像只保存在主机上。使用 S3 存储桶后，主机可以清除未被任何应用版本使用的镜像。',
-  setBucket: '设置存储桶',
-  setBucketHint: '会先检查密钥。它必须可以列出、读取、写入和删除对象。更换存储桶时，镜像会复制到新的存储桶。',
-  turnOff: '关闭',
-  turnOffDescription:
-    '所有镜像会复制回主机，主机需要有足够的空间。在此处不再列出该存储桶之前，请保留它。不会删除任何对象。',
+  bucket: '存储桶中的对象',
   forget: '丢弃以前的存储桶',
   forgetDescription: '仅用于已不存在的存储桶。之后将无法拉取只存在于以前的存储桶中的镜像。',
   verify: '校验对象',
   verifyDescription: '读取每个对象并与其摘要比对。服务商可能对流量计费。',
   location: '位置',
-  name: '存储桶',
-  endpoint: '端点',
-  region: '区域',
-  prefix: '前缀',
-  virtualHosted: '将存储桶名称放在主机名中',
-  accessKeyId: '访问密钥 ID',
-  secretAccessKey: '私有密钥',
   stored: '已存储',
   backlog: '等待上传',
   total: '{count} 个 blob，{size}',

@@ -28,10 +28,6 @@ interface Schemas {
   BackupSummary: Static<typeof import('../schemas/data/offsite-backup.ts').BackupSummary>;
   BackupTarget: Static<typeof import('../schemas/data/offsite-backup.ts').BackupTarget>;
   BackupTargetRequest: Static<typeof import('../schemas/data/offsite-backup.ts').BackupTargetRequest>;
-  BaseImage: Static<typeof import('../schemas/images/image.ts').BaseImage>;
-  BlobLocation: Static<typeof import('../schemas/images/image.ts').BlobLocation>;
-  BucketRequest: Static<typeof import('../schemas/images/registry-storage.ts').BucketRequest>;
-  BucketStatus: Static<typeof import('../schemas/images/registry-storage.ts').BucketStatus>;
   Build: Static<typeof import('../schemas/stacks/build.ts').Build>;
   BuildContext: Static<typeof import('../schemas/stacks/build-context.ts').BuildContext>;
   BuildDefinition: Static<typeof import('../schemas/stacks/build-definition.ts').BuildDefinition>;
@@ -96,13 +92,14 @@ interface Schemas {
   HeartbeatChange: Static<typeof import('../schemas/health/notification-settings.ts').heartbeat.change>;
   Host: Static<typeof import('../schemas/foundation/host.ts').Host>;
   HostChange: Static<typeof import('../schemas/foundation/host.ts').HostChange>;
-  HostImageUsage: Static<typeof import('../schemas/images/image.ts').HostImageUsage>;
   HostKeyRequest: Static<typeof import('../schemas/data/offsite-backup.ts').HostKeyRequest>;
   Image: Static<typeof import('../schemas/images/image.ts').Image>;
+  ImageBucket: Static<typeof import('../schemas/images/image-settings.ts').imageBucket.item>;
+  ImageBucketChange: Static<typeof import('../schemas/images/image-settings.ts').imageBucket.change>;
   ImageDetail: Static<typeof import('../schemas/images/image.ts').ImageDetail>;
-  ImageLineage: Static<typeof import('../schemas/images/image.ts').ImageLineage>;
-  ImageSettings: Static<typeof import('../schemas/images/image.ts').ImageSettings>;
-  ImageSettingsChange: Static<typeof import('../schemas/images/image-requests.ts').ImageSettingsChange>;
+  ImageLimits: Static<typeof import('../schemas/images/image-settings.ts').imageLimits.item>;
+  ImageLimitsChange: Static<typeof import('../schemas/images/image-settings.ts').imageLimits.change>;
+  ImageStorage: Static<typeof import('../schemas/images/registry-storage.ts').ImageStorage>;
   Ingress: Static<typeof import('../schemas/traffic/route.ts').Ingress>;
   IngressAddressRequest: Static<typeof import('../schemas/traffic/floating.ts').IngressAddressRequest>;
   IngressChange: Static<typeof import('../schemas/traffic/route.ts').IngressChange>;
@@ -173,9 +170,7 @@ interface Schemas {
   ReleaseArchive: Static<typeof import('../schemas/fleet/release.ts').ReleaseArchive>;
   ReleaseKey: Static<typeof import('../schemas/fleet/release.ts').ReleaseKey>;
   ReleaseSignature: Static<typeof import('../schemas/fleet/release.ts').ReleaseSignature>;
-  Replication: Static<typeof import('../schemas/images/registry-storage.ts').Replication>;
-  ReplicationRequest: Static<typeof import('../schemas/images/registry-storage.ts').ReplicationRequest>;
-  Repository: Static<typeof import('../schemas/images/image.ts').Repository>;
+  Repository: Static<typeof import('../schemas/images/registry-storage.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/images/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/workloads/app.ts').RestartRequest>;
   RestoreReport: Static<typeof import('../schemas/data/offsite-restore.ts').RestoreReport>;
@@ -255,8 +250,8 @@ interface Schemas {
   Transfer: Static<typeof import('../schemas/images/image.ts').Transfer>;
   UnlinkRequest: Static<typeof import('../schemas/data/database-link.ts').UnlinkRequest>;
   UpgradeRequest: Static<typeof import('../schemas/fleet/release.ts').UpgradeRequest>;
-  Upstream: Static<typeof import('../schemas/images/image.ts').Upstream>;
-  UpstreamChange: Static<typeof import('../schemas/images/image-requests.ts').UpstreamChange>;
+  Upstream: Static<typeof import('../schemas/images/upstream.ts').upstreams.item>;
+  UpstreamChange: Static<typeof import('../schemas/images/upstream.ts').upstreams.change>;
   Usage: Static<typeof import('../schemas/inspection/usage.ts').Usage>;
   UsageHistory: Static<typeof import('../schemas/inspection/usage.ts').UsageHistory>;
   UsageReport: Static<typeof import('../schemas/tenancy/quota.ts').UsageReport>;
@@ -271,7 +266,8 @@ interface Schemas {
   VolumeBackup: Static<typeof import('../schemas/data/backup-source.ts').VolumeBackup>;
   VolumeChange: Static<typeof import('../schemas/storage/volume.ts').VolumeChange>;
   VolumeMoveRequest: Static<typeof import('../schemas/storage/volume.ts').VolumeMoveRequest>;
-  VolumePlugin: Static<typeof import('../schemas/storage/volume-plugin.ts').VolumePlugin>;
+  VolumePlugin: Static<typeof import('../schemas/storage/volume-plugin.ts').volumePlugins.item>;
+  VolumePluginChange: Static<typeof import('../schemas/storage/volume-plugin.ts').volumePlugins.change>;
   VolumeRequest: Static<typeof import('../schemas/storage/volume.ts').VolumeRequest>;
   VolumeResetRequest: Static<typeof import('../schemas/storage/volume.ts').VolumeResetRequest>;
   WhatIf: Static<typeof import('../schemas/fleet/whatif.ts').WhatIf>;
@@ -310,10 +306,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['SshKeyRequest'] };
     response: Schemas['SshKey'];
   };
-  allowVolumePlugin: {
-    request: { params: { driver: string | number }; query?: never; body?: never };
-    response: Schemas['VolumePlugin'];
-  };
   approvePreview: {
     request: { params: { stack: string | number; number: string | number }; query?: never; body: Schemas['PreviewApproval'] };
     response: Schemas['Previews'];
@@ -344,10 +336,6 @@ export interface RouteTypes {
   changeHost: {
     request: { params: { host: string | number }; query?: never; body?: Schemas['HostChange'] };
     response: Schemas['Host'];
-  };
-  changeImageSettings: {
-    request: { params?: never; query?: never; body?: Schemas['ImageSettingsChange'] };
-    response: Schemas['ImageSettings'];
   };
   changePassword: {
     request: { params?: never; query?: never; body: Schemas['PasswordChange'] };
@@ -569,10 +557,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: undefined;
   };
-  deleteReplication: {
-    request: { params: { repository: string | number }; query?: never; body?: never };
-    response: undefined;
-  };
   deleteRepository: {
     request: { params: { repository: string | number }; query?: { force?: boolean }; body?: never };
     response: undefined;
@@ -590,7 +574,7 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteSetting: {
-    request: { params: { setting: 'smtp' | 'heartbeat' }; query?: never; body?: never };
+    request: { params: { setting: 'image-limits' | 'image-bucket' | 'smtp' | 'heartbeat' }; query?: never; body?: never };
     response: undefined;
   };
   deleteSilence: {
@@ -630,7 +614,7 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteUpstream: {
-    request: { params: { host: string | number }; query?: { team?: string }; body?: never };
+    request: { params: { name: string | number }; query?: { team?: string }; body?: never };
     response: undefined;
   };
   deleteUser: {
@@ -643,6 +627,10 @@ export interface RouteTypes {
   };
   deleteVolume: {
     request: { params: { stack: string | number; volume: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
+  deleteVolumePlugin: {
+    request: { params: { name: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deliverBuildWebhook: {
@@ -679,10 +667,6 @@ export interface RouteTypes {
   };
   disableSecondFactor: {
     request: { params?: never; query?: never; body: Schemas['CodeRequest'] };
-    response: undefined;
-  };
-  disallowVolumePlugin: {
-    request: { params: { driver: string | number }; query?: never; body?: never };
     response: undefined;
   };
   disconnectStack: {
@@ -737,7 +721,7 @@ export interface RouteTypes {
   };
   forgetImageBuckets: {
     request: { params?: never; query?: never; body?: never };
-    response: Schemas['BucketStatus'];
+    response: undefined;
   };
   forkStack: {
     request: { params: { stack: string | number }; query?: never; body: Schemas['ForkRequest'] };
@@ -862,20 +846,12 @@ export interface RouteTypes {
     response: Schemas['UsageHistory'];
   };
   getImage: {
-    request: { params: { repository: string | number; reference: string | number }; query?: never; body?: never };
+    request: { params: { repository: string | number; reference: string | number }; query?: { locations?: boolean; lineage?: boolean }; body?: never };
     response: Schemas['ImageDetail'];
   };
-  getImageBucket: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['BucketStatus'];
-  };
-  getImageLineage: {
-    request: { params: { repository: string | number; reference: string | number }; query?: never; body?: never };
-    response: Schemas['ImageLineage'];
-  };
-  getImageSettings: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['ImageSettings'];
+  getImageStorage: {
+    request: { params?: never; query?: { bucket?: boolean; transfers?: boolean }; body?: never };
+    response: Schemas['ImageStorage'];
   };
   getIngress: {
     request: { params?: never; query?: never; body?: never };
@@ -995,7 +971,7 @@ export interface RouteTypes {
   };
   getSettings: {
     request: { params?: never; query?: never; body?: never };
-    response: { smtp?: Schemas['Smtp']; heartbeat?: Schemas['Heartbeat'] };
+    response: { 'image-limits'?: Schemas['ImageLimits']; 'image-bucket'?: Schemas['ImageBucket']; smtp?: Schemas['Smtp']; heartbeat?: Schemas['Heartbeat'] };
   };
   getSharedLimits: {
     request: { params?: never; query?: never; body?: never };
@@ -1045,6 +1021,10 @@ export interface RouteTypes {
     request: { params: { library: string | number; template: string | number }; query?: never; body?: never };
     response: Schemas['Template'];
   };
+  getUpstream: {
+    request: { params: { name: string | number }; query?: { team?: string }; body?: never };
+    response: Schemas['Upstream'];
+  };
   getUsage: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['Usage'];
@@ -1060,6 +1040,10 @@ export interface RouteTypes {
   getVolume: {
     request: { params: { stack: string | number; volume: string | number }; query?: never; body?: never };
     response: Schemas['Volume'];
+  };
+  getVolumePlugin: {
+    request: { params: { name: string | number }; query?: never; body?: never };
+    response: Schemas['VolumePlugin'];
   };
   getWhatIf: {
     request: { params?: never; query?: { host?: string; zone?: string; maxAgeMs?: number }; body?: never };
@@ -1128,11 +1112,6 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['BackupSummary']>; nextCursor?: string };
     item: Schemas['BackupSummary'];
-  };
-  listBaseImages: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['BaseImage']>; nextCursor?: string };
-    item: Schemas['BaseImage'];
   };
   listBuildDefinitions: {
     request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
@@ -1204,16 +1183,6 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Host']>; nextCursor?: string; revision?: string; removed?: Array<string>; stale?: boolean };
     item: Schemas['Host'];
   };
-  listImageLocations: {
-    request: { params: { repository: string | number; reference: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['BlobLocation']>; nextCursor?: string };
-    item: Schemas['BlobLocation'];
-  };
-  listImageUsage: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['HostImageUsage']>; nextCursor?: string };
-    item: Schemas['HostImageUsage'];
-  };
   listImages: {
     request: { params: { repository: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Image']>; nextCursor?: string };
@@ -1268,13 +1237,8 @@ export interface RouteTypes {
     response: { items: Array<Schemas['ReleaseArchive']>; nextCursor?: string };
     item: Schemas['ReleaseArchive'];
   };
-  listReplications: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; repository?: string }; body?: never };
-    response: { items: Array<Schemas['Replication']>; nextCursor?: string };
-    item: Schemas['Replication'];
-  };
   listRepositories: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; prefix?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; prefix?: string; base?: boolean; replicated?: boolean }; body?: never };
     response: { items: Array<Schemas['Repository']>; nextCursor?: string };
     item: Schemas['Repository'];
   };
@@ -1357,11 +1321,6 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['Token']>; nextCursor?: string };
     item: Schemas['Token'];
-  };
-  listTransfers: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['Transfer']>; nextCursor?: string };
-    item: Schemas['Transfer'];
   };
   listUpstreams: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -1484,6 +1443,14 @@ export interface RouteTypes {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['HeartbeatChange'] };
     response: Schemas['Heartbeat'] & { isNew: boolean; changed: Array<string> };
   };
+  putImageBucket: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['ImageBucketChange'] };
+    response: Schemas['ImageBucket'] & { isNew: boolean; changed: Array<string> };
+  };
+  putImageLimits: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['ImageLimitsChange'] };
+    response: Schemas['ImageLimits'] & { isNew: boolean; changed: Array<string> };
+  };
   putLogForward: {
     request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['LogForwardChange'] };
     response: Schemas['LogForward'] & { isNew: boolean; changed: Array<string> };
@@ -1508,10 +1475,6 @@ export interface RouteTypes {
     request: { params: { team: string | number }; query?: never; body?: Schemas['QuotaChange'] };
     response: Schemas['Quota'];
   };
-  putReplication: {
-    request: { params: { repository: string | number }; query?: never; body: Schemas['ReplicationRequest'] };
-    response: Schemas['Replication'];
-  };
   putSmtp: {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['SmtpChange'] };
     response: Schemas['Smtp'] & { isNew: boolean; changed: Array<string> };
@@ -1529,8 +1492,12 @@ export interface RouteTypes {
     response: Schemas['TemplateLibrary'];
   };
   putUpstream: {
-    request: { params: { host: string | number }; query?: { team?: string }; body?: Schemas['UpstreamChange'] };
-    response: Schemas['Upstream'];
+    request: { params: { name: string | number }; query?: { team?: string; dryRun?: boolean }; body?: Schemas['UpstreamChange'] };
+    response: Schemas['Upstream'] & { isNew: boolean; changed: Array<string> };
+  };
+  putVolumePlugin: {
+    request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['VolumePluginChange'] };
+    response: Schemas['VolumePlugin'] & { isNew: boolean; changed: Array<string> };
   };
   readAccessLog: {
     request: { params: { stack: string | number; app: string | number }; query?: { route?: string; status?: string; slowMs?: number; requestId?: string; tail?: number; follow?: boolean; since?: string; until?: string }; body?: never };
@@ -1649,10 +1616,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['RestoreStatus'];
   };
-  retireImageBucket: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['BucketStatus'];
-  };
   retryOperation: {
     request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
@@ -1744,10 +1707,6 @@ export interface RouteTypes {
   setGrant: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
     response: { team: string; cluster: string; privileges: Array<string>; uses: Array<Schemas['GrantUse']> };
-  };
-  setImageBucket: {
-    request: { params?: never; query?: never; body: Schemas['BucketRequest'] };
-    response: Schemas['BucketStatus'];
   };
   setIngress: {
     request: { params?: never; query?: never; body?: Schemas['IngressChange'] };
@@ -1948,7 +1907,6 @@ export const routes = {
   addRelease: { method: 'POST', path: '/v1/releases' },
   addRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   addSshKey: { method: 'POST', path: '/v1/ssh-keys', hasBody: true, hasIdempotencyKey: true },
-  allowVolumePlugin: { method: 'PUT', path: '/v1/volume-plugins/{driver}' },
   approvePreview: { method: 'POST', path: '/v1/stacks/{stack}/previews/{number}/approve', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
   buildUpload: { method: 'POST', path: '/v1/stacks/{stack}/builds', hasBody: true, hasIdempotencyKey: true },
@@ -1957,7 +1915,6 @@ export const routes = {
   cancelDrill: { method: 'POST', path: '/v1/stacks/{stack}/drills/cancel', hasBody: true, hasIdempotencyKey: true },
   cancelOperation: { method: 'POST', path: '/v1/operations/{operation}/cancel', hasBody: true, hasIdempotencyKey: true },
   changeHost: { method: 'PATCH', path: '/v1/hosts/{host}', hasBody: true },
-  changeImageSettings: { method: 'PATCH', path: '/v1/image-settings', hasBody: true },
   changePassword: { method: 'PUT', path: '/v1/me/password', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
   changeStackDefaults: { method: 'PATCH', path: '/v1/stack-defaults', hasBody: true },
@@ -2013,7 +1970,6 @@ export const routes = {
   deleteOldCopy: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
   deleteRebootWindow: { method: 'DELETE', path: '/v1/reboot-window' },
-  deleteReplication: { method: 'DELETE', path: '/v1/repositories/{repository}/replication' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
   deleteRoute: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
   deleteSecret: { method: 'DELETE', path: '/v1/stacks/{stack}/secrets/{secret}' },
@@ -2028,10 +1984,11 @@ export const routes = {
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
   deleteTemplateLibrary: { method: 'DELETE', path: '/v1/template-libraries/{library}' },
-  deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{host}' },
+  deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{name}' },
   deleteUser: { method: 'DELETE', path: '/v1/users/{user}' },
   deleteVersion: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/versions/{number}' },
   deleteVolume: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}' },
+  deleteVolumePlugin: { method: 'DELETE', path: '/v1/volume-plugins/{name}' },
   deliverBuildWebhook: { method: 'POST', path: '/v1/webhooks/{stack}/{definition}' },
   deliverStackWebhook: { method: 'POST', path: '/v1/webhooks/{stack}' },
   deploy: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
@@ -2041,7 +1998,6 @@ export const routes = {
   diffStacks: { method: 'GET', path: '/v1/stacks/{stack}/diff' },
   diffVersions: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions/{from}/diff/{to}' },
   disableSecondFactor: { method: 'POST', path: '/v1/me/second-factor/disable', hasBody: true },
-  disallowVolumePlugin: { method: 'DELETE', path: '/v1/volume-plugins/{driver}' },
   disconnectStack: { method: 'DELETE', path: '/v1/stacks/{stack}/git' },
   downloadContainerFiles: { method: 'GET', path: '/v1/containers/{container}/files' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
@@ -2056,7 +2012,7 @@ export const routes = {
   failOverVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/failover', hasBody: true, hasIdempotencyKey: true },
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
   finishRestore: { method: 'POST', path: '/v1/restore/finish', hasIdempotencyKey: true },
-  forgetImageBuckets: { method: 'DELETE', path: '/v1/image-bucket/previous' },
+  forgetImageBuckets: { method: 'DELETE', path: '/v1/image-storage/previous-buckets' },
   forkStack: { method: 'POST', path: '/v1/stacks/{stack}/forks', hasBody: true, hasIdempotencyKey: true },
   forwardPort: { method: 'GET', path: '/v1/containers/{container}/port-forward' },
   getAcme: { method: 'GET', path: '/v1/acme' },
@@ -2089,9 +2045,7 @@ export const routes = {
   getHost: { method: 'GET', path: '/v1/hosts/{host}' },
   getHostMetrics: { method: 'GET', path: '/v1/hosts/{host}/metrics' },
   getImage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}' },
-  getImageBucket: { method: 'GET', path: '/v1/image-bucket' },
-  getImageLineage: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}/lineage' },
-  getImageSettings: { method: 'GET', path: '/v1/image-settings' },
+  getImageStorage: { method: 'GET', path: '/v1/image-storage' },
   getIngress: { method: 'GET', path: '/v1/ingress' },
   getJoinArchive: { method: 'GET', path: '/v1/join/archives/{sha256}' },
   getJoinScript: { method: 'GET', path: '/v1/join/scripts/{fingerprint}' },
@@ -2135,10 +2089,12 @@ export const routes = {
   getStackWebhook: { method: 'GET', path: '/v1/stacks/{stack}/git/webhook' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getTemplate: { method: 'GET', path: '/v1/templates/{library}/{template}' },
+  getUpstream: { method: 'GET', path: '/v1/upstreams/{name}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getUsageReport: { method: 'GET', path: '/v1/usage-report' },
   getVersion: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions/{number}' },
   getVolume: { method: 'GET', path: '/v1/stacks/{stack}/volumes/{volume}' },
+  getVolumePlugin: { method: 'GET', path: '/v1/volume-plugins/{name}' },
   getWhatIf: { method: 'GET', path: '/v1/whatif' },
   importDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/imports', hasBody: true, hasIdempotencyKey: true },
   importSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/import' },
@@ -2154,7 +2110,6 @@ export const routes = {
   listAutoscalers: { method: 'GET', path: '/v1/autoscalers' },
   listBackupTargets: { method: 'GET', path: '/v1/backup-targets' },
   listBackups: { method: 'GET', path: '/v1/backups' },
-  listBaseImages: { method: 'GET', path: '/v1/base-images' },
   listBuildDefinitions: { method: 'GET', path: '/v1/build-definitions' },
   listBuilds: { method: 'GET', path: '/v1/builds' },
   listCertificates: { method: 'GET', path: '/v1/certificates' },
@@ -2169,8 +2124,6 @@ export const routes = {
   listDrills: { method: 'GET', path: '/v1/drills' },
   listEvents: { method: 'GET', path: '/v1/events' },
   listHosts: { method: 'GET', path: '/v1/hosts' },
-  listImageLocations: { method: 'GET', path: '/v1/repositories/{repository}/images/{reference}/locations' },
-  listImageUsage: { method: 'GET', path: '/v1/image-usage' },
   listImages: { method: 'GET', path: '/v1/repositories/{repository}/images' },
   listInvitations: { method: 'GET', path: '/v1/invitations' },
   listLogForwards: { method: 'GET', path: '/v1/log-forwards' },
@@ -2182,7 +2135,6 @@ export const routes = {
   listOperations: { method: 'GET', path: '/v1/operations' },
   listQuotas: { method: 'GET', path: '/v1/quotas' },
   listReleases: { method: 'GET', path: '/v1/releases' },
-  listReplications: { method: 'GET', path: '/v1/replications' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
   listRoutes: { method: 'GET', path: '/v1/routes' },
   listRuns: { method: 'GET', path: '/v1/runs' },
@@ -2200,7 +2152,6 @@ export const routes = {
   listTemplateLibraries: { method: 'GET', path: '/v1/template-libraries' },
   listTemplates: { method: 'GET', path: '/v1/templates' },
   listTokens: { method: 'GET', path: '/v1/tokens' },
-  listTransfers: { method: 'GET', path: '/v1/transfers' },
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
   listUsers: { method: 'GET', path: '/v1/users' },
   listVersions: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions' },
@@ -2230,18 +2181,20 @@ export const routes = {
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
   putDrillSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/drills/schedule', hasBody: true },
   putHeartbeat: { method: 'PUT', path: '/v1/settings/heartbeat', hasBody: true },
+  putImageBucket: { method: 'PUT', path: '/v1/settings/image-bucket', hasBody: true },
+  putImageLimits: { method: 'PUT', path: '/v1/settings/image-limits', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{name}', hasBody: true },
   putMachinePool: { method: 'PUT', path: '/v1/machine-pools/{pool}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
   putNotificationChannel: { method: 'PUT', path: '/v1/notification-channels/{name}', hasBody: true },
   putPrices: { method: 'PUT', path: '/v1/prices', hasBody: true },
   putQuota: { method: 'PUT', path: '/v1/teams/{team}/quota', hasBody: true },
-  putReplication: { method: 'PUT', path: '/v1/repositories/{repository}/replication', hasBody: true },
   putSmtp: { method: 'PUT', path: '/v1/settings/smtp', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
   putTemplateLibrary: { method: 'PUT', path: '/v1/template-libraries/{library}', hasBody: true },
-  putUpstream: { method: 'PUT', path: '/v1/upstreams/{host}', hasBody: true },
+  putUpstream: { method: 'PUT', path: '/v1/upstreams/{name}', hasBody: true },
+  putVolumePlugin: { method: 'PUT', path: '/v1/volume-plugins/{name}', hasBody: true },
   readAccessLog: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/access-log' },
   readAppLogs: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/logs' },
   readBuildLog: { method: 'GET', path: '/v1/stacks/{stack}/builds/{build}/log' },
@@ -2270,7 +2223,6 @@ export const routes = {
   restoreVolumeBackup: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/restore-backup', hasBody: true, hasIdempotencyKey: true },
   resumeMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/resume', hasBody: true, hasIdempotencyKey: true },
   resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasIdempotencyKey: true },
-  retireImageBucket: { method: 'DELETE', path: '/v1/image-bucket' },
   retryOperation: { method: 'POST', path: '/v1/operations/{operation}/retry', hasBody: true, hasIdempotencyKey: true },
   revokeAccessToken: { method: 'DELETE', path: '/v1/access-tokens/{accessToken}' },
   revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
@@ -2294,7 +2246,6 @@ export const routes = {
   setFloatingRange: { method: 'PUT', path: '/v1/ingress/floating-range', hasBody: true },
   setForkLimits: { method: 'POST', path: '/v1/stacks/{stack}/limits', hasBody: true, hasIdempotencyKey: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
-  setImageBucket: { method: 'PUT', path: '/v1/image-bucket', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
   setNetworkEgress: { method: 'PUT', path: '/v1/networks/{network}/egress', hasBody: true },
   setNetworkExceptions: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/network-exceptions', hasBody: true },

@@ -306,6 +306,6 @@ export const apps = {
   'apps.stuck-volumes-moving': 'its volumes have not moved yet; to see their progress, run shoal op ls',
   'apps.stuck-volumes': 'its volumes are on this host; run shoal host drain --move-volumes, or shoal volume move',
   'apps.stuck-no-failover':
-    'its host is unreachable, and it may still be writing to an NFS or plugin volume; if the host is off, remove the host or run shoal volume update --failover',
+    'its host is unreachable, and it may still be writing to an NFS or plugin volume; if the host is off, remove the host or run shoal volume set --failover',
   'apps.move-volume-failed': 'the drain ended because a volume could not be moved',
 } as const;

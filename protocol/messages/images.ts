@@ -12,9 +12,6 @@ export const images = {
   'images.verify-requested': 'Requested blob verification on {count} {count|host|hosts}',
   'images.engine-cleaned': 'removed {what}',
   'images.gc-requested': 'Requested image garbage collection on {count} {count|host|hosts}',
-  'images.limits-updated': 'Updated the bandwidth limits for image transfers',
-  'images.upstream-updated': 'Updated upstream registry {host}',
-  'images.upstream-deleted': 'Deleted upstream registry {host}',
 
   // Resolving images
   'images.invalid-reference': '"{image}" is not a valid image reference.',
@@ -75,9 +72,8 @@ export const images = {
 
   // Upstream registries
   'images.invalid-upstream-host': 'Invalid registry host "{host}": it {reason}.',
-  'images.too-many-upstreams': 'The mesh has reached the limit of {max} upstream registries. Delete one first.',
+  'images.base-or-replicated': 'Base repositories and replicated ones cannot be listed together. Choose one filter.',
   'images.incomplete-login': 'A login needs both a username and a password. Set both, or remove both.',
-  'images.upstream-not-found': 'Upstream registry "{host}" is not configured.',
   'images.not-an-upstream-repository': '{repository} does not belong to an upstream registry.',
   'images.upstream-manifest-invalid': 'Cannot use {image} from the upstream registry. {reason}',
   'images.upstream-blob-corrupt':
@@ -135,7 +131,6 @@ export const images = {
   'images.field-manifest-not-found': 'manifest not found',
   'images.field-tag-not-found': 'tag not found',
   'images.field-repository-not-found': 'repository not found',
-  'images.field-upstream-not-found': 'upstream registry not found',
   'images.field-host-not-found': 'host not found',
   'images.field-cluster-not-found': 'cluster not found',
   'images.field-not-in-registry': 'is not in any registry',

@@ -2,7 +2,11 @@
 
 export const nouns = {
   'nouns.heartbeat': 'heartbeat',
+  'nouns.image-bucket': 'image bucket',
+  'nouns.image-limits': 'bandwidth limits for images',
   'nouns.log-forward': 'log forward',
   'nouns.notification-channel': 'notification channel',
   'nouns.smtp': 'SMTP server',
+  'nouns.upstream': 'upstream',
+  'nouns.volume-plugin': 'volume plugin',
 } as const;

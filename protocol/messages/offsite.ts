@@ -32,7 +32,7 @@ export const offsite = {
   'offsite.interrupted': 'The agent of {host} was interrupted three times. Check its log.',
   'offsite.too-slow': 'The backup did not finish within 24 hours. Check the bandwidth to the target.',
   'offsite.use-stop-or-live':
-    '{reason} Or let backups stop the app, with shoal volume schedule --stop. To read the files while the app writes, use shoal volume schedule --live.',
+    '{reason} Or let backups stop the app, with shoal volume set --schedule EXPRESSION --stop. To read the files while the app writes, use shoal volume set --schedule EXPRESSION --live.',
   'offsite.too-sparse':
     'The files of the volume are far larger than the disk space that they use. Remove its sparse files, or leave it out of backups.',
   'offsite.command-failed': 'The volume was backed up without the command of its snapshot schedule. {reason}',

@@ -13,7 +13,7 @@ export const snapshots = {
   'snapshots.paused-for': 'paused for {seconds} s',
   'snapshots.stopped-for': 'stopped for {seconds} s',
   'snapshots.use-stop-or-live':
-    '{reason} Or stop the app instead, with shoal volume snapshot --stop. To read the files while the app writes, use shoal volume snapshot --live. A schedule has the same options.',
+    '{reason} Or stop the app instead, with shoal volume snapshot create --stop. To read the files while the app writes, use shoal volume snapshot create --live. A schedule has the same options.',
   'snapshots.no-data': 'Volume "{volume}" has no data on any host, so there is nothing to snapshot.',
   'snapshots.no-schedule': 'Volume "{volume}" has no snapshot schedule of its own.',
   'snapshots.host-down': 'The volume is on {host}, which is unreachable. Try again when the host is back.',

@@ -7,7 +7,7 @@ export const stackSnapshots = {
     'Volume "{volume}" is on {host}, which is unreachable. A stack snapshot needs all volumes. Try again when the host is back.',
   'stack-snapshots.too-many': 'A stack can have at most {max} snapshots. Delete some with shoal stack rm-snapshot.',
   'stack-snapshots.too-many-volumes':
-    'A stack snapshot can have at most {max} volumes, and {perHost} of one stack on one host. Snapshot the volumes one by one with shoal volume snapshot.',
+    'A stack snapshot can have at most {max} volumes, and {perHost} of one stack on one host. Snapshot the volumes one by one with shoal volume snapshot create.',
   'stack-snapshots.too-many-running':
     'Too many stacks of this team are being snapshotted or restored. Wait for one of these operations: {ids}.',
   'stack-snapshots.left-out-nfs': 'The snapshot leaves out NFS volumes: {names}.',

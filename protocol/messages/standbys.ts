@@ -8,7 +8,7 @@ export const standbys = {
   'standbys.auto-needs-members':
     'Automatic failover needs at least three members, so that a majority remains when one is lost. Add a host, or fail over by hand.',
   'standbys.none':
-    'Volume "{volume}" has no finished standby. Turn it on with shoal volume update {volume} --standby 1m, and check it with shoal volume show {volume}.',
+    'Volume "{volume}" has no finished standby. Turn it on with shoal volume set {volume} --standby 1m, and check it with shoal volume show {volume}.',
   'standbys.source-is-up':
     'Volume "{volume}" is available on {host}, so a failover would lose data needlessly. Move it without loss: shoal volume move {volume} --to {standby}',
   'standbys.host-down':
@@ -21,11 +21,11 @@ export const standbys = {
   'standbys.stale':
     'The standby of volume "{volume}" on {host} is {age} old, more than three intervals. Check it with shoal volume show {volume}.',
   'standbys.too-few-members':
-    'Volume "{volume}" does not fail over automatically, because the mesh has fewer than three members. Add a host, or run shoal volume update {volume} --no-auto-failover.',
+    'Volume "{volume}" does not fail over automatically, because the mesh has fewer than three members. Add a host, or run shoal volume set {volume} --no-auto-failover.',
   'standbys.needs-majority':
-    'The apps of volume "{volume}" run only while {host} reaches most members. If the others are lost for good, run shoal volume update {volume} --no-auto-failover.',
+    'The apps of volume "{volume}" run only while {host} reaches most members. If the others are lost for good, run shoal volume set {volume} --no-auto-failover.',
   'standbys.unconfirmed':
-    'The apps of volume "{volume}" wait until {host} reaches its standby or most members, because it may have failed over. If it has not, run shoal volume update {volume} --no-standby.',
+    'The apps of volume "{volume}" wait until {host} reaches its standby or most members, because it may have failed over. If it has not, run shoal volume set {volume} --no-standby.',
   'standbys.blocked':
     'Volume "{volume}" did not fail over from {host}: {reason} To fail over by hand, run shoal volume failover {volume}.',
   'standbys.why-responds': 'The host still responds through the tunnel, so its containers may be running.',

@@ -8,20 +8,18 @@ export const storage = {
   'storage.invalid-endpoint': 'The endpoint {endpoint} is not a valid URL for this bucket.',
   'storage.check-failed':
     'The bucket cannot be used: {reason} Check its endpoint, name and region, and that the key may list, read, write and delete objects.',
-  'storage.bucket-set': 'Pushed images are now also stored in the bucket {name}',
-  'storage.bucket-retired': 'The image bucket was turned off',
   'storage.buckets-forgotten': 'The previous image buckets were forgotten',
   'storage.bucket-released': 'The bucket {location} is no longer needed. Its objects can be deleted',
-  'storage.no-bucket': 'No bucket is set. Set one with "shoal image bucket set".',
+  'storage.no-bucket': 'No bucket is set. Set one with "shoal setting set image-bucket".',
   'storage.no-previous-bucket': 'There is no previous bucket.',
   'storage.too-many-buckets':
-    '{max} earlier buckets are still being copied. Wait until "shoal image bucket show" no longer lists them.',
+    '{max} earlier buckets are still being copied. Wait until "shoal image df" no longer lists them.',
   'storage.bucket-down':
     'The image bucket is not working: {reason} {count} {count|blob is|blobs are} waiting for upload. Hosts keep their copies until it works again.',
   'storage.previous-bucket-down':
     'The previous image bucket is not working: {reason} {count} {count|blob has|blobs have} not been copied from it yet.',
   'storage.bucket-inherited':
-    'The image bucket belongs to the mesh that this one was restored from, so it is only read. Run "shoal image bucket set" again.',
+    'The image bucket belongs to the mesh that this one was restored from, so it is only read. Run "shoal setting set image-bucket" again.',
   'storage.objects-damaged':
     '{count} {count|object|objects} of the image bucket {count|is|are} corrupt or missing. Hosts repair those that they still have. For the others, push the image again.',
   'storage.object-corrupt':
@@ -30,7 +28,7 @@ export const storage = {
     'The object of blob {digest} is missing from the bucket. Unless a host still has the blob, push the image again.',
   'storage.object-repaired': 'The object of blob {digest} in the bucket is intact again',
   'storage.blob-not-read':
-    'No host has the blob {digest}, and the bucket did not provide it. A mesh admin can see why with "shoal image bucket show".',
+    'No host has the blob {digest}, and the bucket did not provide it. A mesh admin can see why with "shoal image df".',
   'storage.objects-intact': '{count} {count|object|objects} in the bucket verified',
   'storage.objects-repairable':
     '{count} of {total} objects in the bucket are corrupt or missing, and are uploaded again: {digests}',
@@ -48,5 +46,5 @@ export const storage = {
     '{repository} is the cache of an upstream registry. Only pushed repositories can be replicated.',
   'storage.replication-failed': 'Cannot replicate {repository}:{tag}: {reason}',
   'storage.owner-changed':
-    'The repository has a new owner, so replication has stopped. Set the target again with "shoal image replication set".',
+    'The repository has a new owner, so replication has stopped. Set the target again with "shoal image set --replicate-to".',
 } as const;

@@ -7,13 +7,11 @@ export const volumes = {
   'volumes.is-plugin':
     'Volume "{volume}" is provided by the volume plugin {driver}, so Shoal cannot move, reset, snapshot or restore it. Copy and back up its data in that storage.',
   'volumes.plugin-not-allowed':
-    'The volume plugin {driver} is not allowed in this mesh. A mesh admin can allow it with: shoal volume plugin allow {driver}',
+    'The volume plugin {driver} is not allowed in this mesh. A mesh admin can allow it with: shoal volume plugin set {driver}',
   'volumes.plugin-is-local':
     '"{driver}" is the built-in driver of Docker, whose options can mount any host path. Use a plain volume, NFS or a bind mount.',
-  'volumes.plugin-unknown': 'The volume plugin {driver} is not allowed. List the plugins with: shoal volume plugin ls',
   'volumes.plugin-in-use':
     'The volume plugin {driver} still has {count} {count|volume|volumes}: {volumes}. Delete {count|it|them} first.',
-  'volumes.plugin-too-many': 'A mesh can allow at most {max} volume plugins. Disallow one first.',
   'volumes.plugin-alone':
     'A plugin volume is available on every host that has the plugin. Omit the host, the NFS share and the Docker volume to adopt.',
   'volumes.plugin-per-replica':
@@ -35,8 +33,6 @@ export const volumes = {
   'volumes.plugin-failed': 'The volume plugin {driver} could not provide volume "{volume}": {reason}',
   'volumes.plugin-name-taken':
     'Docker volume "{name}" exists on this host, but does not belong to the volume plugin {driver}. Remove it.',
-  'volumes.event-plugin-allowed': 'the volume plugin {driver} was allowed',
-  'volumes.event-plugin-disallowed': 'the volume plugin {driver} was disallowed',
   'volumes.event-plugin-ready': 'the volume plugin {driver} now works on {host}',
   'volumes.exists': 'Volume "{volume}" already exists.',
   'volumes.no-stack': 'Stack "{stack}" does not exist.',

@@ -58,8 +58,8 @@ export const whatif = {
   'whatif.standby': 'Keep a standby on another host.',
   'whatif.update-standby': 'Wait for its next update. If that fails, see why with: shoal volume show {volume}',
   'whatif.shorter-interval':
-    'To lose fewer writes, shorten the interval with: shoal volume update {volume} --standby INTERVAL',
-  'whatif.snapshot': 'Take a snapshot, which other hosts store. Repeat it with shoal volume schedule.',
+    'To lose fewer writes, shorten the interval with: shoal volume set {volume} --standby INTERVAL',
+  'whatif.snapshot': 'Take a snapshot, which other hosts store. Repeat it with shoal volume set --schedule.',
   'whatif.back-up': 'Make an off-site backup. Repeat it with shoal backup schedule.',
   'whatif.add-target': 'Set up off-site backups with shoal backup target add, and then shoal backup run.',
   'whatif.uncordon': 'Let {host} take containers again.',

@@ -37,7 +37,6 @@ import { templateCommands } from './stacks/template.ts';
 import { snapshotCommands } from './storage/snapshot.ts';
 import { standbyCommands } from './storage/standby.ts';
 import { volumeCommands } from './storage/volume.ts';
-import { volumePluginCommands } from './storage/volume-plugin.ts';
 import { quotaCommands } from './tenancy/quota.ts';
 import { teamCommands } from './tenancy/team-requests.ts';
 import { certificateCommands } from './traffic/certificate.ts';
@@ -53,7 +52,10 @@ import { secretCommands } from './workloads/secret.ts';
 import { stackRecordCommands } from './workloads/stack.ts';
 import { notificationChannels } from './health/notification.ts';
 import { heartbeat, smtp } from './health/notification-settings.ts';
+import { imageBucket, imageLimits } from './images/image-settings.ts';
+import { upstreams } from './images/upstream.ts';
 import { logForwards } from './inspection/log-forward.ts';
+import { volumePlugins } from './storage/volume-plugin.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
 export const Command = Type.Union([
@@ -94,7 +96,6 @@ export const Command = Type.Union([
   ...snapshotCommands,
   ...standbyCommands,
   ...volumeCommands,
-  ...volumePluginCommands,
   ...quotaCommands,
   ...teamCommands,
   ...certificateCommands,
@@ -111,7 +112,11 @@ export const Command = Type.Union([
   ...notificationChannels.commands,
   ...smtp.commands,
   ...heartbeat.commands,
+  ...imageLimits.commands,
+  ...imageBucket.commands,
+  ...upstreams.commands,
   ...logForwards.commands,
+  ...volumePlugins.commands,
 ]);
 export type Command = Type.Static<typeof Command>;
 export type CommandKind = Command['kind'];

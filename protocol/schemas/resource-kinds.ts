@@ -2,14 +2,21 @@
 import type { ResourceKind } from '../resources/resource.ts';
 import { notificationChannels } from './health/notification.ts';
 import { heartbeat, smtp } from './health/notification-settings.ts';
+import { imageBucket, imageLimits } from './images/image-settings.ts';
+import { upstreams } from './images/upstream.ts';
 import { logForwards } from './inspection/log-forward.ts';
+import { volumePlugins } from './storage/volume-plugin.ts';
 
 /** Every kind of resource. */
 export const resourceKinds: readonly ResourceKind[] = [
   notificationChannels,
   smtp,
   heartbeat,
+  imageLimits,
+  imageBucket,
+  upstreams,
   logForwards,
+  volumePlugins,
 ];
 
 /** The kinds of which a team can have its own items. */

@@ -2,14 +2,11 @@ import type { BucketPlatform, ImagePlatform, ReplicationPlatform } from '../../a
 import { replicationView } from '../../agent/images/registry/core/replications.ts';
 import { manifestsOf, tagsOf } from '../../agent/images/registry/core/repository-contents.ts';
 import { blobsOf, uniqueSizeBytes } from '../../agent/images/registry/core/sizes.ts';
-import { upstreamView } from '../../agent/images/registry/core/upstreams.ts';
 import {
-  imageSettingsRecord,
   manifestRecords,
   namespaceRecords,
   replicationRecords,
   repositoryRecords,
-  upstreamRecords,
 } from '../../agent/images/registry/records.ts';
 import type { ImageUser, ResolvedImage } from '../../agent/workloads/apps/api.ts';
 import { type Digest, isDigest } from '../../protocol/digest.ts';
@@ -20,17 +17,13 @@ import type {
   HostImageUsage,
   Image,
   ImageDetail,
-  ImageSettings,
   ManifestRecord,
   Namespace,
   NamespaceRecord,
-  Repository,
   RepositoryRecord,
   Transfer,
-  Upstream,
-  UpstreamRecord,
 } from '../../protocol/schemas/images/image.ts';
-import type { ReplicationRecord } from '../../protocol/schemas/images/registry-storage.ts';
+import type { ReplicationRecord, Repository } from '../../protocol/schemas/images/registry-storage.ts';
 import type { World } from './model-world.ts';
 import { hostA } from './model-world.ts';
 
@@ -81,7 +74,7 @@ export class FakeImages implements ImagePlatform {
     return { ...this.#image(manifest), manifest, children: [], history: tag?.history ?? [] };
   }
 
-  baseImages = () => [];
+  baseRepositories = () => [];
 
   lineage = () => ({ bases: [], derived: [], isTruncated: false });
 
@@ -111,23 +104,11 @@ export class FakeImages implements ImagePlatform {
     });
   }
 
-  upstreams(): readonly Upstream[] {
-    return this.#world.list<UpstreamRecord>(upstreamRecords.prefix()).map(({ value }) => upstreamView(value));
-  }
-
-  settings(): ImageSettings {
-    return this.#world.get<ImageSettings>(imageSettingsRecord.key()) ?? { updatedAt: '1970-01-01T00:00:00.000Z' };
-  }
-
   async resolve(image: string, { signal }: ImageUser): Promise<ResolvedImage | undefined> {
     signal.throwIfAborted();
     const found = this.known.get(image);
     if (found instanceof Error) throw found;
     return found;
-  }
-
-  encrypt(password: string, host: string): string {
-    return Buffer.from(`sealed for ${host}: ${password.length} characters`).toString('base64');
   }
 
   #image(manifest: ManifestRecord): Image {
@@ -153,12 +134,8 @@ const SEALED = Buffer.alloc(48).toString('base64');
 /** A mesh without a bucket, in which every key passes the check. */
 export const fakeImageBucket = (): BucketPlatform => ({
   status: async () => ({ previous: [], backlog: { count: 0, sizeBytes: 0 }, damaged: [], problems: [] }),
-  prepare: async ({ secretAccessKey: _key, ...address }) => ({
-    kind: 'bucket.set',
-    ...address,
-    meshId: 'mesh',
-    sealedSecretKey: SEALED,
-  }),
+  meshId: 'mesh',
+  check: async () => undefined,
 });
 
 /** Reads the replications of a `World`. Every target passes the check. */

@@ -320,8 +320,8 @@ export class FakePlatform implements Platform {
     list: (stack) => this.allVolumes.filter((volume) => (stack ?? volume.stack) === volume.stack),
     chooseHost: async (_stack, _name, wanted) => this.host(wanted ?? '')?.id ?? this.hostId,
     encryptPlugin: (stack, name, { driver }) => ({ driver, dockerName: `${stack}.${name}` }),
-    plugins: () => [],
-    checkedPlugin: async (driver) => ({ driver, hosts: [] }),
+    pluginHosts: () => [],
+    whenPluginChecked: async () => undefined,
   };
   ingress = {} as Platform['ingress'];
   dnsProviders: Platform['dnsProviders'] = {

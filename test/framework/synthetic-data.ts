@@ -1,7 +1,9 @@
 import { ulid } from '../../protocol/ids.ts';
 import type { Descriptor } from '../../protocol/schemas/images/image.ts';
+import { upstreams } from '../../protocol/schemas/images/upstream.ts';
 import type { LogForward } from '../../protocol/schemas/inspection/log-forward.ts';
 import { digestOf, factsOf } from '../unit/images/registry/fixtures.ts';
+import { putCommand } from './put-command.ts';
 import type { SyntheticMesh } from './synthetic-mesh.ts';
 import { addSampleNetwork } from './synthetic-network.ts';
 import { addSampleStack } from './synthetic-stacks.ts';
@@ -102,8 +104,8 @@ export function addSampleData(mesh: SyntheticMesh): void {
   for (const { name, url } of forwardsOf(mesh)) mesh.world.do({ kind: 'log-forward.put', name, url });
   mesh.withForwardProgress = async () => forwardsOf(mesh);
   mesh.world.do({ kind: 'namespace.put', namespace: 'shop', quotaBytes: 20 * GiB });
-  mesh.world.do({ kind: 'upstream.put', host: 'registry.example.com', username: 'ci', sealedPassword: 'c2VhbGVk' });
-  mesh.world.do({ kind: 'images.set', originBytesPerS: 40 * MiB });
+  mesh.world.do(putCommand(mesh, upstreams, { name: 'registry.example.com' }, { username: 'ci', password: 'x' }));
+  mesh.world.do({ kind: 'image-limits.put', originBytesPerS: 40 * MiB });
   mesh.world.do({ kind: 'token.create', description: 'new racks', expiresInMs: 86_400_000, maxUses: 12 });
   for (const { id: hostId, name: hostName } of mesh.allHosts.slice(0, 8)) {
     mesh.images.allUsage.push({

@@ -69,7 +69,7 @@ async function removeCopies(run: Run): Promise<Reply[]> {
       replies.push(await adminDoes(run, `stack rm-snapshot ${stack} ${snapshot}`, 'deleteStackSnapshot', request));
     }
   for (const { stack, volume, id: snapshot, partOf } of await admin.list('listSnapshots')) {
-    const command = `volume rm-snapshot ${stack}/${volume} ${snapshot}`;
+    const command = `volume snapshot rm ${stack}/${volume} ${snapshot}`;
     if (!partOf) replies.push(await adminDoes(run, command, 'deleteSnapshot', { params: { stack, snapshot } }));
   }
   return replies;

@@ -60,8 +60,8 @@ function listHint(problem: Problem, path: string, listings: readonly Listing[]):
   const inFields = (problem.errors ?? []).map(({ pointer }) => (pointer.split('/')[1] ?? '').replace(/s?$/, 's'));
   // In '/v1/stacks/shop/apps/web', every second segment is a collection.
   const inPath = path.split(/[/?]/).filter((_, index) => index % 2 === 0);
-  // The field '/host' of an upstream or a route is a DNS name, not a host of the mesh.
-  const isHostAName = inPath.includes('upstreams') || inPath.includes('routes');
+  // The field '/host' of a route is a DNS name, not a host of the mesh.
+  const isHostAName = inPath.includes('routes');
   const candidates = [...(isHostAName ? [] : inFields), ...inPath.reverse()];
   const [listing] = candidates.flatMap((name) => listings.filter(({ collections }) => collections?.includes(name)));
   return listing && `shoal ${listing.command}${advice}`;

@@ -24,7 +24,6 @@ import { doctorCommands } from './health/doctor.ts';
 import { statusCommands } from './health/status.ts';
 import { imageCommands } from './images/image.ts';
 import { namespaceCommands } from './images/namespace.ts';
-import { upstreamCommands } from './images/upstream.ts';
 import { cpCommands } from './inspection/cp.ts';
 import { execCommands } from './inspection/exec.ts';
 import { jobCommands } from './inspection/job.ts';
@@ -93,7 +92,6 @@ export const commandModules: readonly CommandModule[] = [
   changesCommands,
   imageCommands,
   namespaceCommands,
-  upstreamCommands,
   hostCommands,
   capacityCommands,
   quotaCommands,

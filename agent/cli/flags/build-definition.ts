@@ -18,7 +18,7 @@ export type DefinitionFlags = Partial<BuildSettings> & { readonly detect?: boole
 /** Adds the flags that affect a generated Dockerfile. */
 export const withScriptFlags = (command: Command): Command =>
   command
-    .option('--base-image <image>', "Build on this image, without a Dockerfile (see 'shoal image bases')")
+    .option('--base-image <image>', "Build on this image, without a Dockerfile (see 'shoal image ls --base')")
     .option('--build-script <text>', 'Shell commands that run during the build, instead of the detected ones')
     .option('--start-script <text>', 'Shell commands that start a container, instead of the detected ones')
     .addOption(repeatable('--build-arg <name=value>', 'Build argument'))

@@ -53,6 +53,7 @@ const FLAGS_BY_FIELD: ReadonlyMap<string, string> = new Map([
   ['passphrase', 'passphraseFile'],
   ['ports', 'publish'],
   ['pricePerHour', 'price'],
+  ['replication', 'replicateTo'],
   ['requestsPerSecond', 'rps'],
   ['roles', 'role'],
   ['schedules', 'schedule'],

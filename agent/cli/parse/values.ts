@@ -5,9 +5,6 @@ import type { AppMode } from '../../../protocol/schemas/workloads/app.ts';
 import * as units from '../../../protocol/units.ts';
 import { CliError, usageError } from '../cli-error.ts';
 
-/** Below this rate, layer transfers would time out. */
-const RATE_MIN_BYTES_PER_S = 64 * 1024;
-
 function parseBytes(text: string): number {
   const bytes = units.parseBytes(text);
   if (bytes === undefined) throw usageError(`invalid size '${text}': expected a value such as 256m or 1.5g`);
@@ -42,14 +39,6 @@ export function parsePrice(text: string): Limit {
 }
 
 export const parseQuota = (text: string): Limit => (text === 'none' ? text : parseBytes(text));
-
-/** Parses `50m`, `50m/s` or `none`. Returns bytes per second. */
-export function parseRate(text: string): Limit {
-  if (text === 'none') return text;
-  const bytes = parseBytes(text.replace(/\/s$/, ''));
-  if (bytes < RATE_MIN_BYTES_PER_S) throw usageError(`${text} is below the minimum rate of 64k`);
-  return bytes;
-}
 
 /** Parses `0.5`, `2` or `500m`. Returns millicores. */
 export function parseCpu(text: string): number {

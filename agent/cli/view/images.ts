@@ -1,14 +1,19 @@
+import { replicationTargetText } from '../../../protocol/replication-target.ts';
 import type {
   BlobLocation,
   HostImageUsage,
   Image,
   ImageDetail,
   RelatedImage,
-  Repository,
   Transfer,
 } from '../../../protocol/schemas/images/image.ts';
-import type { Replication } from '../../../protocol/schemas/images/registry-storage.ts';
-import { formatAge, formatBytes, shortHex } from './format.ts';
+import type {
+  BlobTotal,
+  BucketStatus,
+  Replication,
+  Repository,
+} from '../../../protocol/schemas/images/registry-storage.ts';
+import { count, formatAge, formatBytes, shortHex } from './format.ts';
 import type { Paint } from './paint.ts';
 import { amount } from './progress.ts';
 import { type Column, fieldLines, tableLines } from './table.ts';
@@ -56,16 +61,20 @@ export const imageColumns = (nowMs: number): readonly Column<Image>[] => [
 export const imageName = ({ repository, tags, digest }: Image): string =>
   tags[0] === undefined ? `${repository}@${digest}` : `${repository}:${tags[0]}`;
 
-export const lineageColumns = (nowMs: number): readonly Column<RelatedImage & { readonly relation: string }>[] => [
+const lineageColumns = (nowMs: number): readonly Column<RelatedImage & { readonly relation: string }>[] => [
   { title: 'IMAGE', cell: imageName },
   { title: 'RELATION', cell: (image) => image.relation },
   { title: 'ADDED LAYERS', cell: (image) => image.addedLayers, isNumber: true },
   { title: 'AGE', cell: (image) => formatAge(image.pushedAt, nowMs), isNumber: true },
 ];
 
-/** Formats an image's fields, the platform images of an index, the layers and the tag's history. */
+/** Formats an image's fields, the platform images of an index, the layers, the tag's history and any locations and lineage. */
 export function imageLines(image: ImageDetail, paint: Paint): string[] {
-  const { manifest } = image;
+  const { manifest, locations = [], lineage: { bases = [], derived = [] } = {} } = image;
+  const related = [
+    ...bases.toReversed().map((each) => ({ ...each, relation: 'base' })),
+    ...derived.map((each) => ({ ...each, relation: 'derived' })),
+  ];
   const fields = [
     ['repository', image.repository],
     ['tags', image.tags.join(' ')],
@@ -84,6 +93,8 @@ export function imageLines(image: ImageDetail, paint: Paint): string[] {
       section(`Layers of ${shortDigest(child.digest)}`, child.layers, PART_COLUMNS, paint),
     ),
     ...section('Tag history', image.history, HISTORY_COLUMNS, paint),
+    ...section('Locations', locations, LOCATION_COLUMNS, paint),
+    ...section('Lineage', related, lineageColumns(Date.now()), paint),
   ];
 }
 
@@ -113,7 +124,7 @@ const holders = ({ holders: all }: BlobLocation, isPinned: boolean): string =>
     .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
     .join(' ');
 
-export const LOCATION_COLUMNS: readonly Column<BlobLocation>[] = [
+const LOCATION_COLUMNS: readonly Column<BlobLocation>[] = [
   { title: 'BLOB', cell: (blob) => shortDigest(blob.digest) },
   { title: 'SIZE', cell: (blob) => formatBytes(blob.sizeBytes), isNumber: true },
   { title: 'TYPE', cell: (blob) => shortType(blob.mediaType) },
@@ -153,6 +164,35 @@ function sourcesOf({ peers, originBytes }: Transfer): string {
   const from = peers.map(({ hostName, doneBytes }) => `${hostName} ${formatBytes(doneBytes)}`);
   return [...from, ...(originBytes === 0 ? [] : [`upstream ${formatBytes(originBytes)}`])].join(', ');
 }
+
+const totalText = (total: BlobTotal): string => `${count(total.count, 'blob')}, ${formatBytes(total.sizeBytes)}`;
+
+/** Formats the image bucket, its backlog and its problems. It is empty if the mesh has no bucket. */
+export function bucketLines({ current, previous, backlog, damaged, problems }: BucketStatus, paint: Paint): string[] {
+  if (current === undefined && previous.length === 0) return [];
+  const destination = current === undefined ? 'the hosts' : 'the new bucket';
+  const fields = [
+    ['bucket', current?.location ?? 'off'],
+    ['endpoint', current?.endpoint],
+    ['stored', current && totalText(current.stored)],
+    ['backlog', current && (backlog.count === 0 ? 'none' : totalText(backlog))],
+    ...previous.map(
+      ({ location, stored }) =>
+        ['previous', `${location}: ${totalText(stored)} left to copy to ${destination}; keep it and its key`] as const,
+    ),
+    ...problems.map(({ detail }) => ['problem', detail] as const),
+    ...damaged.map(({ digest, damage, repositories }) => [damage, `${digest} in ${repositories.join(', ')}`] as const),
+  ] as const;
+  return ['', ...fieldLines(fields, paint)];
+}
+
+export const replicationColumns = (nowMs: number): readonly Column<Replication>[] => [
+  { title: 'REPOSITORY', cell: ({ repository }) => repository },
+  { title: 'TARGET', cell: replicationTargetText },
+  { title: 'STATE', cell: ({ state }) => state },
+  { title: 'TAGS', cell: (each) => `${each.copiedTags}/${each.copiedTags + each.pendingTags}`, isNumber: true },
+  { title: 'LAST COPY', cell: ({ lastCopiedAt: at }) => (at ? formatAge(at, nowMs) : '-'), isNumber: true },
+];
 
 /** Returns one line for each failure of a replication. */
 export const replicationProblems = ({ repository, failures }: Replication): string[] =>

@@ -1,28 +1,25 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type {
-  BaseImage,
   BlobLocation,
   HostImageUsage,
   Image,
   ImageDetail,
   ImageLineage,
-  ImageSettings,
   Namespace,
-  Repository,
   Transfer,
-  Upstream,
 } from '../../../protocol/schemas/images/image.ts';
 import type {
-  BucketRequest,
   BucketStatus,
   Replication,
   ReplicationRequest,
+  Repository,
 } from '../../../protocol/schemas/images/registry-storage.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { HostsApi } from '../../foundation/hosts/api.ts';
 import type { OperationsPlatform } from '../../foundation/operations/api.ts';
 import type { ImageResolution } from '../../workloads/apps/api.ts';
+import type { BucketAccess } from './bucket/buckets.ts';
 
 /** The image queries that the API serves. Synchronous methods read only local state. Methods throw `ShoalError`. */
 export interface ImagePlatform extends ImageResolution {
@@ -32,8 +29,8 @@ export interface ImagePlatform extends ImageResolution {
   images(repository: string): readonly Image[];
   /** Looks up an image by tag or digest. */
   image(repository: string, reference: string): ImageDetail | undefined;
-  /** Lists the tags of the base repositories that an actor may pull. */
-  baseImages(actor: Actor): readonly BaseImage[];
+  /** Lists the base repositories that an actor may pull, with their `baseImages`. */
+  baseRepositories(actor: Actor): readonly Repository[];
   /** Finds the bases and the derived images of an image, in the repositories that `isVisible` accepts. */
   lineage(image: Image, isVisible: (repository: string) => boolean): ImageLineage;
   /** Returns the hosts that hold each blob of an image. For an index, this includes the blobs of its child images. */
@@ -42,17 +39,15 @@ export interface ImagePlatform extends ImageResolution {
   transfers(): Promise<readonly Transfer[]>;
   usage(): readonly HostImageUsage[];
   namespaces(): readonly Namespace[];
-  upstreams(): readonly Upstream[];
-  settings(): ImageSettings;
-  /** Encrypts the password of an upstream registry so that it can be stored in the catalog. */
-  encrypt(password: string, host: string): string;
 }
 
 /** The bucket behind the registry. */
 export interface BucketPlatform {
   status(): Promise<BucketStatus>;
-  /** Checks a bucket and its key, and returns the command that sets it. @throws ShoalError invalid-request */
-  prepare(request: BucketRequest, signal: AbortSignal): Promise<CommandOf<'bucket.set'>>;
+  /** The ID under which this mesh stores its objects. */
+  readonly meshId: string;
+  /** Checks that a bucket accepts the key, by writing a small object. @throws ShoalError invalid-request */
+  check(bucket: BucketAccess, signal: AbortSignal): Promise<void>;
 }
 
 /** Replication to other registries. */

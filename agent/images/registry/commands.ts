@@ -1,27 +1,24 @@
 import { namespaceOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { UpstreamRecord } from '../../../protocol/schemas/images/image.ts';
-import { teamRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
-import { BUCKETS_KEY, forgetBuckets, retireBucket, setBucket } from './core/buckets.ts';
-import { repositoryResource, upstreamResource } from './core/image-access.ts';
+import { force } from '../../foundation/http/schemas.ts';
+import { BUCKETS_KEY, forgetBuckets } from './core/buckets.ts';
+import { repositoryResource } from './core/image-access.ts';
 import { collect, preheat, verify } from './core/image-operations.ts';
-import { setImages } from './core/image-settings.ts';
 import { deleteImage, pushImage } from './core/images.ts';
 import { putNamespace } from './core/quotas.ts';
 import { deleteReplication, putReplication } from './core/replications.ts';
 import { deleteRepository, putRepository } from './core/repositories.ts';
 import { untagImage } from './core/tags.ts';
-import { deleteUpstream, putUpstream } from './core/upstreams.ts';
 import {
-  imageSettingsRecord,
+  IMAGE_OPERATIONS_KEY,
+  imageBucketRecord,
   manifestRecords,
   namespaceRecords,
   replicationRecords,
   repositoryRecords,
   tagRecords,
-  upstreamRecords,
 } from './records.ts';
 
 interface OnRepository {
@@ -35,25 +32,11 @@ const onRepository = {
   references: ({ repository }: OnRepository) => [repositoryRecords.key(repository)],
 };
 
-/** All image operations share one steward, which limits their number. */
-const onAllImages = { resource: meshResource, stewardKey: () => imageSettingsRecord.key(), references: () => [] };
-
-const onBuckets = { resource: meshResource, stewardKey: () => BUCKETS_KEY, references: () => [] };
+const onAllImages = { resource: meshResource, stewardKey: () => IMAGE_OPERATIONS_KEY, references: () => [] };
 
 const onReplication = {
   ...onRepository,
   references: ({ repository }: OnRepository) => [replicationRecords.key(repository)],
-};
-
-type OnUpstream = Pick<UpstreamRecord, 'host' | 'team'>;
-
-const onUpstream = {
-  resource: upstreamResource,
-  stewardKey: ({ host, team }: OnUpstream) => upstreamRecords.key(host, team),
-  references: ({ host, team }: OnUpstream) => [
-    upstreamRecords.key(host, team),
-    ...(team ? [teamRecords.key(team)] : []),
-  ],
 };
 
 export const imageCommands = [
@@ -99,6 +82,15 @@ export const imageCommands = [
   }),
   defineCommand('repository.delete', {
     ...onRepository,
+    route: {
+      id: 'deleteRepository',
+      at: 'DELETE /v1/repositories/:repository',
+      on: 'namespace',
+      tag: 'images',
+      description:
+        'Deletes a repository and all its images. This is refused if an app version uses one of them, unless `force` is set.',
+      query: force,
+    },
     decide: deleteRepository,
     event: ({ repository }) => ({
       kind: 'repository.deleted',
@@ -134,24 +126,17 @@ export const imageCommands = [
     decide: collect,
     event: ({ hosts }) => ({ kind: 'image.gc', message: msg('images.gc-requested', { count: hosts.length }) }),
   }),
-  defineCommand('images.set', {
-    ...onAllImages,
-    references: () => [imageSettingsRecord.key()],
-    decide: setImages,
-    event: () => ({ kind: 'images.set', message: msg('images.limits-updated') }),
-  }),
-  defineCommand('bucket.set', {
-    ...onBuckets,
-    decide: setBucket,
-    event: ({ name }) => ({ kind: 'bucket.set', message: msg('storage.bucket-set', { name }) }),
-  }),
-  defineCommand('bucket.retire', {
-    ...onBuckets,
-    decide: retireBucket,
-    event: () => ({ kind: 'bucket.retired', message: msg('storage.bucket-retired') }),
-  }),
   defineCommand('bucket.forget', {
-    ...onBuckets,
+    route: {
+      id: 'forgetImageBuckets',
+      at: 'DELETE /v1/image-storage/previous-buckets',
+      on: 'mesh',
+      tag: 'images',
+      description: 'Stops reading the previous buckets. Images that only they have can no longer be pulled.',
+    },
+    resource: meshResource,
+    stewardKey: () => BUCKETS_KEY,
+    references: () => [imageBucketRecord.key()],
     decide: forgetBuckets,
     event: () => ({ kind: 'bucket.forgotten', message: msg('storage.buckets-forgotten') }),
   }),
@@ -170,15 +155,5 @@ export const imageCommands = [
       kind: 'replication.deleted',
       message: msg('storage.replication-deleted', { repository }),
     }),
-  }),
-  defineCommand('upstream.put', {
-    ...onUpstream,
-    decide: putUpstream,
-    event: ({ host }) => ({ kind: 'upstream.set', message: msg('images.upstream-updated', { host }) }),
-  }),
-  defineCommand('upstream.delete', {
-    ...onUpstream,
-    decide: deleteUpstream,
-    event: ({ host }) => ({ kind: 'upstream.deleted', message: msg('images.upstream-deleted', { host }) }),
   }),
 ];

@@ -15,7 +15,7 @@ import { batchSummary, combinedError, type Failures, failuresOf, type HostResult
 import { imageCollection, imagePreheat, imageVerification, type Target } from './core/image-operations.ts';
 import { GRACE_MS } from './garbage-collector.ts';
 import { collectGarbage, pullImage, type TaskResult, verifyBlobs } from './image-tasks.ts';
-import { imageSettingsRecord } from './records.ts';
+import { IMAGE_OPERATIONS_KEY } from './records.ts';
 
 /** How many hosts work at once. It limits the steward's calls, and keeps the record within its size in a mesh of 1,000 hosts. */
 const BATCH_HOSTS = 100;
@@ -90,7 +90,7 @@ function onEachHost<Input extends { readonly hosts: readonly Target[] }>(
   }
 
   return defineOperation(type, {
-    stewardKey: () => imageSettingsRecord.key(),
+    stewardKey: () => IMAGE_OPERATIONS_KEY,
     // The tasks are safe to repeat, and nothing is undone.
     quorum: 'none',
     plan: ({ input: { hosts } }) =>

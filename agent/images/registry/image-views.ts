@@ -4,25 +4,21 @@ import { namespaceOf, upstreamOf } from '../../../protocol/image-reference.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type {
-  BaseImage,
   BlobLocation,
   HostImageUsage,
   Image,
   ImageDetail,
   ImageLineage,
-  ImageSettings,
   ManifestRecord,
   Namespace,
-  Repository,
   TagRecord,
   Transfer,
-  Upstream,
 } from '../../../protocol/schemas/images/image.ts';
+import type { Repository } from '../../../protocol/schemas/images/registry-storage.ts';
 import { parseCachedName } from '../../../protocol/upstream-cache.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
-import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import type { Log } from '../../foundation/lib/log.ts';
@@ -38,14 +34,7 @@ import { blobsOf, reachedFrom, uniqueSizeBytes } from './core/sizes.ts';
 import { findLineage } from './find-lineage.ts';
 import type { ImageMetadata } from './image-metadata.ts';
 import type { ImageResolver, ImageResolverDeps } from './image-resolver.ts';
-import {
-  imageSettingsRecord,
-  manifestRecords,
-  namespaceRecords,
-  repositoryRecords,
-  tagRecords,
-  upstreamRecords,
-} from './records.ts';
+import { manifestRecords, namespaceRecords, repositoryRecords, tagRecords } from './records.ts';
 
 /** How many hosts are queried in parallel, to avoid a burst of calls in a large mesh. */
 const PARALLEL_CALLS = 32;
@@ -58,7 +47,6 @@ export interface ImageViewsDeps extends Pick<ImageResolverDeps, 'records' | 'own
   readonly bucket: Pick<BlobBucket, 'mayEvict' | 'canRead'>;
   readonly replication: Pick<Replication, 'locate'>;
   readonly resolver: ImageResolver;
-  readonly cipher: SecretCipher;
   readonly peers: BlobPeers;
   readonly calls: Calls;
   readonly view: Pick<MeshView, 'hosts'>;
@@ -147,17 +135,18 @@ export class ImageViews implements ImagePlatform {
     return [...history, ...lost].sort((a, b) => compareText(b.pushedAt, a.pushedAt)).slice(0, limits.tagHistory);
   }
 
-  baseImages(actor: Actor): readonly BaseImage[] {
+  baseRepositories(actor: Actor): readonly Repository[] {
     const { catalog, images, records, ownHosts } = this.#deps;
-    return catalog.list(repositoryRecords.prefix()).flatMap(({ value: { name, isBase, description } }) => {
-      if (!isBase || !mayPull(actor, name, records)) return [];
+    return catalog.list(repositoryRecords.prefix()).flatMap(({ value: { name, isBase } }) => {
+      const repository = isBase && mayPull(actor, name, records) ? this.#summaryOf(name) : undefined;
+      if (repository === undefined) return [];
       // Without the registry's address, another team's repository would resolve to Docker Hub.
       const source =
         upstreamOf(name) === undefined
           ? [...ownHosts.slice(0, 1), name].join('/')
           : (parseCachedName(name)?.source ?? name);
       const newest = images.tags(name).toSorted(byPushedAt).slice(-BASE_TAGS_MAX);
-      return newest.map(({ tag }) => ({ image: `${source}:${tag}`, ...(description && { description }) }));
+      return { ...repository, baseImages: newest.map(({ tag }) => `${source}:${tag}`) };
     });
   }
 
@@ -231,23 +220,8 @@ export class ImageViews implements ImagePlatform {
     });
   }
 
-  upstreams(): readonly Upstream[] {
-    return this.#deps.catalog.list(upstreamRecords.prefix()).map(({ value }) => {
-      const { sealedPassword, ...shown } = value;
-      return { ...shown, hasLogin: sealedPassword !== undefined };
-    });
-  }
-
-  settings(): ImageSettings {
-    return this.#deps.catalog.get(imageSettingsRecord.key())?.value ?? {};
-  }
-
   resolve(image: string, user: ImageUser): Promise<ResolvedImage | undefined> {
     return this.#deps.resolver.resolve(image, user);
-  }
-
-  encrypt(password: string, host: string): string {
-    return this.#deps.cipher.encrypt(password, host);
   }
 
   async #transfersOf(hostId: Transfer['hostId']): Promise<Transfer[]> {

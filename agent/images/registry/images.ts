@@ -4,9 +4,11 @@ import type { MeshId } from '../../../protocol/ids.ts';
 import { nameInPath, parseResolvedImage, resolvedImage } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { HostBlobs, PullProgress } from '../../../protocol/schemas/foundation/host.ts';
+import { imageLimits } from '../../../protocol/schemas/images/image-settings.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandService } from '../../foundation/catalog/command-service.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
+import { readSetting } from '../../foundation/catalog/core/resource-records.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -41,7 +43,7 @@ import { LayerProgress } from './layer-progress.ts';
 import { MeshRegistry } from './mesh-registry.ts';
 import type { RegistryPusher } from './outbound/outbound.ts';
 import { Prefetch } from './prefetch.ts';
-import { imageSettingsRecord } from './records.ts';
+import { imageLimitsRecord } from './records.ts';
 import type { Caller } from './registry-backend.ts';
 import { type RegistryAccounts, RegistryGate } from './registry-gate.ts';
 import { Replicator } from './replication/replicator.ts';
@@ -115,7 +117,7 @@ export class Images implements HostImages {
     this.replicator = new Replicator(common);
     this.#gate = new RegistryGate(common);
     this.metadata = images;
-    this.upstreamConfigs = new UpstreamConfigs(catalog, cipher);
+    this.upstreamConfigs = new UpstreamConfigs(records, cipher);
     const upstreams = new UpstreamImages({ ...common, upstreamConfigs: this.upstreamConfigs });
     const collector = new GarbageCollector(common);
     this.collector = collector;
@@ -141,9 +143,9 @@ export class Images implements HostImages {
     this.platform = new ImageViews({ ...common, bucket: this.bucket, resolver, ownHosts });
     deps.controllers.define({
       name: 'transfer-limits',
-      watches: [watchRecords(catalog, [imageSettingsRecord])],
+      watches: [watchRecords(catalog, [imageLimitsRecord])],
       reconcile: () => {
-        const { uploadBytesPerS, downloadBytesPerS, originBytesPerS } = records.get(imageSettingsRecord.key()) ?? {};
+        const { uploadBytesPerS, downloadBytesPerS, originBytesPerS } = readSetting(records, imageLimits);
         return deps.blobs.setCaps({ uploadBytesPerS, downloadBytesPerS, originBytesPerS });
       },
     });

@@ -20,25 +20,20 @@ import { Images, type ImagesDeps } from './images.ts';
 import {
   bucketObjectRecords,
   bucketRecords,
-  imageSettingsRecord,
   manifestRecords,
   namespaceRecords,
   replicatedTagRecords,
   replicationRecords,
   repositoryRecords,
   tagRecords,
-  upstreamRecords,
 } from './records.ts';
 import type { RegistryAccounts } from './registry-gate.ts';
-import { bucketRoutes } from './routes/bucket.ts';
+import { imageResources } from './resources.ts';
 import { imageOperationRoutes } from './routes/image-operations.ts';
-import { imageSettingsRoutes } from './routes/image-settings.ts';
 import { imageRoutes } from './routes/images.ts';
 import { namespaceRoutes } from './routes/namespaces.ts';
-import { replicationRoutes } from './routes/replications.ts';
 import { repositoryRoutes } from './routes/repositories.ts';
-import { transferRoutes } from './routes/transfers.ts';
-import { upstreamRoutes } from './routes/upstreams.ts';
+import { storageRoutes } from './routes/storage.ts';
 import { defineTagConflictResolver } from './tag-conflict-resolver.ts';
 
 export const registryModule = {
@@ -47,25 +42,14 @@ export const registryModule = {
     namespaceRecords,
     tagRecords,
     manifestRecords,
-    upstreamRecords,
-    imageSettingsRecord,
     bucketRecords,
     bucketObjectRecords,
     replicationRecords,
     replicatedTagRecords,
   ],
   commands: imageCommands,
-  routes: [
-    repositoryRoutes,
-    imageRoutes,
-    imageOperationRoutes,
-    transferRoutes,
-    imageSettingsRoutes,
-    namespaceRoutes,
-    upstreamRoutes,
-    bucketRoutes,
-    replicationRoutes,
-  ],
+  resources: imageResources,
+  routes: [repositoryRoutes, imageRoutes, imageOperationRoutes, storageRoutes, namespaceRoutes],
   adds: {
     preheat: operationKind('preheat'),
     verify: operationKind('verify'),

@@ -1,19 +1,14 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import {
-  ImageSettings,
   ManifestRecord,
   NamespaceRecord,
   RepositoryRecord,
   TagRecord,
-  UpstreamRecord,
 } from '../../../protocol/schemas/images/image.ts';
-import {
-  BucketObject,
-  BucketRecord,
-  ReplicatedTag,
-  ReplicationRecord,
-} from '../../../protocol/schemas/images/registry-storage.ts';
+import { imageBucket, imageLimits } from '../../../protocol/schemas/images/image-settings.ts';
+import { BucketObject, ReplicatedTag, ReplicationRecord } from '../../../protocol/schemas/images/registry-storage.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
 /** Settings of repositories. A repository that has images but no settings has no record. */
 export const repositoryRecords = defineRecordKind({
@@ -53,26 +48,16 @@ export const manifestRecords = defineRecordKind({
   retention: { isBulk: true, isOnDisk: true },
 });
 
-/** Addresses and logins of upstream registries, by host name with an optional port, and by team. */
-export const upstreamRecords = defineRecordKind({
-  name: 'upstreams',
-  schema: UpstreamRecord,
-  path: (host: string, team?: string) => (team === undefined ? host : `${host}/${team}`),
-  idOf: (upstream) => [upstream.host, upstream.team] as const,
-  topics: ['images'],
-});
+export const imageLimitsRecord = resourceRecords(imageLimits);
+export const imageBucketRecord = resourceRecords(imageBucket);
 
-/** Mesh-wide bandwidth limits for image transfers. */
-export const imageSettingsRecord = defineRecordKind({
-  name: 'settings/images',
-  schema: ImageSettings,
-  topics: ['images'],
-});
+/** Its steward decides all image operations, and so limits their number. No record has this key. */
+export const IMAGE_OPERATIONS_KEY = 'settings/images';
 
-/** The bucket behind the registry, and the previous ones that are still read. */
+/** The buckets that were set and are still read. Each has its own key, so that no merge after a partition can lose one. */
 export const bucketRecords = defineRecordKind({
   name: 'buckets',
-  schema: BucketRecord,
+  schema: imageBucket.record,
   path: (id: string) => id,
   idOf: ({ id }) => [id] as const,
   topics: ['images'],

@@ -2,21 +2,23 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { DOCKER_HUB, type UpstreamName, upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { HUB_URL } from '../../../protocol/replication-target.ts';
-import type { UpstreamRecord } from '../../../protocol/schemas/images/image.ts';
+import type { UpstreamRecord } from '../../../protocol/schemas/images/upstream.ts';
+import { upstreams } from '../../../protocol/schemas/images/upstream.ts';
 import { parseCachedName } from '../../../protocol/upstream-cache.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
-import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
+import { findRecord } from '../../foundation/resources/core/items.ts';
+import { decryptSecrets } from '../../foundation/resources/secrets.ts';
 import type { UpstreamAccess } from '../blobs/blobs.ts';
-import { upstreamRecords } from './records.ts';
 
 /** Looks up the URL and login of upstream registries. Passwords are decrypted only here, on the host that makes the request. */
 export class UpstreamConfigs {
-  readonly #catalog: Pick<Catalog, 'get'>;
+  readonly #records: CatalogView;
   readonly #cipher: SecretCipher;
 
-  constructor(catalog: Pick<Catalog, 'get'>, cipher: SecretCipher) {
-    this.#catalog = catalog;
+  constructor(records: CatalogView, cipher: SecretCipher) {
+    this.#records = records;
     this.#cipher = cipher;
   }
 
@@ -29,20 +31,21 @@ export class UpstreamConfigs {
     const name = upstreamOf(cached?.source ?? repository);
     if (name === undefined) throw new ShoalError('not-found', msg('images.not-an-upstream-repository', { repository }));
     const team = cached?.team;
-    const ofMesh = this.#catalog.get(upstreamRecords.key(name.host))?.value;
-    const ofTeam = team === undefined ? undefined : this.#catalog.get(upstreamRecords.key(name.host, team))?.value;
+    const ofMesh = findRecord(this.#records, upstreams, { name: name.host });
+    const ofTeam = team === undefined ? undefined : findRecord(this.#records, upstreams, { name: name.host, team });
     const isHub = name.host === DOCKER_HUB;
     const meshUrl = ofMesh?.url ?? (isHub ? HUB_URL : `https://${name.host}`);
     if (cached === undefined) return { access: { url: meshUrl, login: this.#loginOf(ofMesh) }, name };
     const url = ofTeam?.url ?? meshUrl;
     const shared = team !== undefined && ofMesh?.isShared ? ofMesh : undefined;
     const isUntrusted = url !== meshUrl || (ofMesh === undefined && !isHub);
-    const allowList = allowListOf({ get: (key) => this.#catalog.get(key)?.value }, 'team', team);
+    const allowList = allowListOf(this.#records, 'team', team);
     return { access: { url, login: this.#loginOf(ofTeam ?? shared), isUntrusted, allowList }, name };
   }
 
   #loginOf(record: UpstreamRecord | undefined): UpstreamAccess['login'] {
-    if (record?.username === undefined || record.sealedPassword === undefined) return undefined;
-    return { username: record.username, password: this.#cipher.decrypt(record.sealedPassword, record.host) };
+    if (record?.username === undefined) return undefined;
+    const { password } = decryptSecrets(this.#cipher, upstreams, record);
+    return password === undefined ? undefined : { username: record.username, password };
   }
 }

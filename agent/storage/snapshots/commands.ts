@@ -1,4 +1,10 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import {
+  SnapshotRequest,
+  SnapshotSchedule,
+  SnapshotScheduleRequest,
+} from '../../../protocol/schemas/storage/snapshot.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
@@ -26,6 +32,15 @@ const inStack = {
 export const snapshotCommands = [
   defineCommand('snapshot.create', {
     ...inStack,
+    route: {
+      id: 'createSnapshot',
+      at: 'POST /v1/stacks/:stack/volumes/:volume/snapshots',
+      on: 'stack',
+      tag: 'snapshots',
+      body: SnapshotRequest,
+      example: { stop: true },
+      returns: { 202: Operation },
+    },
     decide: createSnapshot,
     event: ({ stack, volume }) => ({
       kind: 'snapshot.requested',
@@ -53,6 +68,12 @@ export const snapshotCommands = [
   }),
   defineCommand('snapshot.delete', {
     ...inStack,
+    route: {
+      id: 'deleteSnapshot',
+      at: 'DELETE /v1/stacks/:stack/volume-snapshots/:snapshot',
+      on: 'stack',
+      tag: 'snapshots',
+    },
     decide: deleteSnapshot,
     event: ({ stack, snapshot: id }) => ({
       kind: 'snapshot.deleted',
@@ -62,6 +83,16 @@ export const snapshotCommands = [
   }),
   defineCommand('snapshot.schedule', {
     ...inStack,
+    route: {
+      id: 'setSnapshotSchedule',
+      at: 'PUT /v1/stacks/:stack/volumes/:volume/schedule',
+      on: 'stack',
+      tag: 'snapshots',
+      description: 'Sets a schedule. That of `data` also applies to each `data@N` that has none of its own.',
+      body: SnapshotScheduleRequest,
+      example: { schedule: { expression: '0 3 * * *', timeZone: 'Europe/Berlin' }, keep: 7 },
+      returns: SnapshotSchedule,
+    },
     decide: setSchedule,
     event: ({ stack, volume }) => ({
       kind: 'snapshot.scheduled',
@@ -71,6 +102,13 @@ export const snapshotCommands = [
   }),
   defineCommand('snapshot.unschedule', {
     ...inStack,
+    route: {
+      id: 'deleteSnapshotSchedule',
+      at: 'DELETE /v1/stacks/:stack/volumes/:volume/schedule',
+      on: 'stack',
+      tag: 'snapshots',
+      description: 'Deletes a schedule. Its snapshots are kept.',
+    },
     decide: deleteSchedule,
     event: ({ stack, volume }) => ({
       kind: 'snapshot.unscheduled',

@@ -18,7 +18,6 @@ import { keyOf, type StandbySet, standbyOf } from './core/sets.ts';
 import { statusOf } from './core/status.ts';
 import { failOverVolumes } from './fail-over.ts';
 import { Leases } from './leases.ts';
-import { standbyRoutes } from './routes.ts';
 import { StandbyReceiver } from './standby-receiver.ts';
 import { StandbySender } from './standby-sender.ts';
 import { serveTransfers } from './transfer-instant.ts';
@@ -26,7 +25,6 @@ import { Witness } from './witness.ts';
 
 export const standbysModule = {
   commands: standbyCommands,
-  routes: [standbyRoutes],
   adds: {
     failoverIsPossible: commandCheck('volume.failover'),
     oldHostIsUp: commandCheck('volume-copy.convert'),

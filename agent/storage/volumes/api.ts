@@ -1,6 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
-import type { PluginRequest, StoredPlugin, VolumePlugin } from '../../../protocol/schemas/storage/volume-plugin.ts';
+import type { PluginHost, PluginRequest, StoredPlugin } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import type { OperationsPlatform } from '../../foundation/operations/api.ts';
 
 /** What routes use of the volumes module. */
@@ -24,10 +24,10 @@ export interface VolumesApi {
     ): Promise<HostId>;
     /** Encrypts the driver options of a new volume. @throws ShoalError too-large */
     encryptPlugin(stack: string, name: string, plugin: PluginRequest): StoredPlugin;
-    /** Lists the allowed volume plugins. */
-    plugins(): readonly VolumePlugin[];
-    /** Returns a plugin once all live hosts have checked it, or after a few seconds. */
-    checkedPlugin(driver: string): Promise<VolumePlugin>;
+    /** Returns what the live hosts report about a plugin. */
+    pluginHosts(driver: string): readonly PluginHost[];
+    /** Waits until all live hosts have checked a plugin, or for a few seconds. */
+    whenPluginChecked(driver: string): Promise<void>;
   };
 }
 

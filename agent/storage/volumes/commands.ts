@@ -1,10 +1,9 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
-import { meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
+import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
-import { allowPlugin, disallowPlugin } from './core/plugins.ts';
 import { createVolume, deleteVolume, moveVolume, resetVolume, updateVolume } from './core/volumes.ts';
-import { pluginSettingsRecord, stewardKeyOf, volumeRecords } from './records.ts';
+import { pluginRecords, stewardKeyOf, volumeRecords } from './records.ts';
 
 interface OnVolume {
   readonly stack: string;
@@ -21,32 +20,13 @@ const eventOf =
   (kind: string, code: `volumes.event-${'created' | 'updated' | 'deleted' | 'reset'}`) =>
   ({ stack, volume }: OnVolume) => ({ kind, message: msg(code, { volume: `${stack}/${volume}` }), stack });
 
-const onPlugins = {
-  resource: meshResource,
-  stewardKey: () => pluginSettingsRecord.key(),
-  references: () => [pluginSettingsRecord.key()],
-};
-
 export const volumeCommands = [
-  defineCommand('volume-plugin.allow', {
-    ...onPlugins,
-    decide: allowPlugin,
-    event: ({ driver }) => ({
-      kind: 'volume-plugin.allowed',
-      message: msg('volumes.event-plugin-allowed', { driver }),
-    }),
-  }),
-  defineCommand('volume-plugin.disallow', {
-    ...onPlugins,
-    decide: disallowPlugin,
-    event: ({ driver }) => ({
-      kind: 'volume-plugin.disallowed',
-      message: msg('volumes.event-plugin-disallowed', { driver }),
-    }),
-  }),
   defineCommand('volume.create', {
     ...onVolume,
-    references: (command) => [...onVolume.references(command), ...(command.plugin ? onPlugins.references() : [])],
+    references: (command) => [
+      ...onVolume.references(command),
+      ...(command.plugin ? [pluginRecords.key({ name: command.plugin.driver })] : []),
+    ],
     decide: createVolume,
     event: eventOf('volume.created', 'volumes.event-created'),
   }),
@@ -57,6 +37,14 @@ export const volumeCommands = [
   }),
   defineCommand('volume.delete', {
     ...onVolume,
+    route: {
+      id: 'deleteVolume',
+      at: 'DELETE /v1/stacks/:stack/volumes/:volume',
+      on: 'stack',
+      tag: 'volumes',
+      description:
+        'Deletes a volume and its data. It fails with 409 while an app uses the volume. Snapshots, and data on an NFS server or behind a plugin, are kept.',
+    },
     decide: deleteVolume,
     event: eventOf('volume.deleted', 'volumes.event-deleted'),
   }),

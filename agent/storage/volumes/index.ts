@@ -2,10 +2,13 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
+import { volumePlugins } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import { commandCheck, commandHandler, extraWrites } from '../../foundation/catalog/extension-points.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
+import type { HooksOf } from '../../foundation/resources/serve-resource.ts';
+import { serveResource } from '../../foundation/resources/serve-resource.ts';
 import type { VolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
 import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { versionRecords } from '../../workloads/apps/records.ts';
@@ -26,7 +29,7 @@ import { problemOfCopy, versionVolumes } from './core/locations.ts';
 import { hasLocalData, pluginsOf } from './core/mounts.ts';
 import type { OnVolumes, VolumeOperationType } from './core/operations.ts';
 import { isVolumeWork } from './core/operations.ts';
-import { allowedPlugins } from './core/plugins.ts';
+import { refuseLocal, refuseUsed } from './core/plugins.ts';
 import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createVolumeOnHost, resetVolumeOnHost } from './create-volume.ts';
 import { localDataHost } from './data-host.ts';
@@ -39,10 +42,9 @@ import { MoveTarget } from './move-target.ts';
 import { moveVolumes } from './move-volume.ts';
 import { resolveNfsServer } from './nfs-volumes.ts';
 import { encryptPlugin } from './plugin-options.ts';
-import { pluginRoutes } from './plugin-routes.ts';
 import { PluginVolumes } from './plugin-volumes.ts';
 import type { PointInTime } from './point-in-time.ts';
-import { copyRecords, databaseRecords, deletionRecords, pluginSettingsRecord, volumeRecords } from './records.ts';
+import { copyRecords, databaseRecords, deletionRecords, volumeRecords } from './records.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
 import { UnrecordedCopies } from './unrecorded-copies.ts';
@@ -57,10 +59,24 @@ import { workerDataHost } from './workers/worker-data-host.ts';
 
 export type { VolumesAdapters, VolumesModuleDeps } from './context.ts';
 
+const pluginHooks: HooksOf<typeof volumePlugins, VolumesApi> = {
+  topics: ['volumes'],
+  decide: ({ before, after }, view) => (after ? refuseLocal(after.name) : before && refuseUsed(view, before.name)),
+  afterPut: ({ name }, { platform }) => platform.volumes.whenPluginChecked(name),
+  present: (plugins, { platform, request }) =>
+    plugins.map((plugin) => ({
+      ...plugin,
+      hosts: platform.volumes
+        .pluginHosts(plugin.name)
+        .filter(({ hostId }) => request.may('read', { type: 'host', host: hostId })),
+    })),
+};
+
 export const volumesModule = {
-  records: [volumeRecords, copyRecords, deletionRecords, pluginSettingsRecord, databaseRecords],
+  records: [volumeRecords, copyRecords, deletionRecords, databaseRecords],
   commands: volumeCommands,
-  routes: [volumeRoutes, pluginRoutes],
+  resources: [serveResource(volumePlugins, pluginHooks)],
+  routes: [volumeRoutes],
   adds: {
     createVolume: commandHandler('volume.create'),
     sharingIsExplicit: commandCheck(...writerCommands),
@@ -116,8 +132,8 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       list: (stack) => listVolumes(records, stateOf, pluginProblemOf, stack).map(withDetails),
       chooseHost: (...args) => chooseHost(context, ...args),
       encryptPlugin: (...args) => encryptPlugin(context, ...args),
-      plugins: () => allowedPlugins(records).map((driver) => plugins.describe(driver)),
-      checkedPlugin: (driver) => plugins.whenChecked(driver),
+      pluginHosts: (driver) => plugins.hostsOf(driver),
+      whenPluginChecked: (driver) => plugins.whenChecked(driver),
     },
   };
   const adds: Implementations<typeof volumesModule.adds> = {

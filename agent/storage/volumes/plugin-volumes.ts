@@ -1,11 +1,12 @@
 import { ShoalError } from '../../../protocol/errors.ts';
+import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
+import type { PluginHost } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import {
   DISCONNECTED_MAX,
   type PluginReport,
   type PluginState,
   type StoredPlugin,
-  type VolumePlugin,
 } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Result } from '../../foundation/lib/controllers/controller.ts';
@@ -14,7 +15,7 @@ import type { VolumesContext } from './context.ts';
 import { readVolume } from './core/copies.ts';
 import { allowedPlugins, maskOptions, pluginFailure, problemOfPlugin, whyNotAllowed } from './core/plugins.ts';
 import { decryptOptions } from './plugin-options.ts';
-import { pluginSettingsRecord } from './records.ts';
+import { pluginRecords } from './records.ts';
 
 const PROBE_EVERY_MS = 10_000;
 const FIRST_CHECK_MS = 7_000;
@@ -38,7 +39,7 @@ export class PluginVolumes {
     this.#startedAtMs = context.clock.monotonicMs();
     context.controllers.define({
       name: 'volume-plugins',
-      watches: [watchRecords(context.catalog, [pluginSettingsRecord])],
+      watches: [watchRecords(context.catalog, [pluginRecords])],
       keys: () => allowedPlugins(context.records),
       reconcile: (driver, signal) => this.#poll(driver, signal),
       forget: (driver) => this.#forget(driver),
@@ -47,7 +48,9 @@ export class PluginVolumes {
 
   report(): PluginReport {
     if (this.#states.size === 0) return [];
-    return allowedPlugins(this.#context.records).flatMap((driver) => {
+    // Each side of a partition may have reached the limit.
+    const drivers = allowedPlugins(this.#context.records).slice(0, limits.volumePlugins);
+    return drivers.flatMap((driver) => {
       const [state, disconnected = []] = [this.#states.get(driver), this.#disconnected.get(driver)];
       return state === undefined ? [] : { driver, state, ...(disconnected.length > 0 && { disconnected }) };
     });
@@ -66,7 +69,8 @@ export class PluginVolumes {
     );
     return (
       problemOfPlugin(
-        this.describe(driver),
+        driver,
+        this.hostsOf(driver),
         containers.map(({ hostId }) => hostId),
       ) ??
       (lost &&
@@ -75,19 +79,17 @@ export class PluginVolumes {
   }
 
   /** Returns what the live hosts report about a plugin. */
-  describe(driver: string): VolumePlugin {
-    const hosts = this.#context.view.hosts().flatMap(({ hostId, name: hostName, record }) => {
+  hostsOf(driver: string): PluginHost[] {
+    return this.#context.view.hosts().flatMap(({ hostId, name: hostName, record }) => {
       const state = record?.volumePlugins?.find((each) => each.driver === driver)?.state;
       return state === undefined || this.#context.stateOf(hostId) === 'down' ? [] : { hostId, hostName, state };
     });
-    return { driver, hosts };
   }
 
-  /** Works like `describe`, but first gives all live hosts the time to check a plugin that has just been allowed. */
-  async whenChecked(driver: string): Promise<VolumePlugin> {
+  /** Gives all live hosts the time to check a plugin that has just been allowed. */
+  async whenChecked(driver: string): Promise<void> {
     const { view, waitUntil, stopped } = this.#context;
-    await waitUntil(() => this.describe(driver).hosts.length >= view.liveHostIds().length, FIRST_CHECK_MS, stopped);
-    return this.describe(driver);
+    await waitUntil(() => this.hostsOf(driver).length >= view.liveHostIds().length, FIRST_CHECK_MS, stopped);
   }
 
   /**

@@ -1,8 +1,9 @@
 import { limits } from '../../../protocol/limits.ts';
 import { DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
 import { VolumeCopy, VolumeDeletion, VolumeRecord } from '../../../protocol/schemas/storage/volume.ts';
-import { VolumePluginSettings } from '../../../protocol/schemas/storage/volume-plugin.ts';
+import { volumePlugins } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
 export const volumeRecords = defineRecordKind({
   name: 'volumes',
@@ -33,11 +34,7 @@ export const deletionRecords = defineRecordKind({
   retention: { maxAgeMs: limits.tombstoneMs, maxCount: 10_000 },
 });
 
-export const pluginSettingsRecord = defineRecordKind({
-  name: 'settings/volume-plugins',
-  schema: VolumePluginSettings,
-  topics: ['volumes'],
-});
+export const pluginRecords = resourceRecords(volumePlugins);
 
 /** The volumes of a stack share one steward, because volumes that a replica mounts together are placed and moved together. */
 export const stewardKeyOf = (stack: string): string => volumeRecords.prefix(stack);

@@ -12,9 +12,7 @@ import {
 } from '../../../protocol/schemas/storage/volume.ts';
 import { run } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
-import { pageOfItems } from '../../foundation/http/pages.ts';
 import { inReadableStacks } from '../../foundation/http/permission.ts';
-import { pageOf, pageQuery } from '../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import { runOperation } from '../../foundation/operations/run-operation.ts';
 import type { VolumesPlatform } from './api.ts';
@@ -33,24 +31,24 @@ export const volumeRoutes = defineRoutes<VolumesPlatform>('volumes', (api, { pla
   const chooseHost = ({ stack, volume }: Params, wanted: string | undefined, { canBeSlow = false } = {}) =>
     platform.volumes.chooseHost(stack, volume, wanted, deadlineAfter(CHOOSE_HOST_MS), { canBeSlow });
 
-  api.get('/v1/volumes', {
+  api.list('/v1/volumes', {
     id: 'listVolumes',
     needs: ['read', 'stack'],
     query: {
-      ...pageQuery,
       stack: Type.Optional(Name),
       app: Type.Optional(AppName),
       host: Type.Optional(Type.String({ maxLength: 128 })),
     },
-    returns: pageOf(Volume),
+    item: Volume,
     handle(request) {
       const { query } = request;
       const volumes = platform.volumes
         .list(query.stack)
         .filter(({ users }) => query.app === undefined || users.some((user) => user.app === query.app))
         .filter(({ hostId, hostName }) => query.host === undefined || [hostId, hostName].includes(query.host));
-      return pageOfItems(inReadableStacks(request, volumes), ({ stack, name }) => `${stack}/${name}`, query);
+      return inReadableStacks(request, volumes);
     },
+    keyOf: ({ stack, name }) => `${stack}/${name}`,
   });
 
   api.get(path, {
@@ -92,15 +90,6 @@ export const volumeRoutes = defineRoutes<VolumesPlatform>('volumes', (api, { pla
       await run(platform, request, reply, { kind: 'volume.update', ...request.params, ...request.body });
       return find(request.params);
     },
-  });
-
-  api.delete(path, {
-    id: 'deleteVolume',
-    needs: ['volume.delete', 'stack'],
-    description:
-      'Deletes a volume and its data. It fails with 409 while an app uses the volume. Snapshots, and data on an NFS server or behind a plugin, are kept.',
-    params,
-    handle: (request, reply) => run(platform, request, reply, { kind: 'volume.delete', ...request.params }),
   });
 
   api.post(`${path}/move`, {

@@ -7,6 +7,66 @@ export const zhResources: Readonly<Record<string, Readonly<Record<string, string
   // Workloads and fleet
 
   // Images and storage
+  upstream: {
+    upstream: '上游仓库',
+    'Sets the address and the login of an upstream registry. Other registries are accessed anonymously over HTTPS, at their host name.':
+      '设置上游镜像仓库的地址和登录凭据。其他镜像仓库按其主机名通过 HTTPS 匿名访问。',
+    'Its URL and login are deleted. Images that were already pulled are kept.':
+      '将删除其地址和凭据，已拉取的镜像保留。',
+    Registry: '仓库',
+    URL: '地址',
+    'Without it, the registry is reached over HTTPS, at its host name.': '默认按其主机名通过 HTTPS 访问。',
+    'User name': '用户名',
+    'Password or token': '密码或令牌',
+    Shared: '共享',
+    'Lets teams without a login of their own pull with that of the mesh admins.':
+      '允许没有自己凭据的团队使用网格管理员的凭据拉取。',
+  },
+  'image-limits': {
+    'bandwidth limits for images': '镜像带宽限制',
+    'Limits the bandwidth that each host uses for image transfers. A rate that is not set is unlimited. Changes apply immediately, also to running transfers.':
+      '限制每台主机用于镜像传输的带宽。未设置的速率不受限制。更改立即生效，也适用于正在进行的传输。',
+    'Image transfers can then use all bandwidth.': '之后镜像传输可以使用全部带宽。',
+    'Upload to other hosts': '上传到其他主机',
+    'Download from other hosts': '从其他主机下载',
+    'Download from upstream registries': '从上游镜像仓库下载',
+  },
+  'image-bucket': {
+    'image bucket': '镜像存储桶',
+    'Also stores pushed images in an S3 bucket. Hosts may then evict the images that no app version uses. If you change the bucket, its images are copied to the new one. Keep the old bucket and its key until "shoal image df" no longer lists it.':
+      '把推送的镜像同时存入 S3 存储桶。之后主机可以清除未被任何应用版本使用的镜像。更换存储桶时，镜像会复制到新的存储桶。在“shoal image df”不再列出旧存储桶之前，请保留它及其密钥。',
+    'All images are copied back to the hosts, which need space for them. No object is deleted. Keep the bucket and its key until "shoal image df" no longer lists it.':
+      '所有镜像会复制回主机，主机需要有足够的空间。不会删除任何对象。在“shoal image df”不再列出该存储桶之前，请保留它及其密钥。',
+    Endpoint: '端点',
+    'The URL of the S3 server, without a path.': 'S3 服务器的地址，不含路径。',
+    Bucket: '存储桶',
+    'The name of an existing bucket.': '现有存储桶的名称。',
+    Region: '区域',
+    Prefix: '前缀',
+    'Objects are stored under PREFIX/MESH-ID/.': '对象存储在 PREFIX/MESH-ID/ 之下。',
+    'Virtual-hosted': '虚拟主机方式',
+    'Puts the name of the bucket in the host name, instead of the path.': '将存储桶名称放在主机名中，而不是路径中。',
+    'Access key ID': '访问密钥 ID',
+    'The key is checked first. It must be allowed to list, read, write and delete objects.':
+      '会先检查密钥。它必须可以列出、读取、写入和删除对象。',
+    'Secret key': '私有密钥',
+  },
+  'volume-plugin': {
+    'volume plugin': '卷插件',
+    'Allows a Docker volume plugin, which gives replicas on several hosts the same files. Install it on the hosts yourself.':
+      '允许使用一个 Docker 卷插件，它让多台主机上的副本使用相同的文件。请自行在主机上安装。',
+    'New volumes can no longer use it. It stays installed on the hosts.': '新卷将无法再使用它。它仍安装在主机上。',
+    Driver: '驱动',
+    'Ready on': '可用的主机',
+    'Missing on': '缺失的主机',
+    'Unresponsive on': '无响应的主机',
+    'Status by host': '各主机情况',
+    Host: '主机',
+    State: '状态',
+    ready: '可用',
+    missing: '缺失',
+    unresponsive: '无响应',
+  },
 
   // Traffic
 

@@ -1,59 +1,36 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { Bytes, Description, EncryptedSecret, HostIdSchema, Name } from '../foundation/common.ts';
+import { Bytes, Description, HostIdSchema, Name } from '../foundation/common.ts';
 import { command, force, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 import { VersionSpec } from '../workloads/version.ts';
 import {
   DigestSchema,
-  imageRates,
   ManifestFacts,
   NamespaceName,
   NamespaceRecord,
-  RegistryHost,
   RepositoryName,
   RepositoryRecord,
   Retention,
   TagName,
-  UpstreamRecord,
-  UpstreamUrl,
-  UpstreamUser,
 } from './image.ts';
+import { ReplicationRequest } from './registry-storage.ts';
+
+const repositorySettings = {
+  description: Type.Optional(Description),
+  isBase: RepositoryRecord.properties.isBase,
+  immutableTags: RepositoryRecord.properties.immutableTags,
+  retention: Type.Optional(orNull(Retention)),
+};
 
 export const RepositoryChange = requestBody(
   'RepositoryChange',
-  {
-    description: Type.Optional(Description),
-    isBase: RepositoryRecord.properties.isBase,
-    immutableTags: RepositoryRecord.properties.immutableTags,
-    retention: Type.Optional(orNull(Retention)),
-  },
+  { ...repositorySettings, replication: Type.Optional(orNull(ReplicationRequest)) },
   NULLABLE_UPDATE,
 );
 
 export const NamespaceChange = requestBody(
   'NamespaceChange',
   { quotaBytes: Type.Optional(orNull(Bytes)), isPublic: NamespaceRecord.properties.isPublic },
-  NULLABLE_UPDATE,
-);
-
-export const UpstreamChange = requestBody(
-  'UpstreamChange',
-  {
-    isShared: UpstreamRecord.properties.isShared,
-    url: Type.Optional(orNull(UpstreamUrl)),
-    username: Type.Optional(orNull(UpstreamUser)),
-    password: Type.Optional(orNull(Type.String({ minLength: 1, maxLength: 4_096 }))),
-  },
-  NULLABLE_UPDATE,
-);
-
-export const ImageSettingsChange = requestBody(
-  'ImageSettingsChange',
-  {
-    uploadBytesPerS: Type.Optional(orNull(imageRates.uploadBytesPerS)),
-    downloadBytesPerS: Type.Optional(orNull(imageRates.downloadBytesPerS)),
-    originBytesPerS: Type.Optional(orNull(imageRates.originBytesPerS)),
-  },
   NULLABLE_UPDATE,
 );
 
@@ -96,7 +73,6 @@ export const CollectRequest = requestBody(
 const repository = RepositoryName;
 /** The hosts that do the work, as chosen by the member that received the request. */
 const hostIds = Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members });
-const { password: _plaintext, ...upstreamChange } = UpstreamChange.properties;
 
 /** The kinds of operation that count towards `limits.imageOperations`. */
 export const imageOperationKinds: readonly unknown[] = ['preheat', 'verify', 'collect'];
@@ -115,15 +91,7 @@ export const imageCommands = [
   }),
   command('image.verify', { hosts: hostIds, isBucket }),
   command('image.gc', { graceMs: CollectRequest.properties.graceMs, hosts: hostIds }),
-  command('repository.put', { repository, ...RepositoryChange.properties }),
+  command('repository.put', { repository, ...repositorySettings }),
   command('repository.delete', { repository, force }),
   command('namespace.put', { namespace: NamespaceName, ...NamespaceChange.properties }),
-  command('upstream.put', {
-    host: RegistryHost,
-    team: Type.Optional(Name),
-    ...upstreamChange,
-    sealedPassword: Type.Optional(orNull(EncryptedSecret)),
-  }),
-  command('upstream.delete', { host: RegistryHost, team: Type.Optional(Name) }),
-  command('images.set', ImageSettingsChange.properties),
 ] as const;

@@ -7,7 +7,7 @@ import {
   TAG_PATTERN,
 } from '../../image-reference.ts';
 import { limits } from '../../limits.ts';
-import { Bytes, Description, EncryptedSecret, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
+import { Bytes, Description, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 
 export const DigestSchema = Type.Unsafe<Digest>(
   Type.String({ pattern: DIGEST_PATTERN, maxLength: DIGEST_LENGTH_MAX, description: 'sha256:… or sha512:…' }),
@@ -164,73 +164,7 @@ export const NamespaceRecord = Type.Object(
 );
 export type NamespaceRecord = Type.Static<typeof NamespaceRecord>;
 
-/** The `HOST` or `HOST:PORT` of a registry. */
-export const RegistryHost = Type.String({
-  pattern: '^[a-zA-Z0-9](?:[a-zA-Z0-9.-]*[a-zA-Z0-9])?(?::[0-9]{1,5})?$',
-  maxLength: 128,
-});
-
-export const UpstreamUrl = Type.String({ pattern: '^https?://[^/?#@]+(/[A-Za-z0-9._~%/-]*)?$', maxLength: 256 });
-export const UpstreamUser = Type.String({ minLength: 1, maxLength: 256 });
-
-/** The address and login of an upstream registry. The password is encrypted with the mesh key, so only members can read it. */
-export const UpstreamRecord = Type.Object(
-  {
-    host: RegistryHost,
-    /** If absent, the login belongs to the mesh admins. */
-    team: Type.Optional(Name),
-    isShared: Type.Optional(Type.Boolean({ description: 'Teams without a login of their own use this one.' })),
-    /** For example `http://10.0.0.5:5000`. If absent, `host` is reached over HTTPS. */
-    url: Type.Optional(UpstreamUrl),
-    username: Type.Optional(UpstreamUser),
-    sealedPassword: Type.Optional(EncryptedSecret),
-    updatedAt: Timestamp,
-    updatedBy: actor,
-  },
-  { $id: 'UpstreamRecord' },
-);
-export type UpstreamRecord = Type.Static<typeof UpstreamRecord>;
-
-const rate = (description: string) =>
-  Type.Integer({ minimum: 64 * 1024, maximum: Number.MAX_SAFE_INTEGER, description });
-export const imageRates = {
-  uploadBytesPerS: rate('Upload limit to other hosts.'),
-  downloadBytesPerS: rate('Download limit from other hosts.'),
-  originBytesPerS: rate('Download limit from upstream registries.'),
-};
-/** The per-host bandwidth limits for layer transfers. An absent field means no limit. */
-export const ImageSettings = Type.Object(
-  {
-    uploadBytesPerS: Type.Optional(imageRates.uploadBytesPerS),
-    downloadBytesPerS: Type.Optional(imageRates.downloadBytesPerS),
-    originBytesPerS: Type.Optional(imageRates.originBytesPerS),
-    /** Absent if the settings have never been changed. */
-    updatedAt: Type.Optional(Timestamp),
-  },
-  { $id: 'ImageSettings' },
-);
-export type ImageSettings = Type.Static<typeof ImageSettings>;
-
 // API responses
-
-export const Repository = Type.Object(
-  {
-    name: RepositoryName,
-    /** `mesh`, or the upstream registry that the repository mirrors. */
-    origin: Type.String(),
-    description: Type.Optional(Description),
-    isBase: RepositoryRecord.properties.isBase,
-    immutableTags: RepositoryRecord.properties.immutableTags,
-    retention: Type.Optional(Retention),
-    tags: Type.Integer({ minimum: 0 }),
-    manifests: Type.Integer({ minimum: 0 }),
-    /** The total size of the distinct blobs that its manifests reference. */
-    sizeBytes: Bytes,
-    pushedAt: Type.Optional(Timestamp),
-  },
-  { $id: 'Repository' },
-);
-export type Repository = Type.Static<typeof Repository>;
 
 /** A manifest of a repository, with its tags (if any) and its size. */
 export const Image = Type.Object(
@@ -251,29 +185,6 @@ export const Image = Type.Object(
   { $id: 'Image' },
 );
 export type Image = Type.Static<typeof Image>;
-
-/** An image with its manifest, child manifests and tag history. */
-export const ImageDetail = Type.Object(
-  {
-    ...Image.properties,
-    manifest: ManifestRecord,
-    /** For an index, the child manifests that the mesh has. */
-    children: Type.Array(ManifestRecord),
-    history: TagRecord.properties.history,
-  },
-  { $id: 'ImageDetail' },
-);
-export type ImageDetail = Type.Static<typeof ImageDetail>;
-
-/** A tag of a repository that is marked as a base image. */
-export const BaseImage = Type.Object(
-  {
-    image: Type.String({ description: 'The name to use in a build recipe.' }),
-    description: Type.Optional(Description),
-  },
-  { $id: 'BaseImage' },
-);
-export type BaseImage = Type.Static<typeof BaseImage>;
 
 const RelatedImage = Type.Object({
   ...Image.properties,
@@ -305,6 +216,21 @@ export const BlobLocation = Type.Object(
   { $id: 'BlobLocation' },
 );
 export type BlobLocation = Type.Static<typeof BlobLocation>;
+
+/** An image with its manifest, child manifests and tag history. */
+export const ImageDetail = Type.Object(
+  {
+    ...Image.properties,
+    manifest: ManifestRecord,
+    /** For an index, the child manifests that the mesh has. */
+    children: Type.Array(ManifestRecord),
+    history: TagRecord.properties.history,
+    locations: Type.Optional(Type.Array(BlobLocation)),
+    lineage: Type.Optional(ImageLineage),
+  },
+  { $id: 'ImageDetail' },
+);
+export type ImageDetail = Type.Static<typeof ImageDetail>;
 
 /** A blob download in progress on a host. */
 export const Transfer = Type.Object(
@@ -365,11 +291,6 @@ export const Namespace = Type.Object(
   { $id: 'Namespace' },
 );
 export type Namespace = Type.Static<typeof Namespace>;
-
-const { sealedPassword: _hidden, ...upstreamProperties } = UpstreamRecord.properties;
-/** An upstream registry as returned by the API, without its password. */
-export const Upstream = Type.Object({ ...upstreamProperties, hasLogin: Type.Boolean() }, { $id: 'Upstream' });
-export type Upstream = Type.Static<typeof Upstream>;
 
 /** A private blob that is about to be referenced, or that was deleted. */
 export const HiddenBlob = Type.Object({ digest: DigestSchema, isDeleted: Type.Boolean() });

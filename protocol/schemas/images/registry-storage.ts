@@ -1,62 +1,24 @@
 import Type from 'typebox';
-import { Bytes, EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
+import { Bytes, Description, EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
-import { command, requestBody } from '../foundation/request.ts';
-import { DigestSchema, RepositoryName, TagName, UpstreamUrl, UpstreamUser } from './image.ts';
+import { command } from '../foundation/request.ts';
+import {
+  DigestSchema,
+  HostImageUsage,
+  RepositoryName,
+  RepositoryRecord,
+  Retention,
+  TagName,
+  Transfer,
+} from './image.ts';
+import { ShortId } from './image-settings.ts';
+import { RegistrySecret, UpstreamUrl, UpstreamUser } from './upstream.ts';
 
 export const STORAGE_DETAIL_MAX = 1_024;
 
 const Count = Type.Integer({ minimum: 0 });
 const Detail = detailOf(STORAGE_DETAIL_MAX);
-const Secret = Type.String({ minLength: 1, maxLength: 4_096 });
 const updated = { updatedAt: Timestamp, updatedBy: Type.String({ maxLength: 128 }) };
-const ShortId = Type.String({ pattern: '^[0-9a-f]{16}$' });
-
-const bucketAddress = {
-  endpoint: Type.String({
-    pattern: '^https?://[A-Za-z0-9.:\\[\\]-]+$',
-    maxLength: 256,
-    description: 'The S3 server without a path, such as `https://s3.eu-west-1.amazonaws.com`.',
-  }),
-  name: Type.String({ pattern: '^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$', maxLength: 63 }),
-  region: Type.Optional(
-    Type.String({ pattern: '^[A-Za-z0-9_-]+$', maxLength: 64, description: 'Default: `us-east-1`.' }),
-  ),
-  prefix: Type.Optional(
-    Type.String({
-      pattern: '^[A-Za-z0-9_-][A-Za-z0-9._-]*(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*$',
-      maxLength: 128,
-      description: 'Objects are stored under `PREFIX/MESH-ID/`. Default: `shoal`.',
-    }),
-  ),
-  isVirtualHosted: Type.Optional(
-    Type.Boolean({ description: 'Puts the name of the bucket in the host name, instead of the path.' }),
-  ),
-  accessKeyId: Type.String({ pattern: '^[\\x21-\\x7e]+$', maxLength: 256 }),
-};
-
-export const BucketRequest = requestBody(
-  'BucketRequest',
-  { ...bucketAddress, secretAccessKey: Secret },
-  'An S3 bucket and the key for it.',
-);
-export type BucketRequest = Type.Static<typeof BucketRequest>;
-
-const bucketFields = {
-  ...bucketAddress,
-  /** The mesh that writes there. A mesh that was restored from a backup has another ID, and only reads. */
-  meshId: Type.String({ pattern: '^[A-Za-z0-9]+$', maxLength: 64 }),
-  sealedSecretKey: EncryptedSecret,
-};
-
-/** A bucket that stores pushed blobs. A retired one is only read, until its blobs are somewhere else. */
-export const BucketRecord = Type.Object({
-  id: ShortId,
-  ...bucketFields,
-  isRetired: Type.Optional(Type.Boolean()),
-  ...updated,
-});
-export type BucketRecord = Type.Static<typeof BucketRecord>;
 
 const Damage = Type.Union([Type.Literal('corrupt'), Type.Literal('missing')]);
 
@@ -75,16 +37,16 @@ const BlobTotal = Type.Object({ count: Count, sizeBytes: Bytes });
 export type BlobTotal = Type.Static<typeof BlobTotal>;
 
 const Bucket = Type.Object({
-  ...bucketAddress,
+  endpoint: Type.String(),
+  name: Type.String(),
   location: Type.String({ description: 'Where the objects are, such as `s3://NAME/PREFIX/MESH-ID`.' }),
   stored: BlobTotal,
-  ...updated,
 });
 export type Bucket = Type.Static<typeof Bucket>;
 
-export const BucketStatus = Type.Object(
+const BucketStatus = Type.Object(
   {
-    bucket: Type.Optional(Bucket),
+    current: Type.Optional(Bucket),
     previous: Type.Array(Bucket, { description: 'Earlier buckets whose blobs are still being copied. Keep them.' }),
     backlog: Type.Object(BlobTotal.properties, { description: 'The blobs that are not in the bucket yet.' }),
     damaged: Type.Array(
@@ -99,16 +61,29 @@ export const BucketStatus = Type.Object(
 );
 export type BucketStatus = Type.Static<typeof BucketStatus>;
 
+/** Where the mesh stores images. */
+export const ImageStorage = Type.Object(
+  {
+    hosts: Type.Array(HostImageUsage),
+    bucket: Type.Optional(BucketStatus),
+    transfers: Type.Optional(Type.Array(Transfer)),
+  },
+  { $id: 'ImageStorage' },
+);
+
 const targetFields = {
   url: Type.String({ ...UpstreamUrl, description: 'The registry, such as `https://ghcr.io`.' }),
   targetRepository: Type.String({ ...RepositoryName, description: 'The name of the repository in that registry.' }),
   username: Type.Optional(UpstreamUser),
 };
 
-export const ReplicationRequest = requestBody(
-  'ReplicationRequest',
-  { ...targetFields, password: Type.Optional(Secret) },
-  'The registry that receives a copy of every tag, and the login for it.',
+export const ReplicationRequest = Type.Object(
+  { ...targetFields, password: Type.Optional(RegistrySecret) },
+  {
+    additionalProperties: false,
+    description:
+      'The registry that receives a copy of every tag, now and after every push. Its login is checked first.',
+  },
 );
 export type ReplicationRequest = Type.Static<typeof ReplicationRequest>;
 
@@ -144,7 +119,7 @@ export const ReplicatedTag = Type.Object({
 });
 export type ReplicatedTag = Type.Static<typeof ReplicatedTag>;
 
-export const Replication = Type.Object(
+const Replication = Type.Object(
   {
     repository: RepositoryName,
     ...targetFields,
@@ -161,9 +136,30 @@ export const Replication = Type.Object(
 );
 export type Replication = Type.Static<typeof Replication>;
 
+export const Repository = Type.Object(
+  {
+    name: RepositoryName,
+    /** `mesh`, or the upstream registry that the repository mirrors. */
+    origin: Type.String(),
+    description: Type.Optional(Description),
+    isBase: RepositoryRecord.properties.isBase,
+    baseImages: Type.Optional(
+      Type.Array(Type.String(), { description: 'Its newest tags, by the names to use in a build recipe.' }),
+    ),
+    immutableTags: RepositoryRecord.properties.immutableTags,
+    retention: Type.Optional(Retention),
+    replication: Type.Optional(Replication),
+    tags: Count,
+    manifests: Count,
+    /** The total size of the distinct blobs that its manifests reference. */
+    sizeBytes: Bytes,
+    pushedAt: Type.Optional(Timestamp),
+  },
+  { $id: 'Repository' },
+);
+export type Repository = Type.Static<typeof Repository>;
+
 export const registryStorageCommands = [
-  command('bucket.set', bucketFields),
-  command('bucket.retire', {}),
   command('bucket.forget', {}),
   command('replication.put', replicationFields),
   command('replication.delete', { repository: RepositoryName }),

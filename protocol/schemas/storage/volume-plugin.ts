@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
+import { resource } from '../../resources/resource.ts';
 import { HostIdSchema, Name } from '../foundation/common.ts';
-import { command } from '../foundation/request.ts';
 
 /** No part of the name starts with a dot, so it is safe in a URL path and in a file path. */
 export const DriverName = Type.String({
@@ -38,11 +38,6 @@ export const StoredPlugin = Type.Object(
 );
 export type StoredPlugin = Type.Static<typeof StoredPlugin>;
 
-/** The plugins that mesh admins allow. */
-export const VolumePluginSettings = Type.Object({
-  drivers: Type.Array(DriverName, { maxItems: limits.volumePlugins }),
-});
-
 export const PluginState = Type.Union([Type.Literal('ready'), Type.Literal('missing'), Type.Literal('unresponsive')]);
 export type PluginState = Type.Static<typeof PluginState>;
 
@@ -65,19 +60,47 @@ export const PluginReport = Type.Array(
 );
 export type PluginReport = Type.Static<typeof PluginReport>;
 
-/** An allowed plugin, as returned by the API. */
-export const VolumePlugin = Type.Object(
-  {
-    driver: DriverName,
-    hosts: Type.Array(Type.Object({ hostId: HostIdSchema, hostName: Name, state: PluginState }), {
+const PluginHost = Type.Object({ hostId: HostIdSchema, hostName: Name, state: PluginState });
+export type PluginHost = Type.Static<typeof PluginHost>;
+
+const hostsIn = (hosts: readonly PluginHost[], wanted: PluginState): string[] =>
+  hosts.flatMap(({ hostName, state }) => (state === wanted ? hostName : [])).sort();
+
+export const volumePlugins = resource('volume-plugin', {
+  noun: 'volume plugin',
+  purpose:
+    'Allows a Docker volume plugin, which gives replicas on several hosts the same files. Install it on the hosts yourself.',
+  deletion: 'New volumes can no longer use it. It stays installed on the hosts.',
+  isPublic: true,
+  collection: {
+    command: 'volume plugin',
+    max: { mesh: limits.volumePlugins },
+    name: { schema: DriverName, label: 'Driver', example: 'rclone' },
+  },
+  examples: ['shoal volume plugin set rclone'],
+  fields: {},
+  status: {
+    hosts: Type.Array(PluginHost, {
       description: 'The live hosts that have checked the plugin. A user sees only the hosts that they may read.',
     }),
   },
-  { $id: 'VolumePlugin' },
-);
-export type VolumePlugin = Type.Static<typeof VolumePlugin>;
-
-export const volumePluginCommands = [
-  command('volume-plugin.allow', { driver: DriverName }),
-  command('volume-plugin.disallow', { driver: DriverName }),
-] as const;
+  computed: {
+    ready: { label: 'Ready on', value: ({ hosts }) => hostsIn(hosts, 'ready') },
+    missing: { label: 'Missing on', value: ({ hosts }) => hostsIn(hosts, 'missing') },
+    unresponsive: { label: 'Unresponsive on', value: ({ hosts }) => hostsIn(hosts, 'unresponsive') },
+  },
+  columns: ['ready', 'missing', 'unresponsive'],
+  tables: {
+    hosts: {
+      label: 'Status by host',
+      columns: [
+        { label: 'Host', value: ({ hostName }) => hostName },
+        {
+          label: 'State',
+          states: { ready: ['ok', 'ready'], missing: ['idle', 'missing'], unresponsive: ['bad', 'unresponsive'] },
+          value: ({ state }) => state,
+        },
+      ],
+    },
+  },
+});

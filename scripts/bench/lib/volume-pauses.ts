@@ -39,10 +39,10 @@ async function measure(host: RealHost, stack: string) {
   const samples: Snapshot[] = [];
   for (let run = 0; run < runs(3); run++) {
     await waitForIdle();
-    await shoal(`volume snapshot ${stack}/data`);
+    await shoal(`volume snapshot create ${stack}/data`);
     const { items } = (await host.api<{ items: Snapshot[] }>('GET', `/v1/snapshots?stack=${stack}`)).body;
     samples.push(...items);
-    for (const { id } of items) await shoal(`volume rm-snapshot ${stack}/data ${id} --yes`);
+    for (const { id } of items) await shoal(`volume snapshot rm ${stack}/data ${id} --yes`);
   }
   await shoal(`app rm ${stack}/db --yes`);
   await shoal(`volume rm ${stack}/data --yes`);

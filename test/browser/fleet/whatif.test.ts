@@ -27,7 +27,7 @@ it('shows what stands in the way of losing a host on the overview, and before a 
   await panel.getByText('1 of 3 hosts cannot be lost safely').waitFor();
   await panel.getByText(`You cannot safely lose ${host}`).click();
   await panel.locator('a[href="#/volumes/team/data"]').first().waitFor();
-  await panel.getByText('shoal volume update team/data --standby 1m --auto-failover').first().waitFor();
+  await panel.getByText('shoal volume set team/data --standby 1m --auto-failover').first().waitFor();
   expect(await brokenRules(page, 'overview')).toEqual([]);
 
   await page.goto(`${served.url}/#/hosts/${host}`);

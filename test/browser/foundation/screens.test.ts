@@ -123,7 +123,7 @@ const opened: readonly { readonly at: string; readonly button: string | RegExp; 
     { at: 'network?tab=certificates', button: 'Upload a certificate', opens: 'dialog' },
     { at: 'network?tab=certificates', button: 'Edit', opens: 'dialog' },
     { at: 'settings?tab=domains', button: 'Edit', opens: 'dialog' },
-    { at: 'settings?tab=registries', button: 'Add a registry', opens: 'dialog' },
+    { at: 'settings?tab=registries', button: 'Add upstream', opens: 'dialog' },
     { at: 'images?tab=upkeep', button: 'Pre-pull an image', opens: 'dialog' },
     { at: 'images/shop%2Fweb', button: 'Settings', opens: 'dialog' },
     { at: 'images/shop%2Fweb', button: 'Delete repository', opens: 'dialog' },

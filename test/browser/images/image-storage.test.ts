@@ -15,7 +15,7 @@ it('sets and turns off the bucket, and replicates a repository', async () => {
   const fill = (label: string, text: string) => dialog.getByLabel(label, { exact: true }).fill(text);
 
   await page.goto(`${served.url}/#/images?tab=upkeep`);
-  await press('Set bucket');
+  await press('Set up');
   await fill('Endpoint', 'https://s3.test');
   await fill('Bucket', 'images');
   await fill('Access key ID', 'id');
@@ -27,9 +27,9 @@ it('sets and turns off the bucket, and replicates a repository', async () => {
   await main.getByText(/^0 blobs/).waitFor();
   await expect.poll(() => served.mesh.upstream.s3.objects.size).toBe(3);
   expect(await brokenRules(page, 'the bucket')).toEqual([]);
-  await press('Turn off');
-  await press('Turn off', dialog);
-  await main.getByText(/stored only on the hosts/).waitFor();
+  await press('Delete');
+  await press('Delete', dialog);
+  await main.getByRole('button', { name: 'Set up' }).waitFor();
 
   await page.goto(`${served.url}/#/images/shop%2Fweb`);
   served.mesh.upstream.refusedTags.add('1');

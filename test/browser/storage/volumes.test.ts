@@ -187,16 +187,14 @@ it('adds, changes and deletes an NFS share', async () => {
   expect(await submit('Delete volume')).toEqual({ kind: 'volume.delete', ...volume });
 });
 
-it('allows a plugin, creates a volume with its options, and disallows it', async () => {
+it('allows a plugin, and creates a volume with its options', async () => {
   const hosts = [{ hostId: idOf('h001'), hostName: 'h001', state: 'unresponsive' as const }];
   await visit('volumes');
-  await button('Allow a plugin').click();
+  await button('Add volume plugin').click();
   await field('Driver').fill('rclone');
-  using _plugins = vi.spyOn(mesh.volumes, 'plugins').mockReturnValue([{ driver: 'rclone', hosts }]);
+  using _plugins = vi.spyOn(mesh.volumes, 'pluginHosts').mockReturnValue(hosts);
   using encrypt = vi.spyOn(mesh.volumes, 'encryptPlugin');
-  expect(await submit('Save')).toEqual({ kind: 'volume-plugin.allow', driver: 'rclone' });
-  await button('Disallow').click();
-  expect(await submit('Disallow')).toEqual({ kind: 'volume-plugin.disallow', driver: 'rclone' });
+  expect(await submit('Save')).toMatchObject({ kind: 'volume-plugin.put', name: 'rclone' });
   await button('New volume').click();
   await field('Stack').fill('media');
   await field('Name').fill('archive');

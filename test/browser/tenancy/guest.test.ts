@@ -81,7 +81,7 @@ it.each([
   { place: 'containers/CONTAINER/logs', hides: [], keeps: ['Download'] },
   { place: 'images?tab=namespaces', hides: ['Set a quota'], keeps: [] },
   { place: 'quotas', hides: ['Set quotas', 'Set prices'], keeps: ['Download CSV'] },
-  { place: 'settings?tab=registries', hides: ['Add a registry', 'Edit', 'Delete'], keeps: [] },
+  { place: 'settings?tab=registries', hides: ['Add upstream', 'Edit', 'Delete'], keeps: [] },
   { place: 'images?tab=upkeep', hides: ['Pre-pull an image', 'Verify', 'Collect garbage', 'Edit'], keeps: [] },
   { place: 'images/shop%2Fweb', hides: ['Settings', 'Delete repository'], keeps: [] },
   { place: 'operations/OPERATION', hides: [], keeps: [] },

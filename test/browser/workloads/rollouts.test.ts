@@ -290,19 +290,19 @@ it('sets and shows a quota, an upstream registry, a bandwidth limit and a retent
   await dialog().getByRole('button', { name: 'Save' }).click();
   await page.getByText('of 1 GiB').waitFor();
   await page.goto(`${proxy.url}/#/settings?tab=registries`);
-  await page.getByRole('button', { name: 'Add a registry' }).click();
-  await dialog().getByLabel('Registry').fill('registry.test:5000');
-  await dialog().getByLabel('Username').fill('ci');
+  await page.getByRole('button', { name: 'Add upstream' }).click();
+  await dialog().getByLabel('Registry', { exact: true }).fill('registry.test:5000');
+  await dialog().getByLabel('User name').fill('ci');
   await dialog().getByLabel('Password or token').fill('hush');
   await dialog().getByRole('button', { name: 'Save' }).click();
-  await region('Configured registries').getByRole('cell', { name: 'ci', exact: true }).waitFor();
+  await region('Upstreams').getByRole('cell', { name: 'ci', exact: true }).waitFor();
   await page.goto(`${proxy.url}/#/images?tab=upkeep`);
   await region(/^Bandwidth limits/)
     .getByRole('button', { name: 'Edit' })
     .click();
   await dialog().getByLabel('Upload to other hosts').fill('50m');
   await dialog().getByRole('button', { name: 'Save' }).click();
-  await page.getByText('50 MiB/s').waitFor();
+  await page.getByText('50m/s').waitFor();
   await press('Verify');
   await succeeded();
   await page.goto(`${proxy.url}/#/images/team%2Fbig`);

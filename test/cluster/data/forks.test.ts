@@ -122,7 +122,7 @@ describe('a fork of a stack with files and a linked PostgreSQL database', { tags
     await expect.poll(() => statusOf('site-copy.apps.test')).toBe('200');
     await waitFor('a route out', async () => (await reachedFrom('copy/web')).join() === 'ingress,outside');
     await run('shoal stack rm copy --yes');
-    expect(await run('shoal volume ls; shoal db ls; shoal stack ls; shoal volume snapshots')).not.toMatch(/copy|sn_/);
+    expect(await run('shoal volume ls; shoal db ls; shoal stack ls; shoal volume snapshot ls')).not.toMatch(/copy|sn_/);
     expect(await inside('shop/web', 'cat /files/photo')).toBe('uploaded');
   });
 });

@@ -1,4 +1,5 @@
 /** @module-tag long */
+
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -6,8 +7,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import type { BlobLocation } from '../../../protocol/schemas/images/image.ts';
-import type { BucketStatus, Replication } from '../../../protocol/schemas/images/registry-storage.ts';
+import type { ImageDetail } from '../../../protocol/schemas/images/image.ts';
+import type { BucketStatus, Repository } from '../../../protocol/schemas/images/registry-storage.ts';
 import { itemsOf } from '../../framework/deploys.ts';
 import { IMAGE_TYPE, type Image, imageOf, randomLayer, wholeBlob } from '../../framework/random-image.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
@@ -43,14 +44,17 @@ let folder: string;
 
 const shoal = (args: string, input = '') => runInCluster(cluster, h1.name, ['shoal', ...args.split(' ')], input);
 const setBucket = (name: string, secret = SECRET) =>
-  shoal(`image bucket set ${name} --endpoint ${ENDPOINT} --access-key-id shoal --secret-key-file -`, secret);
-const status = async () => (await h1.api<BucketStatus>('GET', '/v1/image-bucket')).body;
+  shoal(
+    `setting set image-bucket --bucket ${name} --endpoint ${ENDPOINT} --access-key-id shoal --secret-key-file -`,
+    secret,
+  );
+const status = async () => (await h1.api<{ bucket: BucketStatus }>('GET', '/v1/image-storage?bucket=true')).body.bucket;
 const uploaded = (count: number) =>
   waitFor(
     'the uploads',
     async () => {
-      const { bucket, backlog, previous } = await status();
-      return bucket?.stored.count === count && backlog.count + previous.length === 0;
+      const { current, backlog, previous } = await status();
+      return current?.stored.count === count && backlog.count + previous.length === 0;
     },
     180_000,
   );
@@ -59,7 +63,7 @@ const uploaded = (count: number) =>
 const s3 = (path: string, ...args: string[]) =>
   upstream.machine.exec(...CURL, ...SIGNATURE, ...args, `http://127.0.0.1:9000/${path}`);
 const objectPath = async (digest = '') =>
-  `${(await status()).bucket?.location.slice(5)}/blobs/${digest.replace(':', '/')}`;
+  `${(await status()).current?.location.slice(5)}/blobs/${digest.replace(':', '/')}`;
 
 async function startMinio(): Promise<void> {
   const env = [
@@ -81,8 +85,9 @@ async function startMinio(): Promise<void> {
 }
 
 async function holdersOf(repository: string, { manifest, layers }: Image) {
-  const path = `/v1/repositories/${encodeURIComponent(repository)}/images/${manifest.digest}/locations`;
-  return (await itemsOf<BlobLocation>(h1, path)).find(({ digest }) => digest === layers[0]?.digest)?.holders;
+  const path = `/v1/repositories/${encodeURIComponent(repository)}/images/${manifest.digest}?locations=true`;
+  return (await h1.api<ImageDetail>('GET', path)).body.locations?.find(({ digest }) => digest === layers[0]?.digest)
+    ?.holders;
 }
 
 const unpinned = (repository: string, image: Image) =>
@@ -113,10 +118,10 @@ describe.runIf(minioProgram)('a mesh with a bucket in MinIO', { timeout: 600_000
     await (await h1.registry()).push('shop/old', '1', old);
     expect((await setBucket('first', 'wrong')).err).toContain('SignatureDoesNotMatch');
     expect((await setBucket('absent')).err).toContain('NoSuchBucket');
-    expect(await status()).not.toHaveProperty('bucket');
+    expect(await status()).not.toHaveProperty('current');
     expect(await setBucket('first')).toMatchObject({ exitCode: 0 });
     await uploaded(3);
-    expect((await shoal('image bucket show')).out).toMatch(/stored +3 blobs/);
+    expect((await shoal('image df')).out).toMatch(/stored +3 blobs/);
   });
 
   it('replicates an index with its digests to a registry that needs a login', async () => {
@@ -126,7 +131,7 @@ describe.runIf(minioProgram)('a mesh with a bucket in MinIO', { timeout: 600_000
       ...imageOf([randomLayer(architecture, MB)]),
     }));
     for (const image of images) await client.push('shop/multi', image.manifest.digest, image);
-    const set = `image replication set shop/multi http://${upstream.address}/copy/multi --username ann --password-file -`;
+    const set = `image set shop/multi --replicate-to http://${upstream.address}/copy/multi --username ann --password-file -`;
     expect((await shoal(set, 'wrong')).err).toContain('HTTP 401');
     expect(await shoal(set, 'password')).toMatchObject({ exitCode: 0 });
     const manifests = images.map(({ architecture, manifest: { digest, sizeBytes } }) => ({
@@ -139,11 +144,14 @@ describe.runIf(minioProgram)('a mesh with a bucket in MinIO', { timeout: 600_000
     (
       await client.send('PUT', '/v2/shop/multi/manifests/1', { headers: { 'content-type': INDEX_TYPE }, blob })
     ).resume();
-    await waitFor('the copy', async () => (await itemsOf<Replication>(h1, '/v1/replications'))[0]?.copiedTags === 1);
+    await waitFor(
+      'the copy',
+      async () => (await itemsOf<Repository>(h1, '/v1/repositories?replicated=true'))[0]?.replication?.copiedTags === 1,
+    );
     const copy = await upstream.client.send('HEAD', '/v2/copy/multi/manifests/1', { headers: { accept: INDEX_TYPE } });
     expect(copy.resume().headers['docker-content-digest']).toBe(blob.digest);
     for (const { manifest } of images) await upstream.client.pull('copy/multi', manifest.digest);
-    expect((await shoal('image replication ls')).out).toMatch(/shop\/multi .* synced +1\/1/);
+    expect((await shoal('image ls --replicated')).out).toMatch(/shop\/multi .* synced +1\/1/);
   });
 
   it('accepts pushes while the bucket is down, says so, and uploads them later', async () => {

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { type Digest, isDigest } from '../../../protocol/digest.ts';
-import type { Upstream as Registry } from '../../../protocol/schemas/images/image.ts';
+import type { UpstreamRecord } from '../../../protocol/schemas/images/upstream.ts';
 import { itemsOf } from '../../framework/deploys.ts';
 import { type Image, randomLayer } from '../../framework/random-image.ts';
 import { type CommandOutput, hasNewEngine, type RealCluster, runInCluster } from '../../framework/real-cluster.ts';
@@ -54,7 +54,9 @@ export const idOf = ({ manifest, config }: Image): Digest => (hasNewEngine ? man
 /** Waits until all hosts know an upstream registry, with or without credentials. */
 export async function reachable(hosts: readonly RealHost[], registry: string, hasLogin = false): Promise<void> {
   const knows = async (host: RealHost) =>
-    (await itemsOf<Registry>(host, '/v1/upstreams')).some((it) => it.host === registry && it.hasLogin === hasLogin);
+    (await itemsOf<UpstreamRecord>(host, '/v1/upstreams')).some(
+      (it) => it.name === registry && (it.username !== undefined) === hasLogin,
+    );
   await waitFor(`all to know ${registry}`, async () => (await Promise.all(hosts.map(knows))).every(Boolean));
 }
 

@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../../protocol/schemas/foundation/host.ts';
 import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Transfer } from '../../../protocol/schemas/images/image.ts';
-import { itemsOf } from '../../framework/deploys.ts';
 import { type Image, imageOf, randomLayer } from '../../framework/random-image.ts';
 import { hasNewEngine, RealCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
@@ -49,7 +48,7 @@ const transferTo = (observer: RealHost, what: string, layer: string, isIt: (tran
   waitFor(
     what,
     async () => {
-      const transfers = await itemsOf<Transfer>(observer, '/v1/transfers');
+      const transfers = await transfersOf(observer);
       const found = transfers.find((transfer) => transfer.digest === layer && isIt(transfer));
       return found !== undefined && all.find(({ name }) => name === found.hostName);
     },
@@ -130,11 +129,7 @@ describe('while all hosts pull one layer at the same time', () => {
     const pull = await host.docker.pull(reference, await host.registryAuth());
     await transferTo(host, 'it to begin', layer, ({ hostName, doneBytes }) => hostName === host.name && doneBytes > 0);
     (pull as NodeJS.ReadableStream & { destroy(): void }).destroy();
-    await waitFor(
-      'its transfer to end',
-      async () => (await itemsOf<Transfer>(host, '/v1/transfers')).length === 0,
-      20_000,
-    );
+    await waitFor('its transfer to end', async () => (await transfersOf(host)).length === 0, 20_000);
     expect(await pulled(cluster, host, reference)).toBe(idOf(image));
   });
 
@@ -187,3 +182,7 @@ describe('while all hosts pull one layer at the same time', () => {
     expect(ended).toMatchObject({ state: 'succeeded' });
   });
 });
+
+async function transfersOf(host: RealHost): Promise<readonly Transfer[]> {
+  return (await host.api<{ transfers: Transfer[] }>('GET', '/v1/image-storage?transfers=true')).body.transfers;
+}

@@ -95,8 +95,8 @@ describe('an upstream registry', () => {
     expect(await pulledOnAll(cluster, all, `${nameOf('x/private')}:1`)).toEqual([idOf(image)]);
     for (const host of all) {
       const shown = await request(host, 'GET', '/v1/upstreams', 200);
-      expect(shown).toMatchObject({ items: [{ host: 'registry.test', username: 'bot', hasLogin: true }] });
-      expect(JSON.stringify(shown)).not.toContain('secret');
+      expect(shown).toMatchObject({ items: [{ name: 'registry.test', username: 'bot', secrets: ['password'] }] });
+      expect(JSON.stringify(shown)).not.toContain('secret-7');
     }
   });
 });

@@ -85,13 +85,13 @@ describe('a volume of `rclone serve docker`', { tags: 'long', timeout: 400_000 }
   afterAll(() => cluster?.down());
 
   it('is shared by replicas on three hosts, once all of them have the plugin', async () => {
-    await shoal('volume plugin allow rclone');
-    await expect.poll(() => shoal('volume plugin ls'), poll).toMatch(/rclone +h1,h2 +h3 +-/);
+    await shoal('volume plugin set rclone');
+    await expect.poll(() => shoal('volume plugin ls'), poll).toMatch(/rclone +h1, h2 +h3/);
     expect((await tryShoal(`stack deploy shop -f ${file}`)).err).toContain(
       'h3: the volume plugin rclone is not installed',
     );
     await startPlugin(3);
-    await expect.poll(() => shoal('volume plugin ls'), poll).toContain('h1,h2,h3');
+    await expect.poll(() => shoal('volume plugin ls'), poll).toContain('h1, h2, h3');
     await shoal(`stack deploy shop -f ${file}`);
     for (const replica of await replicas()) await runIn(cluster, replica, 'touch', `/uploads/${replica.hostName}`);
     await expectUploadsEverywhere();
@@ -141,10 +141,10 @@ describe('a volume of `rclone serve docker`', { tags: 'long', timeout: 400_000 }
       cp -L --parents $programs $(ldd $programs | grep -o '/lib[^ ]*' | sort -u) "$1/rootfs"`;
     await h1.exec('sh', '-c', copy, 'sh', folder);
     await h1.exec('docker', 'plugin', 'create', 'test/rclone', folder);
-    await shoal('volume plugin allow test/rclone');
-    await expect.poll(() => shoal('volume plugin ls'), poll).toMatch(/test\/rclone +- +h1,h2,h3/);
+    await shoal('volume plugin set test/rclone');
+    await expect.poll(() => shoal('volume plugin ls'), poll).toMatch(/test\/rclone {10,}h1, h2, h3/);
     await h1.exec('docker', 'plugin', 'enable', 'test/rclone');
-    await expect.poll(() => shoal('volume plugin ls'), poll).toMatch(/test\/rclone +h1 +h2,h3/);
+    await expect.poll(() => shoal('volume plugin ls'), poll).toMatch(/test\/rclone +h1 +h2, h3/);
     await shoal('volume create managed/bin --driver test/rclone --driver-opt remote=/usr/bin');
     await shoal('deploy managed/app --image shoal-test:1 -v bin:/remote:ro');
     const id = (await h1.exec('docker', 'ps', '-qf', 'name=managed-app')).trim();

@@ -51,7 +51,7 @@ it.each([
   const before = await events();
   expect(before).toContain('container.healthy');
   const beganMs = Date.now();
-  expect(await shoal(`volume snapshot ${stack}/db`)).toMatch(/paused for [\d.]+ s/);
+  expect(await shoal(`volume snapshot create ${stack}/db`)).toMatch(/paused for [\d.]+ s/);
   await writer.waitForRows(200);
   await writer.stop();
   expect(await events()).toEqual(before);
@@ -78,9 +78,9 @@ it('needs no space for a copy with reflinks, and refuses one if the disk is low'
     );
   await shoal('volume create big/data --host h2');
   await fill('first', 20);
-  await shoal('volume snapshot big/data');
+  await shoal('volume snapshot create big/data');
   await fill('second', 5);
-  expect((await attempt('volume snapshot big/data')).err).toMatch(/reserved for the apps.*--stop.*--live/s);
+  expect((await attempt('volume snapshot create big/data')).err).toMatch(/reserved for the apps.*--stop.*--live/s);
   await expectNoLeftovers(h2);
 });
 
@@ -100,7 +100,7 @@ it.each(['STOP', 'KILL'])('resumes the app if the agent gets SIG%s during the pa
   );
   const stateOf = async () => (await h1.containers()).find(({ labels }) => labels['shoal.stack'] === stack)?.state;
   const pid = agentPid(h1);
-  const id = (await shoal(`volume snapshot ${stack}/data --detach`)).trim();
+  const id = (await shoal(`volume snapshot create ${stack}/data --detach`)).trim();
   await waitFor('the pause', async () => (await stateOf()) === 'paused', 120_000);
   process.kill(pid, 'SIGSTOP');
   if (signal === 'KILL') await h1.stop('agent', 'KILL');
@@ -110,7 +110,7 @@ it.each(['STOP', 'KILL'])('resumes the app if the agent gets SIG%s during the pa
   else process.kill(pid, 'SIGCONT');
   expect(await shoal(`ps ${stack} --json`)).toContain('"ready": true');
   expect((await attempt(`op watch ${id}`)).exitCode).not.toBe(0);
-  expect(await shoal(`volume snapshots ${stack}/data`)).not.toContain('sn_');
+  expect(await shoal(`volume snapshot ls ${stack}/data`)).not.toContain('sn_');
   await expectNoLeftovers(h1);
   await shoal(`app rm ${stack}/app --yes`);
 });

@@ -85,11 +85,11 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
     ];
     expect(await source.exec('docker', 'events', ...starts)).toBe('');
     expect((await volumeOn(third)).oldCopies).toMatchObject([{ hostName: source.name }]);
-    await shoal(third, `volume old-copy rm ${VOLUME} --yes`);
+    await shoal(third, `volume rm ${VOLUME} --old-copy --yes`);
   });
 
   it('fails over automatically in a partition, after the old writer has stopped', async () => {
-    await shoal(cluster.host(1), `volume update ${VOLUME} --auto-failover`);
+    await shoal(cluster.host(1), `volume set ${VOLUME} --auto-failover`);
     await betweenPauses(() => queryPostgres(on(...cluster.hosts), 'DROP TABLE IF EXISTS written'));
     await using writer = await PostgresWriter.start(on(...cluster.hosts));
     await nextUpdate(cluster.host(1));
@@ -110,7 +110,7 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
   });
 
   it('sends one e-mail about a power cut with an automatic failover, and one when the host is back', async () => {
-    await shoal(cluster.host(1), `volume update ${VOLUME} --auto-failover`);
+    await shoal(cluster.host(1), `volume set ${VOLUME} --auto-failover`);
     await nextUpdate(cluster.host(1));
     const { source, target, third } = await nextUpdate(cluster.host(1));
     const pid = await cluster.script('pid', third.name);

@@ -125,7 +125,7 @@ describe('PostgreSQL under a stream of inserts', { tags: 'long' }, () => {
 
   it('waits while its host is lost, and is restored from a snapshot on another host', async () => {
     const ids = await committed();
-    await shoal('volume snapshot shop/pg --stop');
+    await shoal('volume snapshot create shop/pg --stop');
     await cluster.script('off', 'h3');
     const isExplained = async () => /shop\/pg.*unreachable.*volume restore/.test((await shoal('ps')).err);
     await waitFor('the reason why the database waits', isExplained, 60_000);

@@ -98,7 +98,7 @@ describe('hosts behind NAT', { timeout: 300_000 }, () => {
       if ((await volume()).hostName !== host) await shoal('h1', `volume move team/data --to ${host}`);
     expect(await containersOf(cluster.host(1), 'team/db')).toMatchObject([{ hostName: 'h4' }]);
     expect(await shoal('h3', 'exec team/db/0 -- cat /data/file')).toBe('rows\n');
-    await shoal('h3', 'volume update team/data --standby 10s');
+    await shoal('h3', 'volume set team/data --standby 10s');
     await waitFor('a standby', async () => (await volume()).standby?.takenAt, PATIENCE_MS);
   });
 

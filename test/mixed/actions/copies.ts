@@ -38,7 +38,7 @@ export const copyActions: Readonly<Record<string, Action>> = {
     if (volume === undefined) return;
     const { path, params, stack } = volume;
     return {
-      command: `volume snapshot ${path}${flags({ stop })}`,
+      command: `volume snapshot create ${path}${flags({ stop })}`,
       request: { params, body: { stop } },
       stops: stop ? [`${stack}/*`] : [],
     };
@@ -64,13 +64,17 @@ export const copyActions: Readonly<Record<string, Action>> = {
   'delete-snapshot': sends('deleteSnapshot', { ...snapshots, weight: 0.7 }, async (turn) => {
     const { stack = '', volume, id } = (await volumeSnapshot(turn)) ?? {};
     if (id === undefined) return;
-    return { command: `volume rm-snapshot ${stack}/${volume} ${id}`, request: { params: { stack, snapshot: id } } };
+    return { command: `volume snapshot rm ${stack}/${volume} ${id}`, request: { params: { stack, snapshot: id } } };
   }),
   'import-snapshot': sends('importSnapshot', { ...snapshots, weight: 0.4 }, async (turn) => {
     const volume = await turn.volume(({ name }) => name === 'data');
     const upload = await archiveOf({ rows: `imported-${turn.release.name}\n` });
     return (
-      volume && { command: `volume import ${volume.path} rows.tar.gz`, request: { params: volume.params }, upload }
+      volume && {
+        command: `volume snapshot create ${volume.path} --from-file rows.tar.gz`,
+        request: { params: volume.params },
+        upload,
+      }
     );
   }),
   'schedule-snapshots': sends('setSnapshotSchedule', { ...snapshots, weight: 0.7 }, async (turn) => {
@@ -78,7 +82,7 @@ export const copyActions: Readonly<Record<string, Action>> = {
     const body = { schedule: everyMinute, keep: 2 };
     return (
       volume && {
-        command: `volume schedule ${volume.path} '* * * * *' --keep 2`,
+        command: `volume set ${volume.path} --schedule '* * * * *' --keep 2`,
         request: { params: volume.params, body },
       }
     );
@@ -91,7 +95,7 @@ export const copyActions: Readonly<Record<string, Action>> = {
         turn.dice.recent('schedule', await turn.client.list('listSnapshotSchedules')) ?? {};
       return volume === undefined
         ? undefined
-        : { command: `volume schedule ${stack}/${volume} --off`, request: { params: { stack, volume } } };
+        : { command: `volume set ${stack}/${volume} --no-schedule`, request: { params: { stack, volume } } };
     },
   ),
   'snapshot-stack': sends('createStackSnapshot', { ...snapshots, weight: 3 }, async (turn) => {

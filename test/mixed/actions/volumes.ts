@@ -51,7 +51,7 @@ export const volumeActions: Readonly<Record<string, Action>> = {
     const isOn = turn.dice.chance('on', 0.85);
     const autoFailover = isOn && turn.dice.chance('automatic');
     return {
-      command: `volume update ${volume.path}${flags({ standby: isOn && '10s', 'no-standby': !isOn, 'auto-failover': autoFailover })}`,
+      command: `volume set ${volume.path}${flags({ standby: isOn && '10s', 'no-standby': !isOn, 'auto-failover': autoFailover })}`,
       request: { params: volume.params, body: { standbyIntervalMs: isOn ? STANDBY_MS : 0, autoFailover } },
     };
   }),
@@ -67,14 +67,14 @@ export const volumeActions: Readonly<Record<string, Action>> = {
     const found = await oldCopy(turn);
     if (found === undefined) return;
     const { path, copy, params, stack } = found;
-    return { command: `volume old-copy rm ${path} ${copy}`, request: { params }, discards: [`${stack}/old-copies`] };
+    return { command: `volume rm ${path} --old-copy ${copy}`, request: { params }, discards: [`${stack}/old-copies`] };
   }),
   'convert-old-copy': sends('convertOldCopy', { ...volumes, weight: 0.7 }, async (turn) => {
     const found = await oldCopy(turn);
     if (found === undefined) return;
     const { path, copy, params } = found;
     return {
-      command: `volume old-copy convert ${path} ${copy} --as rescued`,
+      command: `volume create ${params.stack}/rescued --from-old-copy ${path}:${copy}`,
       request: { params, body: { name: 'rescued' } },
     };
   }),

@@ -74,20 +74,20 @@ describe('viewing images', () => {
     expect(stderr).toContain('/v1/repositories/none/images/v1');
   });
 
-  test('where shows which hosts pin and which cache each blob', async () => {
+  test('show --locations shows which hosts pin and which cache each blob', async () => {
     const holders = [
       { hostId: HOST, hostName: 'h10', isPinned: true },
       { hostId: HOST, hostName: 'h2', isPinned: true },
       { hostId: HOST, hostName: 'h3', isPinned: false },
     ];
-    api.list(`GET ${app}/images/v1/locations`, [{ ...layer, holders, wantedCopies: 3 }]);
-    const { stdout } = await shoal(api.url, ['image', 'where', 'team/app:v1']);
+    api.json(`GET ${app}/images/v1`, { ...anImage, locations: [{ ...layer, holders, wantedCopies: 3 }] });
+    const { stdout } = await shoal(api.url, ['image', 'show', 'team/app:v1', '--locations']);
     expect(stdout).toMatch(/34M +layer.v1.tar\+gzip +2\/3 +h2 h10 +h3/);
   });
 
   test('df shows the disk usage of each host', async () => {
     const usage = { hostId: HOST, hostName: 'h1', usedBytes: 512 * MiB, pinnedBytes: 2 * MiB };
-    api.list('GET /v1/image-usage', [{ ...usage, quotaBytes: 1024 * MiB, diskFreeBytes: 3 * MiB }]);
+    api.json('GET /v1/image-storage', { hosts: [{ ...usage, quotaBytes: 1024 * MiB, diskFreeBytes: 3 * MiB }] });
     expect((await shoal(api.url, ['image', 'df'])).stdout).toMatch(/h1 +512M +2M +1G +50% +3M/);
   });
 });
@@ -105,11 +105,11 @@ describe('transfers', () => {
   };
 
   test('are listed with their rate and sources', async () => {
-    api.list('GET /v1/transfers', [transfer]);
-    const { stdout } = await shoal(api.url, ['image', 'transfers']);
+    api.json('GET /v1/image-storage', { transfers: [transfer] });
+    const { stdout } = await shoal(api.url, ['image', 'df', '--transfers']);
     expect(stdout).toMatch(/h1 +sha256:0{12} +34\/120 MB +12M\/s +h2 30M, upstream 4M/);
-    api.list('GET /v1/transfers', []);
-    expect((await shoal(api.url, ['image', 'transfers'])).stderr).toContain('no transfers in progress');
+    api.json('GET /v1/image-storage', { transfers: [] });
+    expect((await shoal(api.url, ['image', 'df', '--transfers'])).stderr).toContain('no transfers in progress');
   });
 
   test.each([
@@ -125,7 +125,7 @@ describe('transfers', () => {
       ];
       for (const snapshot of moments) response.write(`event: transfers\ndata: ${JSON.stringify(snapshot)}\n\n`);
     });
-    const { exitCode, stdout } = await shoal(api.url, ['image', 'transfers', '--follow', ...args], {
+    const { exitCode, stdout } = await shoal(api.url, ['image', 'df', '--transfers', '--follow', ...args], {
       isTty,
       onOutput: (text, io) => text.includes(until) && io.interrupt(),
     });
@@ -217,24 +217,13 @@ describe('changes', () => {
       { retention: { keepLast: 10, keepTags: ['v*', 'release-*'] } },
     ],
     [['--keep-all'], { retention: null }],
+    [['--replicate-to', 'ghcr.io/a/b'], { replication: { url: 'https://ghcr.io', targetRepository: 'a/b' } }],
+    [['--no-replication'], { replication: null }],
     [['--description', 'the shop'], { description: 'the shop' }],
   ])('set %j', async (args, body) => {
     api.json(`PATCH ${app}`, {});
     expect((await shoal(api.url, ['image', 'set', 'team/app', ...args])).exitCode).toBe(0);
     expect(api.asked(`PATCH ${app}`)[0]?.body).toEqual(body);
-  });
-
-  test('limits can be shown, set and removed', async () => {
-    const settings = { uploadBytesPerS: 50 * MiB, updatedAt: '' };
-    api.json('GET /v1/image-settings', settings).json('PATCH /v1/image-settings', settings);
-    const shown = await shoal(api.url, ['image', 'limits']);
-    expect(shown.stdout).toMatch(/to other hosts +50M\/s\nfrom other hosts +unlimited\n/);
-    await shoal(api.url, ['image', 'limits', '--upload', '50m', '--origin', 'none']);
-    await shoal(api.url, ['image', 'limits', '--none']);
-    expect(api.asked('PATCH /v1/image-settings').map(({ body }) => body)).toEqual([
-      { uploadBytesPerS: 50 * MiB, originBytesPerS: null },
-      { uploadBytesPerS: null, downloadBytesPerS: null, originBytesPerS: null },
-    ]);
   });
 
   test('a quota can be set and removed', async () => {
@@ -261,28 +250,22 @@ describe('changes', () => {
     [['image', 'set', 'team/app', '--keep-tags', 'a b']],
     [['image', 'preheat', 'nginx', '--host', 'h1', '--cluster', 'edge']],
     [['image', 'preheat', 'nginx', '--host', 'h1,,h2']],
-    [['image', 'limits', '--upload', 'fast']],
-    [['image', 'limits', '--upload', '1k']],
-    [['image', 'limits', '--none', '--upload', '1m']],
     [['image', 'namespace', 'set', 'team']],
+    [['image', 'set', 'team/app', '--username', 'ann']],
+    [['image', 'gc', '--forget-buckets']],
     [['image', 'namespace', 'set', 'team', '--quota', 'much']],
-    [['image', 'upstream', 'set', 'ghcr.io']],
-    [['image', 'upstream', 'set', 'ghcr.io', '--username', 'ann']],
-    [['image', 'upstream', 'set', 'ghcr.io', '--no-login', '--username', 'ann']],
-    [['image', 'upstream', 'set', 'ghcr.io', '--username', 'ann', '--password', 'x']],
-    [['image', 'upstream', 'set', 'ghcr.io', '--username', 'ann', '--password-file', '/none/there']],
   ])('invalid usage %j exits with 2 and sends no request', async (args) => {
     expect((await shoal(api.url, args)).exitCode).toBe(2);
     expect(api.seen).toEqual([]);
   });
 });
 
-describe('upstream registries', () => {
-  const route = 'PUT /v1/upstreams/registry.example%3A5000';
-  const args = ['image', 'upstream', 'set', 'registry.example:5000'];
+describe('the login of a replication target', () => {
+  const route = `PATCH ${app}`;
+  const args = ['image', 'set', 'team/app', '--replicate-to', 'ghcr.io/acme/web'];
   const password = 'correct-horse';
   beforeEach(() => {
-    api.json(route, { host: 'registry.example:5000', hasLogin: true }, 201);
+    api.json(route, {});
   });
 
   test.each(['a file', 'standard input'])('a password comes from %s and is never printed', async (source) => {
@@ -290,20 +273,11 @@ describe('upstream registries', () => {
     writeFileSync(file, `${password}\n`);
     const from = source === 'a file' ? file : '-';
     const options = { input: `${password}\n` };
-    const login = ['--url', 'http://10.0.0.5:5000/', '--username', 'ann', '--password-file', from];
+    const login = ['--username', 'ann', '--password-file', from];
     const { exitCode, stdout, stderr } = await shoal(api.url, [...args, ...login, '--debug'], options);
     expect(exitCode).toBe(0);
-    expect(api.asked(route)[0]?.body).toEqual({ url: 'http://10.0.0.5:5000', username: 'ann', password });
+    expect(api.asked(route)[0]?.body).toMatchObject({ replication: { username: 'ann', password } });
     expect(stdout + stderr).not.toContain(password);
-  });
-
-  test('the URL and credentials can be removed', async () => {
-    await shoal(api.url, [...args, '--no-login', '--no-url']);
-    expect(api.asked(route)[0]?.body).toEqual({ url: null, username: null, password: null });
-    await shoal(api.url, [...args, '--no-login']);
-    expect(api.asked(route)[1]?.body).toEqual({ username: null, password: null });
-    api.json('DELETE /v1/upstreams/ghcr.io', {});
-    expect((await shoal(api.url, ['image', 'upstream', 'rm', 'ghcr.io', '-y'])).exitCode).toBe(0);
   });
 
   test.each(['', '\n', 'two\nlines\n', 'x'.repeat(5_000)])('a file that holds no password is refused', async (text) => {
@@ -318,16 +292,5 @@ describe('upstream registries', () => {
     const login = ['--username', 'ann', '--password-file', '-'];
     const { exitCode, stderr } = await shoal(api.url, [...args, ...login], { input: 'x'.repeat(5_000) });
     expect([exitCode, stderr]).toEqual([2, 'error: standard input is larger than the limit of 4.0K\n']);
-  });
-
-  test('are listed with their user names', async () => {
-    const upstreams = [
-      { host: 'docker.io', hasLogin: false, updatedAt: '', updatedBy: 'cr_1' },
-      { host: 'ghcr.io', url: 'http://10.0.0.5', username: 'ann', hasLogin: true, updatedAt: '', updatedBy: 'cr_1' },
-    ];
-    api.list('GET /v1/upstreams', upstreams);
-    const { stdout } = await shoal(api.url, ['image', 'upstream', 'ls']);
-    expect(stdout).toMatch(/docker.io +https:\/\/docker.io +none/);
-    expect(stdout).toMatch(/ghcr.io +http:\/\/10.0.0.5 +ann/);
   });
 });

@@ -69,7 +69,7 @@ test('app show tells how other containers reach the app', async () => {
 });
 
 test('doctor fails if a controller or a network check fails, or an app refers to a missing network', async () => {
-  api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []).list('GET /v1/image-usage', []);
+  api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []);
   api.json('GET /v1/ingress', { hosts: [] });
   api.list('GET /v1/volumes', []);
   api.json('GET /v1/reference-checks', { dangling: [{ stack: 'shop', app: 'web', kind: 'network', name: 'lan' }] });
@@ -100,7 +100,7 @@ test("doctor reports Docker's nftables backend on a host, but not on a client", 
 test('doctor skips the checks that a team member may not run', async () => {
   api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []).list('GET /v1/volumes', []);
   api.json('GET /v1/ingress', { hosts: [{ hostName: 'h1', selected: true, state: 'serving' }] });
-  for (const path of ['image-usage', 'network-checks', 'reference-checks'])
+  for (const path of ['image-storage', 'network-checks', 'reference-checks'])
     api.problem(`GET /v1/${path}`, 403, 'forbidden', 'Only a mesh admin may do this');
   expect((await run('doctor')).stdout).toContain('ok   ingress on h1');
 });
@@ -108,7 +108,7 @@ test('doctor skips the checks that a team member may not run', async () => {
 test('doctor warns before the catalog is full', async () => {
   api.json('GET /readyz', {}).json('GET /v1', { catalogFullness: 0.85 });
   api.json('GET /v1/reference-checks', { dangling: [] });
-  api.list('GET /v1/hosts', []).list('GET /v1/image-usage', []).list('GET /v1/volumes', []);
+  api.list('GET /v1/hosts', []).list('GET /v1/volumes', []);
   api.json('GET /v1/ingress', { hosts: [] }).json('GET /v1/network-checks', { checks: [] });
   expect((await run('doctor')).stdout).toContain('FAIL the catalog is 85% full');
 });

@@ -252,7 +252,7 @@ it('a spec file lists routes in short form or with settings', async () => {
 
 it('doctor fails for a taken port and a failing route, and warns of each bypass once', async () => {
   const hosts = [{ hostName: 'h2', selected: true, state: 'failed', detail: 'Port 80 is in use' }];
-  api.json('GET /v1', {}).list('GET /v1/hosts', []).list('GET /v1/image-usage', []).json('GET /v1/ingress', { hosts });
+  api.json('GET /v1', {}).list('GET /v1/hosts', []).json('GET /v1/ingress', { hosts });
   api.list('GET /v1/volumes', []);
   api.json('GET /v1/reference-checks', { dangling: [] });
   api.json('GET /v1/network-checks', { checks: [] });

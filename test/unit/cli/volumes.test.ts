@@ -28,13 +28,14 @@ const data = {
   users: [{ app: 'db', target: '/data', readOnly: false }],
   oldCopies: [{ hostName: 'h3', dockerName: 'old' }],
 };
+const daily = { volume: 'data', schedule: { expression: '@daily' }, keep: 3 };
 const move = operationOf('move of volume shop/data', [], { id: 'op_1', kind: 'volume-move' });
 
 test('volume ls and show print the host, size, users and last snapshot', async () => {
-  api.list('GET /v1/volumes', [data]).json(`GET ${PATH}`, data);
+  api.list('GET /v1/volumes', [data]).json(`GET ${PATH}`, data).list('GET /v1/snapshot-schedules', [daily]);
   expect((await run('volume ls')).stdout).toMatch(/shop\/data +ready +h1 +1(\.0)?G +db +never/);
   expect((await run('volume show shop/data')).stdout).toMatch(
-    /shop\/db at \/data.*old on h3, kept until you delete it/s,
+    /shop\/db at \/data.*@daily \(UTC\) for data, keeps 3.*old on h3, kept until you delete it/s,
   );
 });
 
@@ -43,8 +44,27 @@ test('volume create and update send an NFS share and its settings', async () => 
   await run('volume create shop/data --nfs [fd00::1]:/srv --nfs-option soft,nfsvers=3 --failover');
   const nfs = { server: 'fd00::1', path: '/srv', options: ['soft', 'nfsvers=3'] };
   expect(bodies(CREATE)).toEqual([{ name: 'data', nfs, failover: true }]);
-  await run('volume update shop/data --no-failover');
+  await run('volume set shop/data --no-failover');
   expect(bodies(`PATCH ${PATH}`)).toEqual([{ failover: false }]);
+});
+
+test('volume set changes only the schedule, and keeps its number of snapshots', async () => {
+  api.list('GET /v1/snapshot-schedules', [daily]).json(`PUT ${PATH}/schedule`, daily);
+  api.json(`DELETE ${PATH}/schedule`, {});
+  for (const flags of ['--schedule @hourly --stop', '--no-schedule'])
+    expect((await run(`volume set shop/data ${flags}`)).exitCode).toBe(0);
+  expect(bodies(`PUT ${PATH}/schedule`)).toEqual([{ schedule: { expression: '@hourly' }, keep: 3, stop: true }]);
+  expect(api.asked(`DELETE ${PATH}/schedule`)).toHaveLength(1);
+});
+
+test('an old copy becomes a new volume, or is deleted without its volume', async () => {
+  api.json(`GET ${PATH}`, { ...data, oldCopies: [{ id: 'C1', hostName: 'h3' }] });
+  api.json(`POST ${PATH}/old-copies/C1/convert`, {}).json(`DELETE ${PATH}/old-copies/C1`, {});
+  expect((await run('volume create shop/rescued --from-old-copy data:h3')).exitCode).toBe(0);
+  expect(bodies(`POST ${PATH}/old-copies/C1/convert`)).toEqual([{ name: 'rescued' }]);
+  for (const flag of ['--old-copy', '--old-copy=', '--old-copy C1'])
+    expect((await run(`volume rm shop/data ${flag} --yes`)).exitCode).toBe(0);
+  expect(api.asked(`DELETE ${PATH}`)).toEqual([]);
 });
 
 test('volume create fails if the host cannot adopt the Docker volume', async () => {
@@ -62,7 +82,10 @@ test.each([
   'volume create shop/data --nfs server',
   'volume create shop/data --nfs server:/srv --host h1',
   'volume create shop/data --failover',
-  'volume update shop/data',
+  'volume set shop/data',
+  'volume set shop/data --keep 3 --backup',
+  'volume create shop/new --from-old-copy data --host h1',
+  'volume snapshot create shop/data --from-file a.tar.gz --stop',
   'volume move shop/data',
   'volume rm shop/data',
   'volume reset shop/data',
@@ -87,7 +110,7 @@ test('marks the last snapshot before a reset, and does not restore a later one u
   const sizes = { sizeBytes: 1, storedBytes: 1, pausedMs: 250 };
   const items = [{ id: good, lastBefore: 'reset' }, { id: latest }].map((each) => ({ ...each, ...taken, ...sizes }));
   api.list('GET /v1/snapshots', items);
-  expect((await run('volume snapshots shop/data')).stdout).toMatch(/0\.25 s +last before the volume was reset/);
+  expect((await run('volume snapshot ls shop/data')).stdout).toMatch(/0\.25 s +last before the volume was reset/);
   expect((await run('volume reset shop/data')).stderr).toContain('not the last one from before the reset');
   const restore = await run('volume restore shop/data --yes');
   expect([restore.exitCode, restore.stderr]).toEqual([2, expect.stringContaining(`restore shop/data ${good}`)]);

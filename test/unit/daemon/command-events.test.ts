@@ -28,7 +28,7 @@ describe('the event of a command', () => {
       commandTable.eventOf({ kind: 'version.create', stack: 'shop', app: 'web', spec }, nameOf),
       commandTable.eventOf({ kind: 'app.deploy', ...inApp, spec }, nameOf),
       commandTable.eventOf(
-        { kind: 'upstream.put', host: 'registry.example', username: 'me', sealedPassword: null },
+        { kind: 'upstream.put', name: 'registry.example', username: 'me', encrypted: { password: 'sealed' } },
         nameOf,
       ),
     ];

@@ -359,7 +359,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
       })),
       ...(mesh.pausedAt ? [{ ok: false, what: `${PAUSED_WORK} are paused since the restore`, next: RESUME_HINT }] : []),
       ...catalogChecks(mesh.catalogFullness),
-      ...(await ifPermitted(api.list('listImageUsage'), [])).flatMap(storageChecks),
+      ...(await ifPermitted(api.call('getImageStorage'), { hosts: [] })).hosts.flatMap(storageChecks),
       ...(await storageProblems(api)).map((problem) => ({ ok: false, ...problem })),
       ...(await backupChecks(api)),
       ...(await networkChecks(api, hosts)),

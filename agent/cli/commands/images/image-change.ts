@@ -1,14 +1,15 @@
 import type { Command } from 'commander';
+import { parseReplicationTarget } from '../../../../protocol/replication-target.ts';
+import type { ReplicationRequest } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { usageError } from '../../cli-error.ts';
 import { expandReference } from '../../client/resolve-image.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { option } from '../../flags/option.ts';
 import { parseImage, parseRepository, parseTagGlobs, stripLocalRegistry } from '../../parse/image.ts';
-import { type Limit, limitOrNull, parseRate, wholeNumber } from '../../parse/values.ts';
+import { wholeNumber } from '../../parse/values.ts';
+import { readPassword } from '../../read-password.ts';
 import type { Session } from '../../session.ts';
-import { formatBytes } from '../../view/format.ts';
-import { fieldLines } from '../../view/table.ts';
 
 interface RemoveFlags extends ConfirmFlags {
   readonly all?: boolean;
@@ -23,16 +24,14 @@ interface SettingFlags {
   readonly mutable?: boolean;
   readonly base?: boolean;
   readonly description?: string;
+  readonly replicateTo?: string;
+  readonly username?: string;
+  readonly passwordFile?: string;
+  /** `--no-replication` sets this to false. */
+  readonly replication: boolean;
 }
 
-interface LimitFlags {
-  readonly upload?: Limit;
-  readonly download?: Limit;
-  readonly origin?: Limit;
-  readonly none?: boolean;
-}
-
-/** Adds `image rm`, `image set` and `image limits`. */
+/** Adds `image rm` and `image set`. */
 export function addImageChanges(image: Command, handle: Handle): void {
   const remove = image.command('rm').description('Remove a tag, an image with all its tags, or a repository');
   handle(
@@ -46,7 +45,7 @@ export function addImageChanges(image: Command, handle: Handle): void {
   );
   const set = image
     .command('set')
-    .description("Set a repository's description, base image mark, immutable tags and retention rules");
+    .description("Set a repository's description, base image mark, immutable tags, retention rules and replication");
   handle(
     set
       .argument('<repository>')
@@ -70,19 +69,18 @@ export function addImageChanges(image: Command, handle: Handle): void {
       .option('--base', 'Offer its tags as base images for builds')
       .option('--no-base', 'Remove the base image mark')
       .option('--description <text>', 'Description of the repository')
-      .addHelpText('after', '\nNew retention rules replace all existing ones.'),
-    setRepository,
-  );
-  const limits = image.command('limits').description('Show or set the per-host bandwidth limits for image transfers');
-  handle(
-    limits
-      .addOption(
-        option('--upload <rate>', "Limit uploads to other hosts, such as 50m for 50 MiB/s, or 'none'", parseRate),
+      .option(
+        '--replicate-to <target>',
+        'Copy its tags there, now and after every push: ghcr.io/acme/web, or http://10.0.0.5:5000/web without TLS',
       )
-      .addOption(option('--download <rate>', "Limit downloads from other hosts, or 'none'", parseRate))
-      .addOption(option('--origin <rate>', "Limit downloads from upstream registries, or 'none'", parseRate))
-      .option('--none', 'Remove all limits'),
-    setLimits,
+      .option('--username <user>', 'User name for the target')
+      .option('--password-file <file>', "File that contains its password or access token ('-' for stdin)")
+      .option('--no-replication', 'Stop replicating and delete the login; the target keeps its images')
+      .addHelpText(
+        'after',
+        '\nNew retention rules replace all existing ones, and a target replaces the earlier one and its login.',
+      ),
+    setRepository,
   );
 }
 
@@ -122,42 +120,40 @@ async function setRepository(session: Session, flags: SettingFlags, args: readon
   if (hasRules && keepAll === true) throw usageError('--keep-all cannot be used with --keep-last or --keep-tags');
   if (flags.mutable && flags.immutableTags) throw usageError('--mutable cannot be used with --immutable-tags');
   const immutableTags = flags.mutable ? [] : flags.immutableTags;
-  if (!hasRules && [keepAll, description, isBase, immutableTags].every((flag) => flag === undefined)) {
+  const replication = await replicationOf(session, flags);
+  if (!hasRules && [keepAll, description, isBase, immutableTags, replication].every((flag) => flag === undefined)) {
     throw usageError(
-      'specify at least one of --keep-last, --keep-tags, --keep-all, --immutable-tags, --mutable, --base and --description',
+      'specify at least one of --keep-last, --keep-tags, --keep-all, --immutable-tags, --mutable, --base, --description, --replicate-to and --no-replication',
     );
   }
   const retention = hasRules ? { keepLast, keepTags } : keepAll === true ? null : undefined;
   const api = await session.api();
   const body = await api.call('changeRepository', {
     params: { repository: name },
-    body: { retention, description, isBase, immutableTags },
+    body: { retention, description, isBase, immutableTags, replication },
   });
   session.done(`repository ${name} updated`, body);
+  if (replication) session.suggest('shoal image ls --replicated');
 }
 
-async function setLimits(session: Session, flags: LimitFlags): Promise<void> {
-  const { none, ...rates } = flags;
-  const isChange = Object.keys(rates).length > 0;
-  if (none === true && isChange) throw usageError('--none cannot be used with --upload, --download or --origin');
-  const wanted = none === true ? ({ upload: 'none', download: 'none', origin: 'none' } as const) : rates;
-  const api = await session.api();
-  const settings =
-    none === true || isChange
-      ? await api.call('changeImageSettings', { body: asRates(wanted) })
-      : await api.call('getImageSettings');
-  if (session.options.json === true) return session.json(settings);
-  const shown = (rate: number | undefined) => (rate === undefined ? 'unlimited' : `${formatBytes(rate)}/s`);
-  const fields = [
-    ['to other hosts', shown(settings.uploadBytesPerS)],
-    ['from other hosts', shown(settings.downloadBytesPerS)],
-    ['from upstream registries', shown(settings.originBytesPerS)],
-  ] as const;
-  session.lines(fieldLines(fields, session.paint));
+/** Returns the target that the flags give, null to stop replicating, or undefined to change nothing. */
+async function replicationOf(
+  session: Session,
+  { replicateTo: text, username, passwordFile, replication }: SettingFlags,
+): Promise<ReplicationRequest | null | undefined> {
+  if (text === undefined) {
+    if ((username ?? passwordFile) !== undefined)
+      throw usageError('--username and --password-file need --replicate-to');
+    return replication ? undefined : null;
+  }
+  if (!replication) throw usageError('--no-replication cannot be used with --replicate-to');
+  const target = parseReplicationTarget(text);
+  if (target === undefined)
+    throw usageError(
+      `invalid target '${text}': expected a registry and a repository without a tag, such as ghcr.io/acme/web`,
+    );
+  if (username === undefined && passwordFile === undefined) return target;
+  if (username === undefined || passwordFile === undefined)
+    throw usageError('--username and --password-file must be used together');
+  return { ...target, username, password: await readPassword(session, passwordFile) };
 }
-
-const asRates = ({ upload, download, origin }: Omit<LimitFlags, 'none'>) => ({
-  uploadBytesPerS: limitOrNull(upload),
-  downloadBytesPerS: limitOrNull(download),
-  originBytesPerS: limitOrNull(origin),
-});

@@ -1,6 +1,7 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { usageError } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { option, repeatable } from '../../flags/option.ts';
 import { parseHosts, parseImage } from '../../parse/image.ts';
@@ -31,6 +32,11 @@ export function addImageMaintenance(image: Command, handle: Handle): void {
     .description(
       'Garbage-collect unreferenced images, and the unused images that Shoal put into Docker. --grace 0s also prunes the build cache',
     );
+  const forget = new Option(
+    '--forget-buckets',
+    'Instead, give up previous image buckets that are gone, and the images that only they have',
+  );
+  withConfirmFlags(gc.addOption(forget.conflicts(['host', 'grace', 'detach'])));
   handle(
     withDetachFlag(
       withHostFlag(gc).addOption(
@@ -67,8 +73,16 @@ async function verifyImages(session: Session, flags: HostFlags & { readonly buck
   await followOperation(session, flags, response, 'nothing to do');
 }
 
-async function collectImages(session: Session, flags: HostFlags & { readonly grace?: number }): Promise<void> {
+async function collectImages(
+  session: Session,
+  flags: HostFlags & ConfirmFlags & { readonly grace?: number; readonly forgetBuckets?: boolean },
+): Promise<void> {
   const api = await session.api();
+  if (flags.forgetBuckets) {
+    await confirm(session, flags, 'bucket', 'Images that only a previous bucket has can then no longer be pulled.');
+    await api.call('forgetImageBuckets');
+    return session.done('previous buckets forgotten');
+  }
   const response = await api.send('collectImages', { body: { ...hostsOf(flags), graceMs: flags.grace } });
   await followOperation(session, flags, response, 'nothing to do');
 }

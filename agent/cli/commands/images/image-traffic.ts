@@ -7,31 +7,40 @@ import type { Handle } from '../../command-module.ts';
 import type { Session } from '../../session.ts';
 import { untilInterrupt } from '../../until-interrupt.ts';
 import { count, formatBytes } from '../../view/format.ts';
-import { TRANSFER_COLUMNS, USAGE_COLUMNS } from '../../view/images.ts';
+import { bucketLines, TRANSFER_COLUMNS, USAGE_COLUMNS } from '../../view/images.ts';
 import { LiveArea } from '../../view/live-area.ts';
 import { tableLines } from '../../view/table.ts';
 
-/** Adds `image df` and `image transfers`. */
+interface UsageFlags {
+  readonly transfers?: boolean;
+  readonly follow?: boolean;
+}
+
+/** Adds `image df`. */
 export function addImageTraffic(image: Command, handle: Handle): void {
-  handle(image.command('df').description('Show the disk usage of images on each host'), showUsage);
-  const transfers = image.command('transfers').description('Show blob transfers in progress');
-  handle(transfers.option('-f, --follow', 'Keep updating the list'), showTransfers);
+  const usage = image
+    .command('df')
+    .description("Show the disk usage of images on each host, and the image bucket's backlog and problems")
+    .option('--transfers', 'Show the blob transfers in progress instead')
+    .option('-f, --follow', 'Keep updating the list of transfers');
+  handle(usage, showUsage);
 }
 
-async function showUsage(session: Session): Promise<void> {
+async function showUsage(session: Session, flags: UsageFlags): Promise<void> {
+  if (flags.follow) return followTransfers(session);
   const api = await session.api();
-  const usage = await api.list('listImageUsage');
-  usage.sort((a, b) => a.hostName.localeCompare(b.hostName, 'en', { numeric: true }));
-  session.table(USAGE_COLUMNS, usage, ({ hostId }) => hostId, 'no host reported its image usage');
-}
-
-async function showTransfers(session: Session, flags: { readonly follow?: boolean }): Promise<void> {
-  const api = await session.api();
-  if (flags.follow !== true) {
-    const transfers = await api.list('listTransfers');
-    session.table(TRANSFER_COLUMNS, transfers, ({ digest }) => digest, 'no transfers in progress');
-    return;
+  if (flags.transfers) {
+    const { transfers = [] } = await api.call('getImageStorage', { query: { transfers: true } });
+    return session.table(TRANSFER_COLUMNS, transfers, ({ digest }) => digest, 'no transfers in progress');
   }
+  const storage = await api.call('getImageStorage', { query: { bucket: true } });
+  if (session.options.json === true) return session.json(storage);
+  session.table(USAGE_COLUMNS, storage.hosts, ({ hostId }) => hostId, 'no host reported its image usage');
+  if (storage.bucket && !session.options.quiet) session.lines(bucketLines(storage.bucket, session.paint));
+}
+
+async function followTransfers(session: Session): Promise<void> {
+  const api = await session.api();
   const show = chooseDisplay(session);
   const open = () => api.stream('watchTransfers');
   await untilInterrupt(session, async () => {

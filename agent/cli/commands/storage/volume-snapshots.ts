@@ -3,7 +3,7 @@ import { access, constants, lstat, rename, rm, writeFile } from 'node:fs/promise
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import type { Snapshot } from '../../../../protocol/schemas/storage/snapshot.ts';
+import type { Snapshot, SnapshotSchedule } from '../../../../protocol/schemas/storage/snapshot.ts';
 import { splitCommand } from '../../../../protocol/split-command.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';
@@ -24,10 +24,11 @@ interface PreparationFlags {
   readonly exec?: readonly string[];
 }
 
-interface ScheduleFlags extends PreparationFlags {
+export interface ScheduleFlags extends PreparationFlags {
+  /** The cron expression, or false for `--no-schedule`. */
+  readonly schedule?: string | false;
   readonly keep?: number;
   readonly timeZone?: string;
-  readonly off?: boolean;
 }
 
 const LOSSES = { reset: 'was reset', emptied: 'became empty', shrank: 'shrank' } as const;
@@ -52,14 +53,7 @@ function parseExec(text: string): readonly string[] {
 export function addSnapshotCommands(volume: Command, handle: Handle): void {
   const subcommand = (name: string, description: string) =>
     volume.command(name).description(description).argument('<stack/volume>');
-  handle(
-    withDetachFlag(
-      withPreparationFlags(subcommand('snapshot', 'Take a snapshot of a volume, with a short pause of its app')),
-    ),
-    takeSnapshot,
-  );
-  const list = volume.command('snapshots').description('List snapshots, oldest first');
-  handle(list.argument('[stack/volume]', 'A volume or a stack'), listSnapshots);
+  addSnapshotGroup(volume.command('snapshot').description('Manage the snapshots of volumes'), handle);
   const restore = subcommand(
     'restore',
     "Replace a volume's data with a snapshot or a backup, or create a volume from one",
@@ -68,8 +62,28 @@ export function addSnapshotCommands(volume: Command, handle: Handle): void {
     .option('--to <host>', 'Host for the data (default: the current host, if it is alive)');
   handle(withConfirmFlags(withDetachFlag(withBackupFlags(restore))), restoreSnapshot);
   addBackupCommands(volume, handle);
-  const schedule = subcommand('schedule', "Show, set or remove a volume's snapshot schedule")
-    .argument('[expression]', "New schedule, such as '0 3 * * *' or @daily")
+}
+
+function addSnapshotGroup(snapshot: Command, handle: Handle): void {
+  const subcommand = (name: string, description: string) =>
+    snapshot.command(name).description(description).argument('<stack/volume>');
+  const create = subcommand('create', 'Take a snapshot of a volume, with a short pause of its app');
+  const fromFile = option('--from-file <file>', 'Store a .tar.gz file as the snapshot instead', String);
+  withPreparationFlags(create).addOption(fromFile.conflicts(['stop', 'live', 'exec', 'detach']));
+  handle(withDetachFlag(create), takeSnapshot);
+  const list = snapshot.command('ls').description('List snapshots, oldest first');
+  handle(list.argument('[stack/volume]', 'A volume or a stack'), listSnapshots);
+  const save = subcommand('export', 'Save a snapshot as an unencrypted .tar.gz file').argument('[snapshot]', LATEST);
+  handle(save.requiredOption('-o, --output <file>', "File to write, or '-' for standard output"), exportSnapshot);
+  handle(withConfirmFlags(subcommand('rm', 'Delete a snapshot').argument('<snapshot>')), removeSnapshot);
+}
+
+/** Adds the flags of a snapshot schedule to `shoal volume set`. */
+export function withScheduleFlags(command: Command): Command {
+  command
+    .optionsGroup('Snapshot schedule:')
+    .option('--schedule <expression>', "Take snapshots on a schedule, such as '0 3 * * *' or @daily")
+    .option('--no-schedule', 'Remove the schedule and keep its snapshots')
     .addOption(
       option(
         '--keep <number>',
@@ -77,21 +91,17 @@ export function addSnapshotCommands(volume: Command, handle: Handle): void {
         wholeNumber('number', 1, limits.scheduledSnapshots),
       ),
     )
-    .option('--time-zone <time-zone>', 'Time zone of the schedule, such as Europe/Berlin (default: UTC)')
-    .option('--off', 'Remove the schedule and keep its snapshots');
-  handle(withPreparationFlags(schedule), scheduleSnapshots);
-  const save = subcommand('export', 'Save a snapshot as an unencrypted .tar.gz file').argument('[snapshot]', LATEST);
-  handle(save.requiredOption('-o, --output <file>', "File to write, or '-' for standard output"), exportSnapshot);
-  handle(subcommand('import', 'Store a .tar.gz file as a snapshot of a volume').argument('<file>'), importSnapshot);
-  handle(withConfirmFlags(subcommand('rm-snapshot', 'Delete a snapshot').argument('<snapshot>')), removeSnapshot);
+    .option('--time-zone <time-zone>', 'Time zone of the schedule, such as Europe/Berlin (default: UTC)');
+  return withPreparationFlags(command);
 }
 
 async function takeSnapshot(
   session: Session,
-  flags: PreparationFlags & DetachFlag,
+  flags: PreparationFlags & DetachFlag & { readonly fromFile?: string },
   args: readonly string[],
 ): Promise<void> {
   const [name] = positionals(args);
+  if (flags.fromFile !== undefined) return importSnapshot(session, name, flags.fromFile);
   const request = { params: parseVolumeName(name), body: { stop: flags.stop, live: flags.live, exec: flags.exec } };
   const response = await (await session.api()).send('createSnapshot', request);
   const { snapshot } = ('input' in response.body ? response.body.input : {}) as { snapshot?: { id: string } };
@@ -118,7 +128,7 @@ async function listSnapshots(session: Session, _flags: object, [text]: readonly 
     ],
     await (await session.api()).list('listSnapshots', { query }),
     ({ id }) => id,
-    'no snapshots; to take one: shoal volume snapshot STACK/VOLUME',
+    'no snapshots; to take one: shoal volume snapshot create STACK/VOLUME',
   );
 }
 
@@ -134,7 +144,7 @@ async function findSnapshot(
   if (found !== undefined)
     return { snapshot: found, earlier: snapshots.findLast(({ lastBefore }) => isGuessed && lastBefore) };
   const message = `${Object.values(query).join('/')} has no ${id === '' ? 'snapshots' : `snapshot ${id}`}`;
-  throw new CliError(exitCodes.notFound, message, { next: `shoal volume snapshots ${query.stack}` });
+  throw new CliError(exitCodes.notFound, message, { next: `shoal volume snapshot ls ${query.stack}` });
 }
 
 const lossAfter = ({ stack, volume, id, lastBefore = 'reset' }: Snapshot): string =>
@@ -166,43 +176,36 @@ async function restoreSnapshot(
   await followOperation(session, flags, response, `volume ${name} restored`);
 }
 
-async function scheduleSnapshots(session: Session, flags: ScheduleFlags, args: readonly string[]): Promise<void> {
-  const [name, expression] = positionals(args);
-  const params = parseVolumeName(name);
-  const { timeZone, stop, live, exec, off } = flags;
-  if (off && expression !== '') throw usageError('--off cannot be used with a schedule');
-  if (expression === '' && (flags.keep ?? timeZone ?? stop ?? live ?? exec) !== undefined)
-    throw usageError('a schedule is required, such as @daily');
+/** Sets or removes a volume's schedule, if the flags ask for that. Returns the schedule that it has set. */
+export async function changeSchedule(
+  session: Session,
+  { schedule: expression, keep, timeZone, stop, live, exec }: ScheduleFlags,
+  params: { readonly stack: string; readonly volume: string },
+): Promise<SnapshotSchedule | undefined> {
+  if (!expression && (keep ?? timeZone ?? stop ?? live ?? exec) !== undefined)
+    throw usageError('--keep, --time-zone, --stop, --live and --exec need a schedule, such as --schedule @daily');
+  if (expression === undefined) return undefined;
   const api = await session.api();
-  if (off) {
+  if (expression === false) {
     await api.call('deleteSnapshotSchedule', { params });
-    return session.done(`snapshot schedule of ${name} removed`);
+    return undefined;
   }
-  let schedules = await api.list('listSnapshotSchedules', { query: params });
-  if (expression !== '') {
-    const body = {
-      schedule: { expression, timeZone },
-      keep: flags.keep ?? schedules[0]?.keep ?? KEEP_DEFAULT,
-      stop,
-      live,
-      exec,
-    };
-    schedules = [await api.call('setSnapshotSchedule', { params, body })];
-  }
-  session.table(
-    [
-      { title: 'VOLUME', cell: ({ stack, volume }) => `${stack}/${volume}` },
-      { title: 'SCHEDULE', cell: ({ schedule }) => `${schedule.expression} (${schedule.timeZone ?? 'UTC'})` },
-      { title: 'KEEP', cell: ({ keep }) => keep, isNumber: true },
-      { title: 'STOP', cell: (each) => (each.stop ? 'yes' : 'no') },
-      { title: 'LIVE', cell: (each) => (each.live ? 'yes' : 'no') },
-      { title: 'EXEC', cell: (each) => each.exec?.join(' ') },
-    ],
-    schedules,
-    ({ schedule }) => schedule.expression,
-    `no schedule; to set one: shoal volume schedule ${name} @daily`,
-  );
+  const [current] = await api.list('listSnapshotSchedules', { query: params });
+  const body = { schedule: { expression, timeZone }, keep: keep ?? current?.keep ?? KEEP_DEFAULT, stop, live, exec };
+  return api.call('setSnapshotSchedule', { params, body });
 }
+
+/** Describes a schedule in one line. */
+export const scheduleText = ({ volume, schedule, keep, stop, live, exec }: SnapshotSchedule): string =>
+  [
+    `${schedule.expression} (${schedule.timeZone ?? 'UTC'}) for ${volume}`,
+    `keeps ${keep}`,
+    stop && 'stops the app',
+    live && 'reads live files',
+    exec && `first runs ${exec.join(' ')}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
 
 async function exportSnapshot(
   session: Session,
@@ -247,8 +250,7 @@ export async function saveFile(
   }
 }
 
-async function importSnapshot(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [name, path] = positionals(args);
+async function importSnapshot(session: Session, name: string, path: string): Promise<void> {
   const params = parseVolumeName(name);
   await access(path, constants.R_OK).catch((error: unknown) => {
     throw usageError(`cannot read ${path}: ${systemReason(error)}`);

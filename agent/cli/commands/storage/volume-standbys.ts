@@ -34,18 +34,6 @@ export function addStandbyCommands(volume: Command, handle: Handle): void {
     .description("Start a lost volume's replicas on its standby, without the writes since the last update")
     .argument('<stack/volume>');
   handle(withConfirmFlags(withDetachFlag(failover)), failOver);
-  const oldCopy = volume
-    .command('old-copy')
-    .description('Manage the copies that a failover, move, restore or reset has replaced');
-  const onCopy = (name: string, description: string) =>
-    oldCopy
-      .command(name)
-      .description(description)
-      .argument('<stack/volume>')
-      .argument('[copy]', 'Its id or its host, if there are several');
-  const convert = onCopy('convert', 'Turn an old copy into a new volume, to mount or export its files');
-  handle(convert.requiredOption('--as <name>', 'Name of the new volume, in the same stack'), convertOldCopy);
-  handle(withConfirmFlags(onCopy('rm', 'Delete an old copy')), removeOldCopy);
 }
 
 async function failOver(session: Session, flags: ConfirmFlags & DetachFlag, args: readonly string[]): Promise<void> {
@@ -69,30 +57,37 @@ async function failOver(session: Session, flags: ConfirmFlags & DetachFlag, args
   await followOperation(session, flags, await api.send('failOverVolume', { params, body: {} }), '');
 }
 
-async function findOldCopy(session: Session, args: readonly string[]) {
-  const [text, wanted] = positionals(args);
+async function findOldCopy(session: Session, text: string, wanted: string) {
   const params = parseVolumeName(text);
   const { oldCopies }: Volume = await (await session.api()).call('getVolume', { params });
   const [copy, other] = oldCopies.filter(({ id, hostName }) => ['', id, hostName].includes(wanted));
   const next = `shoal volume show ${text}`;
   if (copy === undefined) throw usageError(`${text} has no ${wanted ? `old copy '${wanted}'` : 'old copies'}`, next);
   if (other !== undefined) throw usageError(`${text} has several old copies; give the id of one`, next);
-  return { text, hostName: copy.hostName, params: { ...params, copy: copy.id } };
+  return { hostName: copy.hostName, params: { ...params, copy: copy.id } };
 }
 
-async function convertOldCopy(
-  session: Session,
-  flags: { readonly as: string },
-  args: readonly string[],
-): Promise<void> {
-  const name = parseAppName(flags.as, 'volume');
-  const { params, hostName } = await findOldCopy(session, args);
+/** Turns an old copy, which `source` names as `VOLUME` or `VOLUME:COPY`, into a new volume of the same stack. */
+export async function convertOldCopy(session: Session, text: string, source: string): Promise<void> {
+  const { stack, volume } = parseVolumeName(text);
+  const name = parseAppName(volume, 'volume');
+  const [, from = '', wanted = ''] = /^([^:]*):?(.*)$/.exec(source) ?? [];
+  const path = from.includes('/') ? from : `${stack}/${from}`;
+  if (parseVolumeName(path).stack !== stack)
+    throw usageError(`--from-old-copy must name a volume in the stack ${stack}`);
+  const { params, hostName } = await findOldCopy(session, path, wanted);
   await (await session.api()).call('convertOldCopy', { params, body: { name } });
   session.done(`the old copy on ${hostName} is now the volume ${params.stack}/${name}`);
 }
 
-async function removeOldCopy(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
-  const { text, params, hostName } = await findOldCopy(session, args);
+/** Deletes an old copy. `wanted` is its id or its host, or empty if the volume has only one. */
+export async function removeOldCopy(
+  session: Session,
+  flags: ConfirmFlags,
+  text: string,
+  wanted: string,
+): Promise<void> {
+  const { params, hostName } = await findOldCopy(session, text, wanted);
   await confirm(session, flags, text, `This permanently deletes the old copy of ${text} on ${hostName}.`);
   await (await session.api()).call('deleteOldCopy', { params });
   session.done(`old copy of ${text} on ${hostName} removed`);

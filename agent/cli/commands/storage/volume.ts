@@ -1,21 +1,31 @@
 import type { Command } from 'commander';
+import { limits } from '../../../../protocol/limits.ts';
 import type { NfsShare, Volume } from '../../../../protocol/schemas/storage/volume.ts';
+import type { PluginRequest } from '../../../../protocol/schemas/storage/volume-plugin.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
-import { isRemote } from '../../../../protocol/volume-mounts.ts';
+import { isRemote, parseDriverOptions } from '../../../../protocol/volume-mounts.ts';
 import { usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { option, repeatable } from '../../flags/option.ts';
+import { readLocal } from '../../local-file.ts';
 import { parseApp, parseName } from '../../parse/values.ts';
 import { parseNfs, parseVolumeName } from '../../parse/volume.ts';
 import type { Session } from '../../session.ts';
-import { formatAge, formatBytes } from '../../view/format.ts';
+import { formatAge, formatBytes, printableLine } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
 import { formatPause, standbyText, volumeLocation, volumeName, volumeProblems } from '../../view/volumes.ts';
-import { addPluginCommands, type DriverFlags, pluginOfFlags } from './volume-plugins.ts';
-import { addSnapshotCommands } from './volume-snapshots.ts';
-import { addStandbyCommands, type StandbyFlags, standbyOfFlags, withStandbyFlags } from './volume-standbys.ts';
+import type { ScheduleFlags } from './volume-snapshots.ts';
+import { addSnapshotCommands, changeSchedule, scheduleText, withScheduleFlags } from './volume-snapshots.ts';
+import {
+  addStandbyCommands,
+  convertOldCopy,
+  removeOldCopy,
+  type StandbyFlags,
+  standbyOfFlags,
+  withStandbyFlags,
+} from './volume-standbys.ts';
 
 interface SettingFlags extends StandbyFlags {
   readonly multiWriter?: boolean;
@@ -23,9 +33,16 @@ interface SettingFlags extends StandbyFlags {
   readonly backup?: boolean;
 }
 
+interface DriverFlags {
+  readonly driver?: string;
+  readonly driverOpt?: readonly string[];
+  readonly driverOptFile?: string;
+}
+
 interface CreateFlags extends SettingFlags, DriverFlags, DetachFlag {
   readonly host?: string;
   readonly adopt?: string;
+  readonly fromOldCopy?: string;
   readonly nfs?: NfsShare;
   readonly nfsOption?: readonly string[];
 }
@@ -48,7 +65,10 @@ function addVolume(program: Command, handle: Handle): void {
     volume.command(name).description(description).argument('<stack/volume>');
   const list = volume.command('ls').description('List volumes').argument('[stack]');
   handle(list.option('--app <stack/app>', 'Filter by app').option('--host <host>', 'Filter by host'), listVolumes);
-  handle(subcommand('show', 'Show a volume, the apps that use it and its old copies'), showVolume);
+  handle(
+    subcommand('show', 'Show a volume, the apps that use it, its snapshot schedule and its old copies'),
+    showVolume,
+  );
   const create = subcommand('create', 'Create a volume, adopt a Docker volume, or add an NFS share or a plugin volume')
     .option('--host <host>', 'Host for the data (default: the host of the first replica that mounts it)')
     .option('--adopt <docker-volume>', 'Use an existing Docker volume on --host')
@@ -62,22 +82,31 @@ function addVolume(program: Command, handle: Handle): void {
       '--driver-opt-file <file>',
       'Read driver options from a file, one KEY=VALUE per line; use this for passwords',
     );
-  handle(withDetachFlag(withSettingFlags(create)), createVolume);
-  const update = withSettingFlags(subcommand('update', "Change a volume's settings"))
+  const others = withSettingFlags(create).options.map((flag) => flag.attributeName());
+  const fromOldCopy = option(
+    '--from-old-copy <volume[:copy]>',
+    'Use an old copy of a volume in the same stack, such as data; add its id or host if there are several',
+    String,
+  );
+  handle(withDetachFlag(create.addOption(fromOldCopy.conflicts(others))), createVolume);
+  const set = withSettingFlags(subcommand('set', "Change a volume's settings or its snapshot schedule"))
     .option('--no-standby', 'Delete the standby')
     .option('--no-auto-failover', 'Fail over only with `shoal volume failover`')
     .option('--no-multi-writer', 'Stop a replica before its replacement starts')
     .option('--no-failover', "NFS, plugins: wait for a writer's host to return");
-  handle(update, updateVolume);
+  handle(withScheduleFlags(set), setVolume);
   const move = subcommand('move', 'Move a volume and its replicas; they stop only while the last changes are copied');
   handle(withDetachFlag(move.requiredOption('--to <host>', 'Host to move to')), moveVolume);
   const reset = subcommand('reset', 'Replace a volume with an empty one, so that replicas can start without its data');
   reset.option('--to <host>', 'Host for the empty volume (default: the current host, if it is alive)');
   handle(withConfirmFlags(withDetachFlag(reset)), resetVolume);
-  handle(withConfirmFlags(subcommand('rm', 'Delete a volume that no app uses, with its data')), removeVolume);
+  const remove = subcommand('rm', 'Delete a volume that no app uses, with its data').option(
+    '--old-copy [copy]',
+    'Delete only an old copy, which a failover, move, restore or reset has replaced; give its id or host if there are several',
+  );
+  handle(withConfirmFlags(remove), removeVolume);
   addStandbyCommands(volume, handle);
   addSnapshotCommands(volume, handle);
-  addPluginCommands(volume, handle);
 }
 
 const sizeOf = ({ sizeBytes }: Pick<Volume, 'sizeBytes'>): string | undefined =>
@@ -121,8 +150,10 @@ function oldCopyText(copy: Volume['oldCopies'][number]): string {
 
 async function showVolume(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const params = parseVolumeName(positionals(args)[0]);
-  const volume = await (await session.api()).call('getVolume', { params });
-  if (session.options.json === true) return session.json(volume);
+  const api = await session.api();
+  const volume = await api.call('getVolume', { params });
+  const [snapshotSchedule] = await api.list('listSnapshotSchedules', { query: params });
+  if (session.options.json === true) return session.json({ ...volume, snapshotSchedule });
   const { stack, nfs, plugin, image, standby } = volume;
   const fields = [
     ['volume', volumeName(volume)],
@@ -149,6 +180,7 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
     ['standby problem', standby?.detail],
     ['auto-failover', standby && (standby.autoFailover ? 'yes' : 'no')],
     ['fails over with', standby?.volumes.filter((name) => name !== volume.name).join(', ') || undefined],
+    ['snapshot schedule', snapshotSchedule && scheduleText(snapshotSchedule)],
     ['last snapshot', lastSnapshotOf(volume)],
     ...volume.oldCopies.map((copy) => ['old copy', oldCopyText(copy)] as const),
     ['created', volume.createdAt],
@@ -157,9 +189,27 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
   if (volume.operationId !== undefined) session.suggest(`shoal op watch ${volume.operationId}`);
 }
 
+/** Returns the plugin that the flags of `shoal volume create` describe. */
+function pluginOfFlags({ driver, driverOpt = [], driverOptFile }: DriverFlags): PluginRequest | undefined {
+  if (driver === undefined) {
+    if (driverOpt.length === 0 && driverOptFile === undefined) return undefined;
+    throw usageError(`${driverOptFile === undefined ? '--driver-opt' : '--driver-opt-file'} requires --driver`);
+  }
+  const lines =
+    driverOptFile === undefined ? [] : readLocal(driverOptFile, limits.driverOptionsBytes).toString().split(/\r?\n/);
+  const options = parseDriverOptions([...lines, ...driverOpt]);
+  if (typeof options !== 'number') return { driver, options };
+  const place =
+    options < lines.length
+      ? `line ${options + 1} of ${driverOptFile}`
+      : `--driver-opt number ${options - lines.length + 1}`;
+  throw usageError(`${place} is invalid: expected KEY=VALUE, with each key given once`);
+}
+
 async function createVolume(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
   const { stack, volume } = parseVolumeName(text);
+  if (flags.fromOldCopy !== undefined) return convertOldCopy(session, text, flags.fromOldCopy);
   const { host, adopt, nfsOption, multiWriter, failover, backup } = flags;
   if (adopt !== undefined && host === undefined) throw usageError('--adopt requires --host');
   const plugin = pluginOfFlags(flags);
@@ -173,18 +223,26 @@ async function createVolume(session: Session, flags: CreateFlags, args: readonly
   await followOperation(session, flags, { ...response, operationId }, `volume ${text} created`);
 }
 
-async function updateVolume(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
+async function setVolume(
+  session: Session,
+  flags: SettingFlags & ScheduleFlags,
+  args: readonly string[],
+): Promise<void> {
   const [text] = positionals(args);
   const params = parseVolumeName(text);
   const { multiWriter, failover, backup } = flags;
   const body = { multiWriter, failover, backup, ...standbyOfFlags(flags) };
-  if (Object.values(body).every((value) => value === undefined))
+  const hasSettings = Object.values(body).some((value) => value !== undefined);
+  const snapshotSchedule = await changeSchedule(session, flags, params);
+  if (!hasSettings && flags.schedule === undefined)
     throw usageError(
-      'specify --[no-]backup, --[no-]standby, --[no-]auto-failover, --[no-]multi-writer or --[no-]failover',
+      'specify --[no-]schedule, --[no-]backup, --[no-]standby, --[no-]auto-failover, --[no-]multi-writer or --[no-]failover',
     );
-  const volume = await (await session.api()).call('updateVolume', { params, body });
-  session.done(`volume ${text} updated`, volume);
-  const { standby } = volume;
+  // A schedule outlives its volume, so the volume may not exist.
+  const volume = hasSettings ? await (await session.api()).call('updateVolume', { params, body }) : undefined;
+  session.done(`volume ${text} updated`, { ...volume, snapshotSchedule });
+  if (snapshotSchedule) session.info(printableLine(`snapshot schedule: ${scheduleText(snapshotSchedule)}`));
+  const standby = volume?.standby;
   if (flags.standby) session.suggest(`shoal volume show ${text}   (shows when the first copy has finished)`);
   else if (standby && (flags.standby === false || (flags.autoFailover === false && standby.autoFailover)))
     session.info(`warning: it stays on, because it is also set on one of these volumes: ${standby.volumes.join(', ')}`);
@@ -221,8 +279,14 @@ async function resetVolume(
   if (last !== undefined) session.info(snapshots);
 }
 
-async function removeVolume(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+async function removeVolume(
+  session: Session,
+  flags: ConfirmFlags & { readonly oldCopy?: string | true },
+  args: readonly string[],
+): Promise<void> {
   const [text] = positionals(args);
+  if (flags.oldCopy !== undefined)
+    return removeOldCopy(session, flags, text, flags.oldCopy === true ? '' : flags.oldCopy);
   const params = parseVolumeName(text);
   const api = await session.api();
   const { nfs, plugin, hostName, dockerName } = await api.call('getVolume', { params });

@@ -29,7 +29,7 @@ export const replaceAlways = (app: string): Remedy => ({
 
 export const allowFailover = (volumes: readonly string[]): Remedy => ({
   text: msg('whatif.allow-failover'),
-  command: volumes.map((volume) => `shoal volume update ${volume} --failover`).join(' && '),
+  command: volumes.map((volume) => `shoal volume set ${volume} --failover`).join(' && '),
 });
 
 export const uncordon = ({ name, drainedBy }: LiveHost): Remedy => ({
@@ -75,7 +75,7 @@ export function addReplica(workload: Workload): Remedy {
 /** Returns what makes a volume fail over by itself. */
 export function autoFailover({ key, failover }: LocalVolume, { hasMajority }: Scenario): Remedy {
   if (!hasMajority) return addMembers;
-  const command = `shoal volume update ${key}${failover ? '' : ' --standby 1m'} --auto-failover`;
+  const command = `shoal volume set ${key}${failover ? '' : ' --standby 1m'} --auto-failover`;
   return { text: msg('whatif.auto-failover'), command };
 }
 
@@ -87,10 +87,10 @@ export function copyElsewhere(volume: LocalVolume, scenario: Scenario, canHaveSt
       ? { text: msg('whatif.back-up'), command: 'shoal backup run' }
       : { text: msg('whatif.add-target') };
   if (failover !== undefined || !canHaveStandby)
-    return { text: msg('whatif.snapshot'), command: `shoal volume snapshot ${key}` };
+    return { text: msg('whatif.snapshot'), command: `shoal volume snapshot create ${key}` };
   return scenario.hasMajority
     ? autoFailover(volume, scenario)
-    : { text: msg('whatif.standby'), command: `shoal volume update ${key} --standby 1m` };
+    : { text: msg('whatif.standby'), command: `shoal volume set ${key} --standby 1m` };
 }
 
 const suitableHosts = ({ requirement, selector }: Workload, { survivors }: Scenario): LiveHost[] =>

@@ -104,8 +104,6 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'namespace.put',
     'replication.put',
     'replication.delete',
-    'upstream.put',
-    'upstream.delete',
     ...teamResourceKinds.flatMap((kind) => [actionOf(kind, 'put'), actionOf(kind, 'delete')]),
   ],
 };

@@ -14,7 +14,7 @@ export type KeyPrefix<T> = string & { readonly [valuesUnderPrefix]: T };
 
 /** What the catalog needs to know about any record kind. */
 export interface AnyRecordKind {
-  /** The start of every key of this kind, such as `apps` or `settings/images`. */
+  /** The start of every key of this kind, such as `apps` or `settings/smtp`. */
   readonly name: string;
   readonly schema: TSchema;
   /** Topics that are announced when a record of this kind changes. */

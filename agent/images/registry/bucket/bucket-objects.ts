@@ -2,7 +2,9 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { MeshId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { BucketObject, BucketRecord } from '../../../../protocol/schemas/images/registry-storage.ts';
+import type { BucketRecord } from '../../../../protocol/schemas/images/image-settings.ts';
+import { imageBucket } from '../../../../protocol/schemas/images/image-settings.ts';
+import type { BucketObject } from '../../../../protocol/schemas/images/registry-storage.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { SecretCipher } from '../../../foundation/catalog/secret-cipher.ts';
@@ -12,12 +14,11 @@ import type { Clock } from '../../../foundation/lib/clock.ts';
 import { Emitter } from '../../../foundation/lib/emitter.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { createPacer } from '../../../foundation/lib/pacer.ts';
-import { BUCKETS_KEY, bucketsIn, currentOf, isReliable } from '../core/buckets.ts';
-import { bucketObjectRecords, bucketRecords } from '../records.ts';
+import { decryptSecrets } from '../../../foundation/resources/secrets.ts';
+import { BUCKETS_KEY, bucketsBesides, isReliable } from '../core/buckets.ts';
+import { bucketObjectRecords, bucketRecords, imageBucketRecord } from '../records.ts';
 import type { BucketAccess, Buckets, ObjectState } from './buckets.ts';
 
-/** What the secret key of a bucket is encrypted for. */
-export const SECRET_KEY_PURPOSE = 'image bucket';
 /** After a bucket has failed, pushes do not wait for it for this long. */
 const DOWN_MS = 15_000;
 
@@ -39,13 +40,13 @@ export class BucketObjects {
   readonly objectChanged = new Emitter<[Digest]>();
   readonly #deps: BucketObjectsDeps;
   readonly #downUntilMs = new Map<string, number>();
-  #buckets: readonly BucketRecord[] | undefined;
+  #known: { readonly current: BucketRecord | undefined; readonly all: readonly BucketRecord[] } | undefined;
 
   constructor(deps: BucketObjectsDeps) {
     this.#deps = deps;
     deps.catalog.onChange((keys) => {
-      if (keys.some(bucketRecords.owns)) {
-        this.#buckets = undefined;
+      if (keys.some((key) => bucketRecords.owns(key) || imageBucketRecord.owns(key))) {
+        this.#known = undefined;
         this.#downUntilMs.clear();
         this.bucketsChanged.emit();
       }
@@ -54,12 +55,11 @@ export class BucketObjects {
   }
 
   buckets(): readonly BucketRecord[] {
-    this.#buckets ??= bucketsIn(this.#deps.records);
-    return this.#buckets;
+    return this.#read().all;
   }
 
   current(): BucketRecord | undefined {
-    return currentOf(this.buckets());
+    return this.#read().current;
   }
 
   /** Returns the current bucket, unless its objects belong to the mesh that this one was restored from. That mesh may still run. */
@@ -108,8 +108,8 @@ export class BucketObjects {
   }
 
   /** @throws ShoalError not-ready if this host cannot decrypt the key */
-  accessOf(bucket: BucketRecord): BucketAccess {
-    return { ...bucket, secretAccessKey: this.#deps.cipher.decrypt(bucket.sealedSecretKey, SECRET_KEY_PURPOSE) };
+  accessOf(record: BucketRecord): BucketAccess {
+    return { ...record, name: record.bucket, ...decryptSecrets(this.#deps.cipher, imageBucket, record) };
   }
 
   /** Asks the bucket whether it really has a blob, and returns the size if so. A bucket that does not respond has nothing. */
@@ -172,6 +172,14 @@ export class BucketObjects {
       return isWritten ? [{ key: bucketObjectRecords.key(digest), value }] : [];
     });
     return isWritten;
+  }
+
+  #read() {
+    if (this.#known !== undefined) return this.#known;
+    const { records } = this.#deps;
+    const current = records.get(imageBucketRecord.key());
+    this.#known = { current, all: [current ?? [], bucketsBesides(records, current)].flat() };
+    return this.#known;
   }
 
   #recordRepair(digest: Digest): void {

@@ -2,21 +2,19 @@ import type { Digest } from '../../../../protocol/digest.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { upstreamOf } from '../../../../protocol/image-reference.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { BucketRecord } from '../../../../protocol/schemas/images/image-settings.ts';
 import {
   type BlobTotal,
   type Bucket,
-  type BucketRecord,
-  type BucketRequest,
   type BucketStatus,
   STORAGE_DETAIL_MAX,
 } from '../../../../protocol/schemas/images/registry-storage.ts';
-import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
 import { createPacer } from '../../../foundation/lib/pacer.ts';
 import type { BucketPlatform } from '../api.ts';
 import { isReliable, locationOf } from '../core/buckets.ts';
 import type { ImageMetadata } from '../image-metadata.ts';
-import { type BucketObjects, type BucketObjectsDeps, SECRET_KEY_PURPOSE } from './bucket-objects.ts';
+import type { BucketObjects, BucketObjectsDeps } from './bucket-objects.ts';
+import type { BucketAccess } from './buckets.ts';
 
 const DAMAGED_LISTED = 20;
 /** How long the result of a check is used, so that readers of the status cannot flood the bucket. */
@@ -53,22 +51,17 @@ export class BucketViews implements BucketPlatform {
     });
   }
 
-  async prepare(request: BucketRequest, signal: AbortSignal): Promise<CommandOf<'bucket.set'>> {
-    const { buckets, cipher, meshId, records } = this.#deps;
-    checkResumed(records);
+  get meshId(): string {
+    return this.#deps.meshId;
+  }
+
+  async check(bucket: BucketAccess, signal: AbortSignal): Promise<void> {
     try {
-      await buckets.check({ ...request, meshId }, true, signal);
+      await this.#deps.buckets.check(bucket, true, signal);
     } catch (cause) {
       if (!(cause instanceof ShoalError)) throw cause;
       throw new ShoalError('invalid-request', msg('storage.check-failed', { reason: cause.codedMessage }), { cause });
     }
-    const { secretAccessKey, ...address } = request;
-    return {
-      kind: 'bucket.set',
-      ...address,
-      meshId,
-      sealedSecretKey: cipher.encrypt(secretAccessKey, SECRET_KEY_PURPOSE),
-    };
   }
 
   async status(): Promise<BucketStatus> {
@@ -77,10 +70,12 @@ export class BucketViews implements BucketPlatform {
     if (all.length === 0) return { previous: [], backlog: totalOf([]), damaged: [], problems: [] };
     this.#totals ??= this.#count();
     const { stored, backlog, damaged, damagedCount } = await this.#totals;
-    const viewOf = (bucket: BucketRecord): Bucket => {
-      const { id, meshId: _mesh, sealedSecretKey: _key, isRetired: _retired, ...shown } = bucket;
-      return { ...shown, location: locationOf(bucket), stored: stored.get(id) ?? totalOf([]) };
-    };
+    const viewOf = (record: BucketRecord): Bucket => ({
+      endpoint: record.endpoint,
+      name: record.bucket,
+      location: locationOf(record),
+      stored: stored.get(record.id) ?? totalOf([]),
+    });
     const failures = all.map(async (bucket): Promise<Message[]> => {
       // A full or read-only bucket still responds to reads.
       const reason = await this.#check(bucket, bucket === writable && backlog.count > 0);
@@ -92,7 +87,7 @@ export class BucketViews implements BucketPlatform {
     if (current !== writable) problems.push(msg('storage.bucket-inherited'));
     if (damagedCount > 0) problems.push(msg('storage.objects-damaged', { count: damagedCount }));
     return {
-      ...(current && { bucket: viewOf(current) }),
+      ...(current && { current: viewOf(current) }),
       previous: all.filter((bucket) => bucket !== current).map(viewOf),
       backlog,
       damaged,

@@ -1,9 +1,17 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import type { BucketRequest } from '../../../../protocol/schemas/images/registry-storage.ts';
 import type { SizedBlob } from '../core/sizes.ts';
 
 /** A bucket, its decrypted key, and the mesh whose objects are meant. */
-export type BucketAccess = BucketRequest & { readonly meshId: string };
+export interface BucketAccess {
+  readonly endpoint: string;
+  readonly name: string;
+  readonly region?: string;
+  readonly prefix?: string;
+  readonly isVirtualHosted?: boolean;
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly meshId: string;
+}
 
 export type ObjectState = 'intact' | 'corrupt' | 'missing';
 

@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { upstreamOf } from '../../../../protocol/image-reference.ts';
-import type { BucketRecord } from '../../../../protocol/schemas/images/registry-storage.ts';
+import type { BucketRecord } from '../../../../protocol/schemas/images/image-settings.ts';
 import { type Controllers, watch } from '../../../foundation/lib/controllers/controller.ts';
 import { createPacer } from '../../../foundation/lib/pacer.ts';
 import type { Replication } from '../../blobs/replication/replication.ts';

@@ -85,7 +85,7 @@ export class MeshBucket implements BlobBucket {
     const blobUrl = await buckets.urlOf(objects.accessOf(bucket), digest);
     return {
       access: { url: new URL(blobUrl).origin, login: undefined, blobUrl },
-      name: { repository: bucket.name },
+      name: { repository: bucket.bucket },
       explain: (error) => {
         // The tracker's own disk is full, so another host fetches the blob.
         if (error.code === 'not-stored') return error;

@@ -1,70 +1,49 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { BucketObject, BucketRecord } from '../../../../protocol/schemas/images/registry-storage.ts';
-import {
-  type CatalogView,
-  type DecideContext,
-  refuse,
-  timestamp,
-  type Verdict,
-} from '../../../foundation/catalog/core/verdict.ts';
-import { compareText } from '../../../foundation/lib/core/order.ts';
-import { bucketRecords } from '../records.ts';
+import type { BucketRecord } from '../../../../protocol/schemas/images/image-settings.ts';
+import type { BucketObject } from '../../../../protocol/schemas/images/registry-storage.ts';
+import type { Refused, Write } from '../../../foundation/catalog/core/verdict.ts';
+import { type CatalogView, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
+import { bucketRecords, imageBucketRecord } from '../records.ts';
 
 /** Its steward decides all changes of buckets, and deletes their objects. No record has this key. */
 export const BUCKETS_KEY = 'settings/buckets';
 const PREVIOUS_MAX = 4;
 
-type Folder = Pick<BucketRecord, 'prefix' | 'meshId'>;
+type Folder = { readonly prefix?: string; readonly meshId: string };
 
 /** Returns the start of all object keys. It has the mesh's ID, so meshes that share a bucket never share an object. */
 export const folderOf = ({ prefix = 'shoal', meshId }: Folder): string => `${prefix}/${meshId}`;
 
-export const locationOf = (bucket: Folder & Pick<BucketRecord, 'name'>): string =>
-  `s3://${bucket.name}/${folderOf(bucket)}`;
+export const locationOf = (record: Folder & Pick<BucketRecord, 'bucket'>): string =>
+  `s3://${record.bucket}/${folderOf(record)}`;
 
-export const bucketsIn = (view: CatalogView): readonly BucketRecord[] =>
-  view.list(bucketRecords.prefix()).map(({ value }) => value);
+/** Returns the buckets that are still read, other than the given one. */
+export const bucketsBesides = (view: CatalogView, current: BucketRecord | undefined): readonly BucketRecord[] =>
+  view.list(bucketRecords.prefix()).flatMap(({ value }) => (value.id === current?.id ? [] : value));
 
-/** Returns the bucket that is turned on. If both sides of a partition have set one, it is the later one. */
-export const currentOf = (buckets: readonly BucketRecord[]): BucketRecord | undefined =>
-  buckets
-    .filter(({ isRetired }) => !isRetired)
-    .sort((a, b) => compareText(a.updatedAt, b.updatedAt))
-    .at(-1);
-
-/** Sets the bucket, or replaces its key. Any other bucket is retired, and is still read until its blobs have been copied. */
-export function setBucket(command: CommandOf<'bucket.set'>, view: CatalogView, context: DecideContext): Verdict {
-  const { kind: _kind, ...fields } = command;
-  const id = context.hash(`${command.endpoint} ${locationOf(command)}`).slice(0, 16);
-  const others = bucketsIn(view).filter((bucket) => bucket.id !== id);
-  if (others.length > PREVIOUS_MAX) return refuse('conflict', msg('storage.too-many-buckets', { max: PREVIOUS_MAX }));
-  const key = bucketRecords.key(id);
-  const value: BucketRecord = { id, ...fields, updatedAt: timestamp(context), updatedBy: context.actor.id };
-  return { ok: true, writes: [{ key, value }, ...retire(others)], body: {}, primaryKey: key };
-}
-
-/** Turns the bucket off. It is still read until the hosts have all blobs again. */
-export function retireBucket(_: CommandOf<'bucket.retire'>, view: CatalogView): Verdict {
-  const writes = retire(bucketsIn(view));
-  if (writes[0] === undefined) return refuse('not-found', msg('storage.no-bucket'));
-  return { ok: true, writes, body: {}, primaryKey: writes[0].key };
+/** Keeps a record of each bucket, so that it is still read after the setting has changed, until its blobs have been copied. */
+export function keepBuckets(
+  before: BucketRecord | undefined,
+  after: BucketRecord | undefined,
+  view: CatalogView,
+): Refused | readonly Write[] {
+  if (after === before) return [];
+  const isMoved = after?.id !== before?.id;
+  if (after !== undefined && isMoved && bucketsBesides(view, after).length > PREVIOUS_MAX)
+    return refuse('conflict', msg('storage.too-many-buckets', { max: PREVIOUS_MAX }));
+  return (isMoved ? [before, after] : [after]).flatMap((value) =>
+    value === undefined ? [] : { key: bucketRecords.key(value.id), value },
+  );
 }
 
 /** Stops reading the previous buckets at once. Blobs that only they have are lost. */
 export function forgetBuckets(_: CommandOf<'bucket.forget'>, view: CatalogView): Verdict {
-  const buckets = bucketsIn(view);
-  const writes = buckets
-    .filter((bucket) => bucket !== currentOf(buckets))
-    .map(({ id }) => ({ key: bucketRecords.key(id), value: undefined }));
+  const previous = bucketsBesides(view, view.get(imageBucketRecord.key()));
+  const writes = previous.map(({ id }) => ({ key: bucketRecords.key(id), value: undefined }));
   if (writes[0] === undefined) return refuse('not-found', msg('storage.no-previous-bucket'));
   return { ok: true, writes, body: {}, primaryKey: writes[0].key };
 }
-
-const retire = (buckets: readonly BucketRecord[]) =>
-  buckets
-    .filter(({ isRetired }) => !isRetired)
-    .map((bucket) => ({ key: bucketRecords.key(bucket.id), value: { ...bucket, isRetired: true } }));
 
 /** Whether the mesh may rely on an object. It may not once garbage collection has chosen it, because it may be deleted at any time. */
 export const isReliable = (object: BucketObject | undefined): object is BucketObject =>

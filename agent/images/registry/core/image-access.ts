@@ -1,11 +1,13 @@
 import { DOCKER_HUB, namespaceOf, upstreamOf } from '../../../../protocol/image-reference.ts';
+import { upstreams } from '../../../../protocol/schemas/images/upstream.ts';
 import { cachedName, parseCachedName } from '../../../../protocol/upstream-cache.ts';
 import { may, ownerOf } from '../../../foundation/access/core/access.ts';
 import { allowListOf } from '../../../foundation/access/core/allow-lists.ts';
 import type { Actor, Resource } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { findRecord } from '../../../foundation/resources/core/items.ts';
 import { previewParentOf } from '../../../workloads/apps/core/stacks.ts';
-import { namespaceRecords, upstreamRecords } from '../records.ts';
+import { namespaceRecords } from '../records.ts';
 
 type Records = Pick<CatalogView, 'get'>;
 
@@ -18,9 +20,6 @@ export const repositoryResource = (repository: string): Resource => ({
   type: 'namespace',
   namespace: namespaceOf(repository),
 });
-
-export const upstreamResource = ({ team }: { readonly team?: string }): Resource =>
-  team === undefined ? { type: 'mesh' } : { type: 'team', team };
 
 /** Decides whether an actor may read the content of a repository. */
 export function mayPull(actor: Actor, repository: string, records: Records): boolean {
@@ -38,7 +37,7 @@ export function mayPull(actor: Actor, repository: string, records: Records): boo
 /** That cache has no allow-list, so a user whose teams all have one gets only the registries that mesh admins chose. */
 function mayUseAnonymousCache(actor: Actor, source: string, records: Records): boolean {
   const host = upstreamOf(source)?.host ?? DOCKER_HUB;
-  if (actor.role === 'admin' || host === DOCKER_HUB || records.get(upstreamRecords.key(host)) !== undefined)
+  if (actor.role === 'admin' || host === DOCKER_HUB || findRecord(records, upstreams, { name: host }) !== undefined)
     return true;
   const teams = teamNames(actor);
   return teams.length === 0 || teams.some((team) => allowListOf(records, 'team', team) === undefined);
@@ -49,7 +48,7 @@ export function repositoryFor(actor: Actor, name: string, records: Records): str
   const host = upstreamOf(name)?.host;
   if (host === undefined || parseCachedName(name) !== undefined) return name;
   const teams = teamNames(actor);
-  const withLogin = teams.find((team) => records.get(upstreamRecords.key(host, team)) !== undefined);
+  const withLogin = teams.find((team) => findRecord(records, upstreams, { name: host, team }) !== undefined);
   if (withLogin === undefined && actor.role === 'admin') return name;
   return cachedName({ team: withLogin ?? teams[0], source: name });
 }
@@ -99,8 +98,8 @@ export function isForeignImage(
   if (owner !== undefined || team === undefined) return owner !== undefined && owner !== team;
   // The first build of a stack acquires its namespace.
   if (host === undefined) return namespace !== stack;
-  const upstream = parseCachedName(name) ? undefined : records.get(upstreamRecords.key(host));
-  return upstream?.sealedPassword !== undefined && !upstream.isShared;
+  const upstream = parseCachedName(name) ? undefined : findRecord(records, upstreams, { name: host });
+  return upstream?.username !== undefined && !upstream.isShared;
 }
 
 /** Decides whether a name without a registry may mean the mesh's repository. Another team's repository never hides Docker Hub's. */

@@ -1,5 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { isRepository } from '../../../../protocol/image-reference.ts';
+import { isRepository, upstreamOf } from '../../../../protocol/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -114,10 +114,15 @@ export class Replicator implements ReplicationPlatform {
     signal: AbortSignal,
   ): Promise<CommandOf<'replication.put'>> {
     const { pusher, cipher, records, clock } = this.#deps;
+    if (upstreamOf(repository) !== undefined)
+      throw invalid('/replication', msg('storage.replication-of-cache', { repository }));
     if ((request.username === undefined) !== (password === undefined))
-      throw invalid(password === undefined ? '/password' : '/username', msg('images.incomplete-login'));
+      throw invalid(
+        password === undefined ? '/replication/password' : '/replication/username',
+        msg('images.incomplete-login'),
+      );
     if (!isRepository(request.targetRepository) || request.targetRepository.includes(':'))
-      throw invalid('/targetRepository', msg('storage.invalid-target', { name: request.targetRepository }));
+      throw invalid('/replication/targetRepository', msg('storage.invalid-target', { name: request.targetRepository }));
     const target = this.#targetOf({ repository, ...request, isTrusted: actor.role === 'admin' }, password);
     const check = async (): Promise<void> => {
       const timeout = new AbortController();

@@ -56,11 +56,11 @@ export const imageOperationRoutes = defineRoutes<ImagesPlatform>('images', (api,
     body: CollectRequest,
     example: {},
     returns: { 202: Operation },
-    handle(request, reply) {
-      const { graceMs } = request.body;
-      const hosts = selectHosts(platform, request);
-      const grace = graceMs === undefined ? {} : { graceMs };
-      return runOperation(platform, request, reply, { kind: 'image.gc', hosts, ...grace });
-    },
+    handle: (request, reply) =>
+      runOperation(platform, request, reply, {
+        kind: 'image.gc',
+        ...request.body,
+        hosts: selectHosts(platform, request),
+      }),
   });
 });

@@ -3,19 +3,11 @@ import { DIGEST_LENGTH_MAX, DIGEST_PATTERN, isDigest } from '../../../../protoco
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { TAG_PATTERN } from '../../../../protocol/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import {
-  BaseImage,
-  BlobLocation,
-  Image,
-  ImageDetail,
-  ImageLineage,
-  RepositoryName,
-} from '../../../../protocol/schemas/images/image.ts';
-import { actorOf, run } from '../../../foundation/http/command.ts';
+import { Image, ImageDetail, RepositoryName } from '../../../../protocol/schemas/images/image.ts';
+import { run } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
-import { positionKey } from '../../../foundation/http/pages.ts';
 import type { RouteContext } from '../../../foundation/http/route-context.ts';
-import { force } from '../../../foundation/http/schemas.ts';
+import { flag, force } from '../../../foundation/http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
 import { repositoryResource } from '../core/image-access.ts';
 import { findRepository } from './repositories.ts';
@@ -41,10 +33,7 @@ export const imageRoutes = defineRoutes<ImagesPlatform>('images', (api, context)
       'Lists the images of a repository, newest first. Untagged manifests that belong to an index are left out.',
     params: inRepository,
     item: Image,
-    handle(request) {
-      const { name } = findRepository(context, request.params.repository);
-      return platform.images.images(name);
-    },
+    handle: (request) => platform.images.images(findRepository(context, request.params.repository).name),
     keyOf: ({ pushedAt, digest }: Image) => `${pushedAt} ${digest}`,
     order: 'descending',
   });
@@ -53,42 +42,25 @@ export const imageRoutes = defineRoutes<ImagesPlatform>('images', (api, context)
     id: 'getImage',
     needs: ['read', 'namespace'],
     params,
-    returns: ImageDetail,
-    handle: (request) => find(context, request.params),
-  });
-
-  api.list(`${path}/:reference/locations`, {
-    id: 'listImageLocations',
-    needs: ['read', 'namespace'],
-    description:
-      "Lists the hosts that hold an image's manifest, config and layers. For an index, its child images are included.",
-    params,
-    item: BlobLocation,
-    async handle(request) {
-      const { repository, digest } = find(context, request.params);
-      return await platform.images.locations(repository, digest);
+    query: {
+      locations: flag(
+        "Add the hosts that hold the image's manifest, config and layers, and those of its child images.",
+      ),
+      lineage: flag(
+        "Add its bases and derived images. An image derives from another if it adds layers to all of that image's layers.",
+      ),
     },
-    keyOf: (_blob, index) => positionKey(index),
-  });
-
-  api.get(`${path}/:reference/lineage`, {
-    id: 'getImageLineage',
-    needs: ['read', 'namespace'],
-    description:
-      "Returns an image's bases and derived images. An image derives from another if it adds layers to all of that image's layers.",
-    params,
-    returns: ImageLineage,
-    handle: (request) =>
-      platform.images.lineage(find(context, request.params), (name) => request.may('read', repositoryResource(name))),
-  });
-
-  api.list('/v1/base-images', {
-    id: 'listBaseImages',
-    needs: ['read', 'namespace'],
-    description: 'Lists the newest tags of the base repositories that the caller may pull, including public ones.',
-    item: BaseImage,
-    handle: (request) => platform.images.baseImages(actorOf(request)),
-    keyOf: ({ image }) => image,
+    returns: ImageDetail,
+    async handle(request) {
+      const { locations, lineage } = request.query;
+      const image = find(context, request.params);
+      const isVisible = (name: string) => request.may('read', repositoryResource(name));
+      return {
+        ...image,
+        ...(locations === 'true' && { locations: await platform.images.locations(image.repository, image.digest) }),
+        ...(lineage === 'true' && { lineage: platform.images.lineage(image, isVisible) }),
+      };
+    },
   });
 
   api.delete(`${path}/:reference`, {

@@ -85,8 +85,8 @@ function copyItem({ disk, sizeBytes }: Measured, copy: VolumeCopy, records: Cata
       ? { ...item, kind: 'volumes', automaticBytes: 0, ...commands('move', ' --to HOST') }
       : { ...item, kind: 'unused-volumes', automaticBytes: 0, ...commands('rm') };
   if (isOldCopy(records, copy))
-    return { ...item, kind: 'old-copies', ...commands('old-copy rm', ` ${copy.id}`, ' COPY') };
-  if (isStandby(copy)) return { ...item, kind: 'standbys', ...commands('update', ' --standby off') };
+    return { ...item, kind: 'old-copies', ...commands('rm', ` --old-copy ${copy.id}`, ' --old-copy COPY') };
+  if (isStandby(copy)) return { ...item, kind: 'standbys', ...commands('set', ' --no-standby') };
   return { ...item, kind: 'temporary-copies', ...(isUnfinished(copy) && { automaticBytes: sizeBytes }) };
 }
 

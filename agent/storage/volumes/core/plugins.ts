@@ -1,13 +1,12 @@
-import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { PluginState, VolumePlugin } from '../../../../protocol/schemas/storage/volume-plugin.ts';
+import type { PluginHost, PluginState } from '../../../../protocol/schemas/storage/volume-plugin.ts';
 import type { StackId } from '../../../foundation/catalog/core/stack-id.ts';
-import { type CatalogView, refuse, refuseField, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
-import { pluginSettingsRecord, volumeRecords } from '../records.ts';
+import type { Refused } from '../../../foundation/catalog/core/verdict.ts';
+import { type CatalogView, refuse, refuseField } from '../../../foundation/catalog/core/verdict.ts';
+import { pluginRecords, volumeRecords } from '../records.ts';
 
 export const allowedPlugins = (view: CatalogView): readonly string[] =>
-  view.get(pluginSettingsRecord.key())?.drivers ?? [];
+  view.list(pluginRecords.prefix()).map(({ value }) => value.name);
 
 /** Binds the encrypted options to their volume, so that they cannot be copied to another one. */
 export const optionsPurposeOf = (stackId: StackId, name: string): string => `volume ${stackId}/${name}`;
@@ -20,31 +19,17 @@ export function whyNotAllowed(view: CatalogView, driver: string): Message | unde
   return allowedPlugins(view).includes(driver) ? undefined : msg('volumes.plugin-not-allowed', { driver });
 }
 
-function stored(drivers: readonly string[]): Verdict {
-  const key = pluginSettingsRecord.key();
-  return { ok: true, writes: [{ key, value: { drivers: drivers.toSorted() } }], body: {}, primaryKey: key };
-}
+/** Refuses to allow Docker's built-in driver. */
+export const refuseLocal = (driver: string): Refused | undefined =>
+  isLocal(driver) ? refuseField('invalid-request', '/name', msg('volumes.plugin-is-local', { driver })) : undefined;
 
-export function allowPlugin({ driver }: CommandOf<'volume-plugin.allow'>, view: CatalogView): Verdict {
-  if (isLocal(driver)) return refuseField('invalid-request', '/driver', msg('volumes.plugin-is-local', { driver }));
-  const drivers = [...new Set([...allowedPlugins(view), driver])];
-  if (drivers.length > limits.volumePlugins)
-    return refuse('conflict', msg('volumes.plugin-too-many', { max: limits.volumePlugins }));
-  return stored(drivers);
-}
-
-export function disallowPlugin({ driver }: CommandOf<'volume-plugin.disallow'>, view: CatalogView): Verdict {
-  const drivers = allowedPlugins(view);
-  if (!drivers.includes(driver)) return refuse('not-found', msg('volumes.plugin-unknown', { driver }));
+/** Refuses to remove a plugin that a volume uses. */
+export function refuseUsed(view: CatalogView, driver: string): Refused | undefined {
   const names = view
     .list(volumeRecords.prefix())
     .flatMap(({ value: { stack, name, plugin } }) => (plugin?.driver === driver ? `${stack}/${name}` : []));
-  if (names.length > 0)
-    return refuse(
-      'conflict',
-      msg('volumes.plugin-in-use', { driver, count: names.length, volumes: names.slice(0, 5) }),
-    );
-  return stored(drivers.filter((each) => each !== driver));
+  if (names.length === 0) return undefined;
+  return refuse('conflict', msg('volumes.plugin-in-use', { driver, count: names.length, volumes: names.slice(0, 5) }));
 }
 
 /** Says that a plugin does not work on a host. */
@@ -52,7 +37,11 @@ export const pluginFailure = (state: Exclude<PluginState, 'ready'>, driver: stri
   msg(state === 'missing' ? 'volumes.plugin-missing' : 'volumes.plugin-unresponsive', { driver, host });
 
 /** Returns why a volume cannot be used: its plugin fails on a host that has one of its containers, or works nowhere. */
-export function problemOfPlugin({ driver, hosts }: VolumePlugin, usedOn: readonly string[]): Message | undefined {
+export function problemOfPlugin(
+  driver: string,
+  hosts: readonly PluginHost[],
+  usedOn: readonly string[],
+): Message | undefined {
   for (const { hostId, hostName, state } of hosts)
     if (state !== 'ready' && usedOn.includes(hostId)) return pluginFailure(state, driver, hostName);
   return hosts.some(({ state }) => state === 'ready') ? undefined : msg('volumes.plugin-nowhere', { driver });

@@ -18,7 +18,6 @@ import {
   type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
-import { upstreamRecords } from '../../../images/registry/records.ts';
 import { grantRecords, teamInvitationRecords } from '../records.ts';
 import { hasUnrecordedHistory, isFree, isInUse, ownedBy, ownerWrite, releaseWrites } from './names.ts';
 
@@ -87,7 +86,7 @@ export function putTeam(
   return joined.ok ? accept(write, ...names, ...joined.writes) : joined;
 }
 
-/** Deletes a team with its memberships, grants and upstream logins, unless something that it owns is in use. */
+/** Deletes a team with its memberships and grants, unless something that it owns is in use. */
 export function deleteTeam({ team }: CommandOf<'team.delete'>, view: CatalogView, { nowMs }: DecideContext): Verdict {
   const key = teamRecords.key(team);
   if (view.get(key) === undefined) return noSuchTeam(team);
@@ -98,7 +97,6 @@ export function deleteTeam({ team }: CommandOf<'team.delete'>, view: CatalogView
     ...membersOf(view, team).map(({ user }) => membershipRecords.key(user, team)),
     ...view.list(grantRecords.prefix(team)).map((grant) => grant.key),
     ...view.list(teamInvitationRecords.prefix(team)).map((invitation) => invitation.key),
-    ...view.list(upstreamRecords.prefix()).flatMap((login) => (login.value.team === team ? login.key : [])),
   ];
   return accept(
     { key, value: undefined },

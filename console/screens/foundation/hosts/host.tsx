@@ -152,7 +152,7 @@ function HostCapacity({ host }: { readonly host: Host }) {
 }
 
 function HostDetailsWithUsage({ host }: { readonly host: Host }) {
-  const { value: usages = [] } = useImageUsage();
+  const usages = useImageUsage().value?.hosts ?? [];
   return <HostDetails host={host} usage={usages.find(({ hostId }) => hostId === host.id)} />;
 }
 

@@ -2,7 +2,7 @@ import { isDigest } from '../../../../protocol/digest.ts';
 import type { BlobLocation, ImageDetail } from '../../../../protocol/schemas/images/image.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useItem, useList } from '../../../store/resource.ts';
+import { useItem } from '../../../store/resource.ts';
 import { storageText } from '../../../text/storage-text.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
@@ -25,7 +25,7 @@ interface ImageScreenProps {
 export function ImageScreen({ repository, reference }: ImageScreenProps) {
   const params = { repository, reference };
   const image = useItem('getImage', { params, topics: ['images'] });
-  const blobs = useList('listImageLocations', { params, topics: ['images', 'hosts'], keyOf: ({ digest }) => digest });
+  const blobs = useItem('getImage', { params, query: { locations: true }, topics: ['images', 'hosts'] });
   const tag = isDigest(reference) ? undefined : reference;
   return (
     <>
@@ -42,9 +42,14 @@ export function ImageScreen({ repository, reference }: ImageScreenProps) {
       <div class="columns">
         <div class="column">
           <ResourceView of={blobs}>
-            {(all) => (
+            {({ locations = [] }) => (
               <Panel title={t('images.where')} isFlush>
-                <Table caption={t('images.where')} columns={columns()} items={all} keyOf={({ digest }) => digest} />
+                <Table
+                  caption={t('images.where')}
+                  columns={columns()}
+                  items={locations}
+                  keyOf={({ digest }) => digest}
+                />
               </Panel>
             )}
           </ResourceView>

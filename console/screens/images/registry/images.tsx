@@ -1,4 +1,4 @@
-import type { Repository } from '../../../../protocol/schemas/images/image.ts';
+import type { Repository } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { SectionHead } from '../../../shell/section-head.tsx';
 import { linkTo } from '../../../store/link.ts';

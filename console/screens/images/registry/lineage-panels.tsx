@@ -10,7 +10,8 @@ import { BaseBadge } from './base-badge.tsx';
 
 /** Lists the images that an image is built on, and those that are built on it. Empty lists are left out. */
 export function LineagePanels({ image: { repository, digest } }: { readonly image: ImageDetail }) {
-  const { value } = useItem('getImageLineage', { params: { repository, reference: digest }, topics: ['images'] });
+  const params = { repository, reference: digest };
+  const value = useItem('getImage', { params, query: { lineage: true }, topics: ['images'] }).value?.lineage;
   if (value === undefined) return null;
   return (
     <>

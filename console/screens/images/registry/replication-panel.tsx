@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import { parseReplicationTarget, replicationTargetText } from '../../../../protocol/replication-target.ts';
-import type { Replication } from '../../../../protocol/schemas/images/registry-storage.ts';
+import type { Replication, ReplicationRequest } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { call } from '../../../api/client.ts';
-import { refresh, useList } from '../../../store/resource.ts';
+import { refresh } from '../../../store/resource.ts';
 import { storageText } from '../../../text/storage-text.ts';
 import { detailText, t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
@@ -10,7 +10,6 @@ import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
-import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 
@@ -22,28 +21,19 @@ interface ReplicationProps {
 }
 
 /** Shows the registry to which a repository is copied, with its progress and failures. */
-export function ReplicationPanel({ repository }: { readonly repository: string }) {
-  const found = useList('listReplications', {
-    query: { repository },
-    topics: ['images'],
-    keyOf: (each) => each.repository,
-  });
-  return (
-    <ResourceView of={found}>
-      {([replication]) => (
-        <Panel
-          title={storageText('replication')}
-          actions={<Actions repository={repository} replication={replication} />}
-        >
-          {replication === undefined ? (
-            <p class="muted">{storageText('replicationOff')}</p>
-          ) : (
-            <Progress replication={replication} />
-          )}
-        </Panel>
-      )}
-    </ResourceView>
-  );
+export const ReplicationPanel = ({ repository, replication }: ReplicationProps) => (
+  <Panel title={storageText('replication')} actions={<Actions repository={repository} replication={replication} />}>
+    {replication === undefined ? (
+      <p class="muted">{storageText('replicationOff')}</p>
+    ) : (
+      <Progress replication={replication} />
+    )}
+  </Panel>
+);
+
+async function save(repository: string, replication: ReplicationRequest | null): Promise<void> {
+  await call('changeRepository', { params: { repository }, body: { replication } });
+  refresh('getRepository');
 }
 
 function Progress({ replication }: { readonly replication: Replication }) {
@@ -78,7 +68,7 @@ function Actions({ repository, replication }: ReplicationProps) {
       title={storageText('replication')}
       action={storageText('stop')}
       description={storageText('stopDescription')}
-      onSubmit={() => call('deleteReplication', { params: { repository } }).then(() => refresh('listReplications'))}
+      onSubmit={() => save(repository, null)}
     />
   );
   return (
@@ -111,8 +101,7 @@ function TargetForm({ repository, replication }: ReplicationProps) {
       onSubmit={async () => {
         if (target === undefined) return;
         const login = password === '' ? {} : { username: username.trim(), password };
-        await call('putReplication', { params: { repository }, body: { ...target, ...login } });
-        refresh('listReplications');
+        await save(repository, { ...target, ...login });
       }}
     >
       <p class="muted">{storageText('setTargetHint')}</p>

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { Repository } from '../../../../protocol/schemas/images/image.ts';
+import type { Repository } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { call } from '../../../api/client.ts';
 import { changesOf } from '../../../api/edit.ts';
 import { isCount } from '../../../format/name.ts';

@@ -1,4 +1,5 @@
-import type { Image, Repository } from '../../../../protocol/schemas/images/image.ts';
+import type { Image } from '../../../../protocol/schemas/images/image.ts';
+import type { Repository } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useItem, useList } from '../../../store/resource.ts';
@@ -41,7 +42,9 @@ export function RepositoryScreen({ name }: { readonly name: string }) {
             </Panel>
           )}
         </ResourceView>
-        {repository.value?.origin === 'mesh' && <ReplicationPanel repository={name} />}
+        {repository.value?.origin === 'mesh' && (
+          <ReplicationPanel repository={name} replication={repository.value.replication} />
+        )}
       </div>
     </>
   );

@@ -71,7 +71,7 @@ export function SourceFields({ form, isNew }: Props & { readonly isNew: boolean 
 
 export function RecipeFields({ form }: Props) {
   const { draft, onChange } = form;
-  const bases = useList('listBaseImages', { topics: ['images'], keyOf: ({ image }) => image }).value ?? [];
+  const bases = useList('listRepositories', { query: { base: true }, topics: ['images'], keyOf: ({ name }) => name });
   const isEdited = draft.recipe !== 'script' && draft.dockerfileInline !== '';
   const hint = (name: 'baseImage' | 'buildScript' | 'startScript') =>
     buildText(draft.recipe === 'detect' ? 'detectedHint' : `${name}Hint`);
@@ -88,7 +88,7 @@ export function RecipeFields({ form }: Props) {
             <TextField
               {...bind(form, 'baseImage')}
               hint={hint('baseImage')}
-              suggestions={bases.map(({ image }) => image)}
+              suggestions={(bases.value ?? []).flatMap(({ baseImages = [] }) => baseImages)}
               isWide
             />
             <TextField

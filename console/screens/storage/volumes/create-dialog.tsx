@@ -126,7 +126,7 @@ export function CreateDialog() {
 
 function DriverField({ value, onChoice }: { readonly value: string; readonly onChoice: (driver: string) => void }) {
   const { value: plugins } = useVolumePlugins();
-  const choices = (plugins ?? []).map(({ driver }) => ({ value: driver, label: driver }));
+  const choices = (plugins ?? []).map(({ name }) => ({ value: name, label: name }));
   return (
     <ChoiceField
       label={t('volume.driver')}

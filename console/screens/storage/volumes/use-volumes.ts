@@ -13,4 +13,4 @@ export const useVolumes = (query: ApiQuery<'listVolumes'> = {}) =>
 
 export const useVolume = (stack: string, volume: string) => useItem('getVolume', { params: { stack, volume }, topics });
 
-export const useVolumePlugins = () => useList('listVolumePlugins', { topics, keyOf: ({ driver }) => driver });
+export const useVolumePlugins = () => useList('listVolumePlugins', { topics, keyOf: ({ name }) => name });

@@ -1,14 +1,16 @@
+import { volumePlugins } from '../../../../protocol/schemas/storage/volume-plugin.ts';
 import { SectionHead } from '../../../shell/section-head.tsx';
+import { can } from '../../../store/permissions.ts';
 import { t } from '../../../text/text.ts';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
+import { ResourcePanel } from '../../foundation/resources/resource-panel.tsx';
 import { RestoreBackupButton } from './backup-dialog.tsx';
 import { CreateDialog } from './create-dialog.tsx';
-import { PluginsPanel } from './plugins-panel.tsx';
 import { OrphanSnapshotsPanel } from './snapshots-panel.tsx';
-import { useVolumes } from './use-volumes.ts';
+import { useVolumePlugins, useVolumes } from './use-volumes.ts';
 import { VolumeTable } from './volume-table.tsx';
 
 /** Lists the volumes of all stacks. */
@@ -47,4 +49,9 @@ export function VolumesScreen() {
       </ResourceView>
     </>
   );
+}
+
+function PluginsPanel() {
+  const { value: plugins = [] } = useVolumePlugins();
+  return plugins.length > 0 || can('volume-plugin.put') ? <ResourcePanel kind={volumePlugins} /> : null;
 }

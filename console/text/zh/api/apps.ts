@@ -281,6 +281,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.stuck-volumes-moving': '其卷尚未迁移完成；可运行 shoal op ls 查看进度',
   'apps.stuck-volumes': '其卷位于此主机上；请使用 shoal host drain --move-volumes 排空，或运行 shoal volume move',
   'apps.stuck-no-failover':
-    '其主机不可达，且它可能仍在写入 NFS 卷或插件卷；如果主机已关机，请移除该主机或运行 shoal volume update --failover',
+    '其主机不可达，且它可能仍在写入 NFS 卷或插件卷；如果主机已关机，请移除该主机或运行 shoal volume set --failover',
   'apps.move-volume-failed': '有卷无法迁移，排空已结束',
 };

@@ -28,7 +28,7 @@ export const offsite: Record<keyof typeof english, string> = {
   'offsite.interrupted': '{host} 的代理被中断了三次。请查看其日志。',
   'offsite.too-slow': '备份未能在 24 小时内完成。请检查到目标的带宽。',
   'offsite.use-stop-or-live':
-    '{reason}也可以用 shoal volume schedule --stop 让备份停止应用，或用 shoal volume schedule --live 在应用写入时读取文件。',
+    '{reason}也可以用 shoal volume set --schedule EXPRESSION --stop 让备份停止应用，或用 shoal volume set --schedule EXPRESSION --live 在应用写入时读取文件。',
   'offsite.too-sparse': '该卷的文件远大于其占用的磁盘空间。请删除其中的稀疏文件，或不备份该卷。',
   'offsite.command-failed': '该卷已备份，但未能执行其快照计划的命令。{reason}',
   'offsite.blobs-missing': '没有主机能提供已部署镜像的 {count} 个 blob。请用 "shoal image verify" 检查。',

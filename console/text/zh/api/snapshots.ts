@@ -11,7 +11,7 @@ export const snapshots = {
   'snapshots.paused-for': '暂停了 {seconds} 秒',
   'snapshots.stopped-for': '停止了 {seconds} 秒',
   'snapshots.use-stop-or-live':
-    '{reason}也可以用 shoal volume snapshot --stop 改为停止应用，或用 shoal volume snapshot --live 在应用写入时读取文件。快照计划也有这两个选项。',
+    '{reason}也可以用 shoal volume snapshot create --stop 改为停止应用，或用 shoal volume snapshot create --live 在应用写入时读取文件。快照计划也有这两个选项。',
   'snapshots.no-data': '卷“{volume}”在任何主机上都没有数据，无法创建快照。',
   'snapshots.no-schedule': '卷“{volume}”没有自己的快照计划。',
   'snapshots.host-down': '该卷位于无法访问的主机 {host} 上。请在主机恢复后重试。',

@@ -4,7 +4,7 @@ export const stackSnapshots = {
   'stack-snapshots.host-down': '卷“{volume}”位于 {host}，该主机无法访问。堆栈快照需要所有卷。请在主机恢复后重试。',
   'stack-snapshots.too-many': '一个堆栈最多可有 {max} 个快照。请用 shoal stack rm-snapshot 删除一些。',
   'stack-snapshots.too-many-volumes':
-    '一个堆栈快照最多包含 {max} 个卷，同一主机上同一堆栈的卷最多 {perHost} 个。请用 shoal volume snapshot 逐个创建快照。',
+    '一个堆栈快照最多包含 {max} 个卷，同一主机上同一堆栈的卷最多 {perHost} 个。请用 shoal volume snapshot create 逐个创建快照。',
   'stack-snapshots.too-many-running': '该团队正在创建快照或恢复的堆栈过多。请等待以下操作之一结束：{ids}。',
   'stack-snapshots.left-out-nfs': '快照不包含 NFS 卷：{names}。',
   'stack-snapshots.left-out-plugin': '快照不包含插件卷：{names}。',

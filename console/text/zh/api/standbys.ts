@@ -8,7 +8,7 @@ export const standbys: Record<keyof typeof english, string> = {
   'standbys.auto-needs-members':
     '自动故障转移至少需要三个成员，这样失去一个成员后仍有多数。请添加主机，或手动进行故障转移。',
   'standbys.none':
-    '卷“{volume}”没有已完成的备用副本。请用 shoal volume update {volume} --standby 1m 开启，并用 shoal volume show {volume} 检查。',
+    '卷“{volume}”没有已完成的备用副本。请用 shoal volume set {volume} --standby 1m 开启，并用 shoal volume show {volume} 检查。',
   'standbys.source-is-up':
     '卷“{volume}”在 {host} 上仍可用，故障转移会造成不必要的数据丢失。请无损迁移：shoal volume move {volume} --to {standby}',
   'standbys.host-down': '卷“{volume}”的备用副本位于 {host}，该主机不可达或已排空。请在该主机恢复后重试。',
@@ -20,11 +20,11 @@ export const standbys: Record<keyof typeof english, string> = {
   'standbys.stale':
     '卷“{volume}”在 {host} 上的备用副本已有 {age} 未更新，超过三个间隔。请用 shoal volume show {volume} 检查。',
   'standbys.too-few-members':
-    '网格成员少于三个，卷“{volume}”不会自动故障转移。请添加主机，或运行 shoal volume update {volume} --no-auto-failover。',
+    '网格成员少于三个，卷“{volume}”不会自动故障转移。请添加主机，或运行 shoal volume set {volume} --no-auto-failover。',
   'standbys.needs-majority':
-    '只有 {host} 能连接多数成员时，卷“{volume}”的应用才会运行。如果其他成员已永久丢失，请运行 shoal volume update {volume} --no-auto-failover。',
+    '只有 {host} 能连接多数成员时，卷“{volume}”的应用才会运行。如果其他成员已永久丢失，请运行 shoal volume set {volume} --no-auto-failover。',
   'standbys.unconfirmed':
-    '卷“{volume}”可能已发生故障转移，其应用会等待 {host} 连接到备用副本或多数成员。如果确定没有，请运行 shoal volume update {volume} --no-standby。',
+    '卷“{volume}”可能已发生故障转移，其应用会等待 {host} 连接到备用副本或多数成员。如果确定没有，请运行 shoal volume set {volume} --no-standby。',
   'standbys.blocked':
     '卷“{volume}”未从 {host} 故障转移：{reason} 如需手动故障转移，请运行 shoal volume failover {volume}。',
   'standbys.why-responds': '该主机仍通过隧道响应，其容器可能仍在运行。',

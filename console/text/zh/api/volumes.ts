@@ -5,12 +5,10 @@ export const volumes = {
   'volumes.is-nfs': '卷“{volume}”位于 NFS 服务器上。请在该服务器上复制和备份数据。',
   'volumes.is-plugin':
     '卷 "{volume}" 由卷插件 {driver} 提供，Shoal 无法对其迁移、重置、快照或恢复。请在该存储中复制和备份数据。',
-  'volumes.plugin-not-allowed': '此网格未允许卷插件 {driver}。网格管理员可以运行：shoal volume plugin allow {driver}',
+  'volumes.plugin-not-allowed': '此网格未允许卷插件 {driver}。网格管理员可以运行：shoal volume plugin set {driver}',
   'volumes.plugin-is-local':
     '"{driver}" 是 Docker 的内置驱动，其选项可以挂载任意主机路径。请使用普通卷、NFS 或绑定挂载。',
-  'volumes.plugin-unknown': '卷插件 {driver} 未被允许。查看插件：shoal volume plugin ls',
   'volumes.plugin-in-use': '卷插件 {driver} 仍有 {count} 个卷：{volumes}。请先删除。',
-  'volumes.plugin-too-many': '一个网格最多允许 {max} 个卷插件。请先禁用一个。',
   'volumes.plugin-alone': '插件卷在所有装有该插件的主机上可用。请省略主机、NFS 共享和要接管的 Docker 卷。',
   'volumes.plugin-per-replica': '"{name}" 是插件卷，不能设为 per-replica。请为每个应用单独创建卷。',
   'volumes.plugin-subpath': '"{name}" 是插件卷，只能整体挂载。请移除子路径。',
@@ -26,8 +24,6 @@ export const volumes = {
   'volumes.plugin-nowhere': '没有存活的主机具备可用的卷插件 {driver}。查看各主机：shoal volume plugin ls',
   'volumes.plugin-failed': '卷插件 {driver} 无法提供卷 "{volume}"：{reason}',
   'volumes.plugin-name-taken': '此主机上存在 Docker 卷 "{name}"，但它不属于卷插件 {driver}。请将其删除。',
-  'volumes.event-plugin-allowed': '已允许卷插件 {driver}',
-  'volumes.event-plugin-disallowed': '已禁用卷插件 {driver}',
   'volumes.event-plugin-ready': '卷插件 {driver} 在 {host} 上已可用',
   'volumes.exists': '卷“{volume}”已存在。',
   'volumes.no-stack': '堆栈“{stack}”不存在。',

@@ -110,7 +110,7 @@ it("moves a volume and restores its snapshot, with the files' owners and modes",
   const inNotes = async (host: string, line: string) => on(host, `docker exec ${await notesOn(host)} sh -ec '${line}'`);
   const read = 'cat /data/note; stat -c %u:%a /data/note';
   await inNotes('h1', 'cd /data; echo kept >note; chown 1000 note; chmod 4700 note');
-  await on('h1', 'shoal volume snapshot shop/notes; shoal volume move shop/notes --to h2');
+  await on('h1', 'shoal volume snapshot create shop/notes; shoal volume move shop/notes --to h2');
   expect(await inNotes('h2', `${read}; rm /data/note`)).toBe('kept\n1000:4700');
   await on('h1', 'shoal volume restore shop/notes --yes');
   expect(await waitFor('the restored file', () => inNotes('h2', read), WAIT_MS)).toBe('kept\n1000:4700');

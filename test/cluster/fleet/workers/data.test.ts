@@ -44,9 +44,9 @@ it.each(['h3', 'h1', 'h3'])('moves PostgreSQL under inserts to %s', { timeout: 3
 });
 
 it('keeps a standby of the worker behind NAT, and a snapshot', { timeout: 300_000 }, async () => {
-  await run('shoal volume snapshot shop/pg; shoal volume update shop/pg --standby 1h');
+  await run('shoal volume snapshot create shop/pg; shoal volume set shop/pg --standby 1h');
   await waitFor('the standby', async () => (await volume()).standby?.state === 'current', 120_000);
-  await run('shoal volume update shop/pg --no-standby');
+  await run('shoal volume set shop/pg --no-standby');
 });
 
 it.runIf(minioProgram)('backs up and restores through the member', { timeout: 300_000 }, async () => {

@@ -39,7 +39,7 @@ it('lists what it leaves out, and uploads each image once', async () => {
       image: 'shop/web',
     }),
   });
-  await cli('volume update shop/logs --no-backup');
+  await cli('volume set shop/logs --no-backup');
   const leftOut =
     /left out +volume shop\/cache \(opted out\)\nleft out +volume shop\/logs .*\nleft out +host path h1:\/srv\/up of shop .*\n(?!left)/;
   expect(await cli('backup schedule @yearly --keep-last 5')).toMatch(leftOut);

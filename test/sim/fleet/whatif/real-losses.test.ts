@@ -65,7 +65,7 @@ async function fillRandomly(mesh: MemoryMesh, rng: Rng): Promise<string[]> {
     if (rng() < 0.8) engine.plugins.set('san', { state: 'ready' });
     if (rng() < 0.15) machine.taken.add('tcp/8080');
   }
-  await mesh.run(1, { kind: 'volume-plugin.allow', driver: 'san' });
+  await mesh.run(1, { kind: 'volume-plugin.put', name: 'san' });
   await mesh.advance(1_000);
   const apps: string[] = [];
   for (let index = 0, count = mesh.hosts.length * intBetween(rng, 2, 4); index < count; index++)

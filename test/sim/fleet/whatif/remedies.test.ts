@@ -68,14 +68,14 @@ it('follows a volume to the apps and names that need it, and reports its newest 
     'name db.example.com critical host-returns',
     'dependency-stops shop/web critical host-returns',
   ]);
-  expect((await cli(`host whatif ${host}`)).match(/\$ shoal volume update shop/g)).toHaveLength(1);
+  expect((await cli(`host whatif ${host}`)).match(/\$ shoal volume set shop/g)).toHaveLength(1);
   await putTarget(mesh, mesh.host(1));
   await cli('backup run');
   expect((await findingsOf('shop', host)).at(-1)).toMatchObject({ severity: 'info', copy: { kind: 'backup' } });
-  await cli('volume snapshot shop/data');
+  await cli('volume snapshot create shop/data');
   await mesh.advance(60_000);
   expect((await findingsOf('shop', host)).at(-1)?.detail).toMatch(/shop\/data is a snapshot, 1m\d+s old/);
-  const left = await remedy('shop', host, 'volume update shop/data --standby 1m --auto-failover');
+  const left = await remedy('shop', host, 'volume set shop/data --standby 1m --auto-failover');
   expect(brief(left)).toEqual([
     'app-stops shop/db warning failover',
     'name db.example.com warning failover',
@@ -83,8 +83,8 @@ it('follows a volume to the apps and names that need it, and reports its newest 
     'volume shop/data info',
   ]);
   expect(left.at(-1)?.copy?.kind).toBe('standby');
-  await cli('volume update shop/data --no-auto-failover');
-  expect((await remedy('shop', host, 'volume update shop/data --auto-failover'))[0]?.until).toBe('failover');
+  await cli('volume set shop/data --no-auto-failover');
+  expect((await remedy('shop', host, 'volume set shop/data --auto-failover'))[0]?.until).toBe('failover');
 });
 
 it('knows that a host without a majority stops the writer of a volume with automatic failover', async () => {
@@ -94,10 +94,10 @@ it('knows that a host without a majority stops the writer of a volume with autom
 
 it('clears the finding of a remote volume', async () => {
   for (const { engine } of mesh.hosts) engine.plugins.set('san', { state: 'ready' });
-  await cli('volume plugin allow san');
+  await cli('volume plugin set san');
   await cli('volume create files/share --driver san');
   await cli('deploy files/web --image test:1 --volume share:/data');
-  const left = await remedy('files', hostOf('files'), 'volume update files/share --failover');
+  const left = await remedy('files', hostOf('files'), 'volume set files/share --failover');
   expect(brief(left)).toEqual(['app-stops files/web warning replaced']);
 });
 
@@ -164,7 +164,7 @@ it('shows a team only its own findings, also from the cache', async () => {
 });
 
 it('changes nothing, and runs one computation for requests that wait together', async () => {
-  await cli('volume update shop/data --no-auto-failover --no-standby');
+  await cli('volume set shop/data --no-auto-failover --no-standby');
   await mesh.advance(30_000);
   const before = mesh.host(1).meshView;
   using get = vi.spyOn(mesh.dns, 'get');

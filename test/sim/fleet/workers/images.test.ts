@@ -2,7 +2,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { locateCall, readStream } from '../../../../agent/images/blobs/blob-calls.ts';
 import { manifestCall } from '../../../../agent/images/registry/worker-pulls.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
+import { upstreams } from '../../../../protocol/schemas/images/upstream.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { putCommand } from '../../../framework/put-command.ts';
 import { deployed, deployOf, MiB } from '../../framework/agent-scenario.ts';
 import {
   asAdmin,
@@ -41,8 +43,8 @@ beforeAll(async () => {
   putUpstream(mesh, index, 'side', 'v1');
   mesh.upstream.requireLogin('https://registry.test', { username: 'bot', password: 'marker' });
   const { images } = mesh.host(1).platform;
-  const sealedPassword = images.encrypt('marker', 'registry.test');
-  await mesh.run(1, { kind: 'upstream.put', host: 'registry.test', username: 'bot', sealedPassword });
+  const login = { username: 'bot', password: 'marker' };
+  await mesh.run(1, putCommand(mesh.host(1).platform, upstreams, { name: 'registry.test' }, login));
   await mesh.settle(images.resolve(`${UPSTREAM}:v1`, asAdmin));
   await deployed(mesh, 1, {
     ...deployOf('web', 1, {

@@ -191,7 +191,7 @@ describe('volumes on workers', () => {
       mesh.hosts.slice(3).find(({ id }) => !mesh.host(1).services.view.host(id)?.cordoned),
     ];
     host?.engine.plugins.set(driver, { state: 'ready' });
-    await mesh.run(1, { kind: 'volume-plugin.allow', driver });
+    await mesh.run(1, { kind: 'volume-plugin.put', name: driver });
     const plugin = mesh
       .host(1)
       .platform.volumes.encryptPlugin('team', 'remote', { driver, options: { pass: 'hunter2' } });

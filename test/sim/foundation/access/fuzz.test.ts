@@ -57,7 +57,7 @@ const IDS: { readonly [N in RouteName]?: Readonly<Record<string, string>> } = {
   scale: { app: 'web' },
   createVersion: { app: 'web' },
   putCluster: { cluster: VICTIM },
-  putUpstream: { host: 'registry.test' },
+  putUpstream: { name: 'registry.test' },
 };
 
 /** Returns an operation's documented example, with the names of things that exist. */

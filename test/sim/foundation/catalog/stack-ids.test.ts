@@ -68,7 +68,7 @@ it('renames a stack with one write, and every member finds its records under the
   await cli('stack deploy shop', { files: { ...filesFor('shop.test', 'first'), '.env': 'A=1' } });
   await cli('stack env set shop A=2');
   filesOf(mesh, 'shop/web').set('row', 'a');
-  await cli('volume snapshot shop/data');
+  await cli('volume snapshot create shop/data');
   await putTarget(mesh, mesh.host(1));
   await cli('backup run');
   await stop(mesh, 'shop');

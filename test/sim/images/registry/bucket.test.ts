@@ -1,6 +1,11 @@
 import { expect, it } from 'vitest';
+import { findRecord } from '../../../../agent/foundation/resources/core/items.ts';
+import type { PrepareContext } from '../../../../agent/foundation/resources/serve-resource.ts';
 import { bucketRecords } from '../../../../agent/images/registry/records.ts';
+import { imageResources } from '../../../../agent/images/registry/resources.ts';
+import { imageBucket } from '../../../../protocol/schemas/images/image-settings.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { putCommand } from '../../../framework/put-command.ts';
 import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 import {
   asAdmin,
@@ -20,9 +25,21 @@ const next = testImage('next', 1_000);
 const layerOf = ({ layers }: TestImage) => sha256(layers[0] ?? new Uint8Array());
 const layer = layerOf(image);
 
+const valuesOf = (bucket: string, secretAccessKey = 'secret') => ({
+  endpoint: 'https://s3.test',
+  bucket,
+  region: 'us-east-1',
+  prefix: 'shoal',
+  accessKeyId: 'id',
+  secretAccessKey,
+});
+
 async function setBucket(mesh: MemoryMesh, name = 'images', secretAccessKey = 'secret') {
-  const request = { endpoint: 'https://s3.test', name, accessKeyId: 'id', secretAccessKey };
-  await mesh.run(1, await mesh.settle(mesh.host(1).platform.imageBucket.prepare(request, signal)));
+  const { platform } = mesh.host(1);
+  const hooks = imageResources.find(({ kind }) => kind.name === imageBucket.name)?.hooks;
+  const context = { platform, signal, isDryRun: false } as PrepareContext<unknown, never>;
+  const values = await mesh.settle(Promise.resolve(hooks?.prepare?.(valuesOf(name, secretAccessKey), context)));
+  await mesh.run(1, putCommand(platform, imageBucket, {}, Object(values)));
 }
 
 const status = (mesh: MemoryMesh) => mesh.settle(mesh.host(1).platform.imageBucket.status());
@@ -65,7 +82,8 @@ it(
   'reads an evicted image back, also after a key rotation and a restart, and accepts a new tag for it',
   withBucket(async (mesh) => {
     await evict(mesh);
-    const sealed = () => mesh.host(2).services.catalog.list(bucketRecords.prefix())[0]?.value.sealedSecretKey;
+    const sealed = () =>
+      mesh.host(2).services.catalog.list(bucketRecords.prefix())[0]?.value.encrypted?.secretAccessKey;
     const before = sealed();
     await mesh.run(1, { kind: 'key.rotate' });
     await mesh.until('the key to be encrypted again', () => sealed() !== before);
@@ -114,7 +132,11 @@ it(
     mesh.upstream.s3.down.clear();
     await inBucket(mesh, next);
     await replicas(mesh, next, 0);
-    expect(await status(mesh)).toMatchObject({ bucket: { stored: { count: 6 } }, backlog: { count: 0 }, problems: [] });
+    expect(await status(mesh)).toMatchObject({
+      current: { stored: { count: 6 } },
+      backlog: { count: 0 },
+      problems: [],
+    });
   }),
 );
 
@@ -186,7 +208,7 @@ it(
     await mesh.advance(2 * MINUTE);
     await evict(mesh);
     mesh.upstream.s3.down.add('images').add('second');
-    await mesh.run(1, { kind: 'bucket.retire' });
+    await mesh.run(1, { kind: 'image-bucket.delete' });
     await mesh.advance(MINUTE);
     expect(await status(mesh)).toMatchObject({
       previous: [{ name: 'second', stored: { count: 3 } }],
@@ -202,9 +224,9 @@ it(
 it(
   'only reads the objects of the mesh that it was restored from',
   withBucket(async (mesh) => {
-    const request = { endpoint: 'https://s3.test', name: 'images', accessKeyId: 'id', secretAccessKey: 'secret' };
-    const command = await mesh.settle(mesh.host(1).platform.imageBucket.prepare(request, signal));
-    await mesh.run(1, { ...command, meshId: 'original' });
+    const { platform } = mesh.host(1);
+    const id = findRecord(platform.resources.view, imageBucket)?.id ?? '';
+    await mesh.run(1, putCommand(platform, imageBucket, {}, { ...valuesOf('images'), id, meshId: 'original' }));
     await push(mesh, 1, next, 'team/next', '1');
     await mesh.run(1, { kind: 'repository.delete', repository: 'team/app' });
     await mesh.finished(1, await begin(mesh, 1, { kind: 'image.gc', hosts: [mesh.host(1).id], graceMs: 0 }));

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { TagRecord } from '../../../../protocol/schemas/images/image.ts';
+import { upstreams } from '../../../../protocol/schemas/images/upstream.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { putCommand } from '../../../framework/put-command.ts';
 import { MiB, onMesh, seeds } from '../../framework/agent-scenario.ts';
 import {
   asAdmin,
@@ -54,7 +56,7 @@ describe('a pushed image', () => {
       const taker = mesh.hosts.find((host) => !has(host)) ?? mesh.host(6);
       const pull = pulling(taker, 'team/app', '1');
       await mesh.advance(100);
-      await mesh.run(2, { kind: 'images.set', downloadBytesPerS: MiB / 4 });
+      await mesh.run(2, { kind: 'image-limits.put', downloadBytesPerS: MiB / 4 });
       await mesh.advance(10_000);
       expect(has(taker)).toBe(false);
       await mesh.until('the rest of the layer', () => has(taker));
@@ -398,18 +400,16 @@ describe('an upstream image', { tags: 'long' }, () => {
     });
   });
 
-  it('is pulled with the stored login, whose password the API does not show', async () => {
+  it('is pulled with the stored login', async () => {
     await onMesh({ hosts: 3 }, async (mesh) => {
       putUpstream(mesh, image, 'library/thing', '1');
       mesh.upstream.requireLogin('https://registry.test', { username: 'bot', password: 'secret-7' });
       const denied = mesh.settle(pulling(mesh.host(1), name, '1'));
       await expect(denied).rejects.toMatchObject({ code: 'upstream-denied' });
-      const sealedPassword = mesh.host(1).platform.images.encrypt('secret-7', 'registry.test');
-      await mesh.run(1, { kind: 'upstream.put', host: 'registry.test', username: 'bot', sealedPassword });
+      const login = { username: 'bot', password: 'secret-7' };
+      await mesh.run(1, putCommand(mesh.host(1).platform, upstreams, { name: 'registry.test' }, login));
       await mesh.advance(500);
       await mesh.settle(pulling(mesh.host(2), name, '1'));
-      expect(mesh.host(3).platform.images.upstreams()).toMatchObject([{ username: 'bot', hasLogin: true }]);
-      expect(JSON.stringify(mesh.host(3).platform.images.upstreams())).not.toContain('secret');
     });
   });
 

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
+import { listRecords } from '../../../../agent/foundation/resources/core/items.ts';
+import { upstreams } from '../../../../protocol/schemas/images/upstream.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { putCommand } from '../../../framework/put-command.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';
 import { asAdmin, descriptorOf, namedBy, pulling, push, putUpstream, sha256, testImage } from './image-scenario.ts';
 
@@ -36,11 +39,11 @@ describe('base images', () => {
       await mesh.run(1, { kind: 'repository.put', repository: 'red/base', isBase: true });
       await mesh.run(1, { kind: 'repository.put', repository: 'red/base', description: 'Java' });
       const blue: Actor = { ...developer, teams: [{ team: 'blue', role: 'developer' }] };
-      const offered = () => mesh.host(1).platform.images.baseImages(blue);
+      const offered = () => mesh.host(1).platform.images.baseRepositories(blue);
       expect(offered()).toEqual([]);
       await mesh.run(1, { kind: 'namespace.put', namespace: 'red', isPublic: true });
-      expect(offered()).toEqual([{ image: '127.0.0.1:5000/red/base:1', description: 'Java' }]);
-      expect(await resolved(mesh, 'blue', offered()[0]?.image ?? '', blue)).toBe('red/base');
+      expect(offered()).toMatchObject([{ baseImages: ['127.0.0.1:5000/red/base:1'], description: 'Java' }]);
+      expect(await resolved(mesh, 'blue', offered()[0]?.baseImages?.[0] ?? '', blue)).toBe('red/base');
       await mesh.run(1, { kind: 'repository.put', repository: 'red/base', isBase: false });
       expect(offered()).toEqual([]);
     }),
@@ -134,11 +137,11 @@ describe("a team's pushed image", () => {
 describe('an upstream login', () => {
   const [host, name] = ['registry.test', 'registry.test/app:1'];
 
-  async function addLogin(mesh: MemoryMesh, owner: { readonly team?: string }): Promise<void> {
+  async function addLogin(mesh: MemoryMesh, owner: { readonly team?: string }, isShared = false): Promise<void> {
     putUpstream(mesh, image, 'app', '1');
     mesh.upstream.requireLogin(`https://${host}`, { username: 'bot', password: 'secret' });
-    const sealedPassword = mesh.host(1).platform.images.encrypt('secret', host);
-    await mesh.run(1, { kind: 'upstream.put', host, ...owner, username: 'bot', sealedPassword });
+    const login = { username: 'bot', password: 'secret', isShared };
+    await mesh.run(1, putCommand(mesh.host(1).platform, upstreams, { name: host, ...owner }, login));
   }
 
   it(
@@ -151,7 +154,7 @@ describe('an upstream login', () => {
       expect(await resolved(mesh, 'blue', `${host}/app@${image.digest}`)).toBe('upstream-denied');
       expect(await resolved(mesh, 'blue', `${cached}:1`)).toBe('image-not-found');
       await mesh.run(1, { kind: 'team.delete', team: 'red' });
-      expect(mesh.host(1).platform.images.upstreams()).toEqual([]);
+      expect(listRecords(mesh.host(1).platform.resources.view, upstreams)).toEqual([]);
       await expect(mesh.run(1, { kind: 'team.put', team: 'red' })).rejects.toThrow('left cached images');
     }),
   );
@@ -162,10 +165,10 @@ describe('an upstream login', () => {
       await addLogin(mesh, {});
       expect(await resolved(mesh, 'ownerless', name, admin)).toBe(`${host}/app`);
       expect(await resolved(mesh, 'red', name)).toBe('upstream-denied');
-      await mesh.run(1, { kind: 'upstream.put', host, isShared: true });
+      await addLogin(mesh, {}, true);
       expect(await resolved(mesh, 'red', name)).toBe(`red.team.shoal/${host}/app`);
       expect(await resolved(mesh, 'red', `anonymous.shoal/${name}`)).toBe('upstream-denied');
-      await mesh.run(1, { kind: 'upstream.put', host, team: 'blue', url: `https://${host}` });
+      await mesh.run(1, { kind: 'upstream.put', name: host, team: 'blue', url: `https://${host}` });
       expect(await resolved(mesh, 'blue', name)).toBe('upstream-denied');
     }),
   );

@@ -21,13 +21,13 @@ const optionsIn = (stack: string) =>
 beforeAll(async () => {
   await pushImage('blue/web', 'web');
   engine.plugins.set('rclone', { state: 'ready' });
-  expect(await fails('up early', { files: stackOf('') })).toContain('shoal volume plugin allow rclone');
-  expect(await cli('volume plugin allow rclone')).toContain('it works on h1');
+  expect(await fails('up early', { files: stackOf('') })).toContain('shoal volume plugin set rclone');
+  expect(await cli('volume plugin set rclone')).toMatch(/h1 +ready/);
 });
 
 it('lets only a mesh admin allow a plugin, and never the local driver', async () => {
-  await fails('volume plugin allow ceph', { user: 'developer' });
-  expect(await fails('volume plugin allow local')).toContain('built-in driver');
+  await fails('volume plugin set ceph', { user: 'developer' });
+  expect(await fails('volume plugin set local')).toContain('built-in driver');
   expect(await fails('volume create a/b --driver local --driver-opt device=/')).toContain('built-in driver');
   expect(await cli('volume plugin ls -q', { user: 'developer' })).toBe('rclone\n');
 });

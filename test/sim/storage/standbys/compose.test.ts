@@ -16,7 +16,7 @@ it('applies the standby of a Compose file, keeps it when the file omits it, and 
   expect(await fails('up shop', filesWith('standby: 1m, autoFailover: true'))).toContain('three members');
   await cli('up shop', filesWith('standby: 1m'));
   expect(intervalMs()).toBe(60_000);
-  await cli('volume update shop/data --standby 5m');
+  await cli('volume set shop/data --standby 5m');
   await cli('up shop', filesWith(''));
   expect(intervalMs()).toBe(300_000);
   await mesh.advance(2_000);

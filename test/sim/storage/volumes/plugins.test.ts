@@ -18,7 +18,7 @@ const countsOf = (mesh: MemoryMesh) =>
 const scenario = (play: (mesh: MemoryMesh) => Promise<void>) => () =>
   onMesh(three, async (mesh) => {
     for (const host of mesh.hosts.slice(0, 2)) install(host);
-    await mesh.run(1, { kind: 'volume-plugin.allow', driver });
+    await mesh.run(1, { kind: 'volume-plugin.put', name: driver });
     const plugin = mesh.host(1).platform.volumes.encryptPlugin('team', 'data', { driver, options });
     await mesh.run(1, { kind: 'volume.create', ...onData, plugin });
     await mesh.advance(1_000);
@@ -148,10 +148,10 @@ it(
     ];
     for (const command of commands)
       await expect(mesh.run(1, command)).rejects.toThrow('provided by the volume plugin rclone');
-    await expect(mesh.run(1, { kind: 'volume-plugin.disallow', driver })).rejects.toThrow('team/data');
+    await expect(mesh.run(1, { kind: 'volume-plugin.delete', name: driver })).rejects.toThrow('team/data');
     await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'db' });
     await mesh.run(1, { kind: 'volume.delete', ...onData });
-    await mesh.run(1, { kind: 'volume-plugin.disallow', driver });
+    await mesh.run(1, { kind: 'volume-plugin.delete', name: driver });
     await mesh.advance(60_000);
     expect(dockerVolumes(mesh)).toHaveLength(1);
     expect(

@@ -269,54 +269,6 @@ describe('a repository', () => {
   });
 });
 
-describe('an upstream registry', () => {
-  const host = 'registry.corp:5000';
-  const login = { username: 'bot', sealedPassword: 'c2VhbGVk' };
-
-  it('keeps the fields that an update omits, and never returns its password', () => {
-    const world = newWorld();
-    const { body } = world.do({ kind: 'upstream.put', host, url: 'http://10.0.0.5:5000', ...login });
-    expect(body).toEqual({
-      host,
-      url: 'http://10.0.0.5:5000',
-      username: 'bot',
-      hasLogin: true,
-      updatedAt: expect.any(String),
-      updatedBy: 'tk_admin',
-    });
-    world.do({ kind: 'upstream.put', host, url: null });
-    expect(world.get(`upstreams/${host}`)).toMatchObject(login);
-    expect(world.get(`upstreams/${host}`)).not.toHaveProperty('url');
-    expect(validateRecord(`upstreams/${host}`, world.get(`upstreams/${host}`))).toBeUndefined();
-    world.do({ kind: 'upstream.put', host, username: null, sealedPassword: null });
-    expect(world.do({ kind: 'upstream.delete', host }).body).toMatchObject({ host, hasLogin: false });
-    expect(world.ask({ kind: 'upstream.delete', host })).toMatchObject({ ok: false, code: 'not-found' });
-  });
-
-  it.each([
-    ['a name that is not a registry host', { host: 'registry' }, '/host'],
-    ['an alias of Docker Hub', { host: 'index.docker.io' }, '/host'],
-    ['a user without a password', { host, username: 'bot' }, '/password'],
-    ['a password without a user', { host, sealedPassword: 'c2VhbGVk' }, '/username'],
-  ])('is refused: %s', (_name, fields, pointer) => {
-    const world = newWorld();
-    expect(world.ask({ kind: 'upstream.put', ...fields })).toMatchObject({
-      ok: false,
-      code: 'invalid-request',
-      fieldErrors: [{ pointer }],
-    });
-  });
-});
-
-it('bandwidth limits are set individually and removed with null', () => {
-  const world = newWorld();
-  world.do({ kind: 'images.set', uploadBytesPerS: 1e6, originBytesPerS: 2e6 });
-  world.do({ kind: 'images.set', originBytesPerS: null, downloadBytesPerS: 3e6 });
-  const settings = world.get('settings/images');
-  expect(settings).toEqual({ uploadBytesPerS: 1e6, downloadBytesPerS: 3e6, updatedAt: expect.any(String) });
-  expect(validateRecord('settings/images', settings)).toBeUndefined();
-});
-
 describe('an immutable tag', () => {
   function released(): World {
     const world = newWorld();

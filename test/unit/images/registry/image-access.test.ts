@@ -11,7 +11,7 @@ import { newWorld } from '../../../framework/model-world.ts';
 it("does not serve a team's upstream images to a user just because the team added that user", () => {
   const world = newWorld();
   world.do({ kind: 'team.put', team: 'evil' });
-  world.do({ kind: 'upstream.put', host: 'docker.io', team: 'evil', url: 'https://evil.example' });
+  world.do({ kind: 'upstream.put', name: 'docker.io', team: 'evil', url: 'https://evil.example' });
   const name = 'docker.io/library/nginx';
   const added = { team: 'evil', role: 'guest' } as const;
   const bob: Actor = { id: 'bob', role: 'member', teams: [added, { team: 'shop', role: 'developer' }] };
@@ -24,7 +24,7 @@ it("does not serve a team's upstream images to a user just because the team adde
 it('does not let a team avoid its allow-list through the anonymous cache', () => {
   const world = newWorld();
   world.do({ kind: 'team.put', team: 'shop' });
-  world.do({ kind: 'upstream.put', host: 'ghcr.io' });
+  world.do({ kind: 'upstream.put', name: 'ghcr.io' });
   const bob: Actor = { id: 'bob', role: 'member', teams: [{ team: 'shop', role: 'developer' }] };
   const hosts = ['docker.io', 'ghcr.io', 'evil.example'];
   const allowed = () => hosts.filter((host) => mayPull(bob, `anonymous.shoal/${host}/a/b`, world));

@@ -4,7 +4,6 @@ import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
 import type { CatalogView } from '../../../../agent/foundation/catalog/core/verdict.ts';
 import { mayRunOn } from '../../../../agent/foundation/hosts/core/worker-rules.ts';
 import { memberRecords } from '../../../../agent/foundation/hosts/records.ts';
-import { upstreamRecords } from '../../../../agent/images/registry/records.ts';
 import { mayHold } from '../../../../agent/storage/volumes/core/worker-volumes.ts';
 import { needsOfStack } from '../../../../agent/tenancy/teams/core/stack-needs.ts';
 import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
@@ -22,7 +21,7 @@ const view = viewOf({
   [ownerRecords.key('stack', 'red')]: { team: 'red' },
   [ownerRecords.key('domain', 'red.test')]: { name: 'red.test', team: 'red' },
   [ownerRecords.key('namespace', 'vault')]: { team: 'bank' },
-  [upstreamRecords.key('ghcr.io')]: { sealedPassword: 'secret' },
+  'upstreams/ghcr.io': { username: 'bot' },
 });
 const needsOf = (spec: object, app: object = {}, stack = 'red') =>
   needsOfStack(

@@ -15,7 +15,7 @@ import type { VolumeWork } from '../../../../storage/volumes/core/operations.ts'
 import { volumeMove } from '../../../../storage/volumes/core/operations.ts';
 import { optionsPurposeOf } from '../../../../storage/volumes/core/plugins.ts';
 import { assignedMounts, mayReclaim } from '../../../../storage/volumes/core/worker-volumes.ts';
-import { copyRecords, pluginSettingsRecord, volumeRecords } from '../../../../storage/volumes/records.ts';
+import { copyRecords, pluginRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
 import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 
 /**
@@ -50,7 +50,8 @@ export const volumesPart: ViewPart = {
       .flatMap(({ value }) => (value.hostId === hostId ? value.hostIds : []));
     return [
       ...hostsOf(catalog, backedUpWith),
-      ...recordsAt(catalog, [pluginSettingsRecord.key(), outsidePauseRecord.key()]),
+      ...recordsAt(catalog, [outsidePauseRecord.key()]),
+      ...catalog.list(pluginRecords.prefix()).map(({ key, value }) => ({ key, value: { ...value, updatedBy: '' } })),
       ...standbys,
       ...mounted,
       ...held,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { credentialRecords } from '../../../../../agent/foundation/access/records.ts';
+import { resourceRecords } from '../../../../../agent/foundation/catalog/core/resource-records.ts';
 import { idempotencyRecords, operationRecords } from '../../../../../agent/foundation/catalog/records.ts';
 import { eventRecords } from '../../../../../agent/foundation/events/records.ts';
 import {
@@ -16,16 +17,12 @@ import {
   MEMBER_PREFIX,
   parseHistoryKey,
 } from '../../../../../agent/foundation/mesh/core/records/keys.ts';
-import {
-  manifestRecords,
-  repositoryRecords,
-  tagRecords,
-  upstreamRecords,
-} from '../../../../../agent/images/registry/records.ts';
+import { manifestRecords, repositoryRecords, tagRecords } from '../../../../../agent/images/registry/records.ts';
 import { appRecords, stackRecords, versionRecords } from '../../../../../agent/workloads/apps/records.ts';
 import type { Digest } from '../../../../../protocol/digest.ts';
 import type { HostId, OperationId } from '../../../../../protocol/ids.ts';
 import { isRepository, REPOSITORY_LENGTH_MAX } from '../../../../../protocol/image-reference.ts';
+import { upstreams } from '../../../../../protocol/schemas/images/upstream.ts';
 import { anna, NOW_MS, stamp } from './records.ts';
 
 const loser = stamp(NOW_MS);
@@ -68,7 +65,7 @@ describe('keys', () => {
       expect(isKey(key)).toBe(true);
       expect(isKey(historyKey(key, stamp(NOW_MS, host)))).toBe(true);
     }
-    expect(isKey(upstreamRecords.key('registry.corp:5000'))).toBe(true);
+    expect(isKey(resourceRecords(upstreams).key({ name: 'registry.corp:5000' }))).toBe(true);
   });
 
   it('order versions by number', () => {

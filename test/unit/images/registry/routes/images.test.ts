@@ -55,6 +55,18 @@ describe('repositories', () => {
     expect((await ask({ method: 'PATCH', url: '/v1/repositories/none', payload: {} })).statusCode).toBe(404);
   });
 
+  it('have a replication target, which other changes keep', async () => {
+    const { ask } = await openWithImages();
+    const target = { url: 'https://ghcr.io', targetRepository: 'acme/web', username: 'ann' };
+    const patch = (payload: object) => ask({ method: 'PATCH', url: one, payload });
+    const listed = async () => (await ask({ url: '/v1/repositories?replicated=true' })).json().items;
+    expect((await patch({ replication: { ...target, password: 'hunter2' } })).body).not.toMatch(/hunter2|sealed/);
+    expect((await patch({ description: 'web' })).json()).toMatchObject({ replication: target });
+    expect(await listed()).toMatchObject([{ name: 'team/app', replication: { pendingTags: 2 } }]);
+    expect((await patch({ replication: null })).json()).not.toHaveProperty('replication');
+    expect(await listed()).toEqual([]);
+  });
+
   it('are deleted with their images, which needs force if an image is in use', async () => {
     const { ask, platform } = await openWithImages();
     platform.world.do({ kind: 'app.put', stack: 'web', app: 'shop' });
@@ -86,13 +98,12 @@ describe('images of a repository', () => {
     });
   });
 
-  it('list the holders of their blobs in pages, in layer order', async () => {
+  it('list the holders of their blobs in layer order, and their lineage', async () => {
     const { ask } = await openWithImages();
-    const first = (await ask({ url: `${one}/images/v1/locations?limit=1` })).json();
-    expect(first.items).toMatchObject([{ digest: digestOf(7), wantedCopies: 3, holders: [{ hostName: 'h1' }] }]);
-    const next = (await ask({ url: `${one}/images/v1/locations?cursor=${first.nextCursor}` })).json();
-    expect(next.items).toMatchObject([{ digest: digestOf(8) }]);
-    expect((await ask({ url: `${one}/images/none/locations` })).statusCode).toBe(404);
+    expect((await ask({ url: `${one}/images/v1?locations=true&lineage=true` })).json()).toMatchObject({
+      locations: [{ digest: digestOf(7), wantedCopies: 3, holders: [{ hostName: 'h1' }] }, { digest: digestOf(8) }],
+      lineage: { bases: [], derived: [] },
+    });
   });
 
   it('are untagged when deleted by tag, and removed with all tags when deleted by digest', async () => {
@@ -108,7 +119,7 @@ describe('images of a repository', () => {
   });
 });
 
-describe('namespaces, upstream registries, bandwidth limits and usage', () => {
+describe('namespaces and usage', () => {
   it('a namespace quota can be set and removed', async () => {
     const { ask } = await openWithImages();
     const put = (name: string, quotaBytes: number | null) =>
@@ -124,40 +135,11 @@ describe('namespaces, upstream registries, bandwidth limits and usage', () => {
     expect((await ask({ url: '/v1/namespaces' })).json().items).toMatchObject([{ name: 'new' }, { name: 'team' }]);
   });
 
-  it('a password is stored encrypted and never returned', async () => {
-    const { ask, platform } = await openApi();
-    const url = '/v1/upstreams/registry.example:5000';
-    const password = 'correct-horse';
-    const made = await ask({ method: 'PUT', url, payload: { username: 'ann', password, url: 'http://10.0.0.5:5000' } });
-    expect(made.statusCode).toBe(201);
-    expect(made.json()).toMatchObject({ host: 'registry.example:5000', username: 'ann', hasLogin: true });
-    const list = await ask({ url: '/v1/upstreams' });
-    expect(list.json().items).toMatchObject([{ host: 'registry.example:5000', url: 'http://10.0.0.5:5000' }]);
-    const sealed = platform.images.encrypt(password, 'registry.example:5000');
-    expect(platform.commands[0]?.command).toMatchObject({ kind: 'upstream.put', sealedPassword: sealed });
-    expect(JSON.stringify(platform.commands)).not.toContain(password);
-    for (const { body } of [made, list]) expect(body).not.toMatch(new RegExp(`${password}|sealed|${sealed}`));
-
-    const loggedOut = await ask({ method: 'PUT', url, payload: { username: null, password: null } });
-    expect(loggedOut.statusCode).toBe(200);
-    expect(loggedOut.json()).toMatchObject({ url: 'http://10.0.0.5:5000', hasLogin: false });
-    expect((await ask({ method: 'DELETE', url })).statusCode).toBe(204);
-    expect((await ask({ method: 'DELETE', url })).statusCode).toBe(404);
-  });
-
-  it('bandwidth limits are set individually and can be removed', async () => {
-    const { ask } = await openApi();
-    const patch = (payload: object) => ask({ method: 'PATCH', url: '/v1/image-settings', payload });
-    await patch({ uploadBytesPerS: 1_000_000, originBytesPerS: 2_000_000 });
-    expect((await patch({ originBytesPerS: null })).json()).toMatchObject({ uploadBytesPerS: 1_000_000 });
-    expect((await ask({ url: '/v1/image-settings' })).json()).not.toHaveProperty('originBytesPerS');
-  });
-
   it('usage is listed for each host', async () => {
     const { ask, platform } = await openApi();
     const usage = { hostId: hostA, hostName: 'h1', usedBytes: 5, pinnedBytes: 2, quotaBytes: 9, diskFreeBytes: 4 };
     platform.images.allUsage.push(usage);
-    expect((await ask({ url: '/v1/image-usage' })).json()).toEqual({ items: [usage] });
+    expect((await ask({ url: '/v1/image-storage' })).json()).toEqual({ hosts: [usage] });
   });
 });
 
@@ -198,7 +180,7 @@ describe('bad input', () => {
     url: `/v1/upstreams/${host}`,
     payload,
   });
-  const settings = (payload: object): InjectOptions => ({ method: 'PATCH', url: '/v1/image-settings', payload });
+  const settings = (payload: object): InjectOptions => ({ method: 'PUT', url: '/v1/settings/image-limits', payload });
   const namespace = (name: string, payload: object): InjectOptions => ({
     method: 'PUT',
     url: `/v1/namespaces/${name}`,
@@ -224,16 +206,17 @@ describe('bad input', () => {
     ['a negative quota', namespace('team', { quotaBytes: -1 }), 400, '/quotaBytes'],
     ['a visibility given as a string', namespace('team', { isPublic: 'yes' }), 400, '/isPublic'],
     ['a namespace with a slash', namespace('team%2Fapp', { quotaBytes: 1 }), 400, '/namespace'],
-    ['a registry with a path', upstream({}, 'ghcr.io%2Fx'), 400, '/host'],
-    ['a registry with a login in its name', upstream({}, 'a%40ghcr.io'), 400, '/host'],
-    ['a registry host without a dot or port', upstream({}, 'team'), 400, '/host'],
+    ['a registry with a path', upstream({}, 'ghcr.io%2Fx'), 400, '/name'],
+    ['a registry with a login in its name', upstream({}, 'a%40ghcr.io'), 400, '/name'],
+    ['a registry host without a dot or port', upstream({}, 'team'), 400, '/name'],
+    ['an alias of Docker Hub', upstream({}, 'index.docker.io'), 400, '/name'],
     ['an address with a query', upstream({ url: 'http://10.0.0.5/x?y' }), 400, '/url'],
     ['an address with a login', upstream({ url: 'http://a:b@10.0.0.5' }), 400, '/url'],
     ['an address that is not HTTP', upstream({ url: 'file:///etc' }), 400, '/url'],
     ['an empty password', upstream({ username: 'a', password: '' }), 400, '/password'],
-    ['a password alone', upstream({ password: 'x' }), 400, '/username'],
+    ['a password alone', upstream({ password: 'x' }), 400, '/password'],
     ['a user alone', upstream({ username: 'a' }), 400, '/password'],
-    ['an already encrypted password', upstream({ sealedPassword: 'AAAA' }), 400, '/sealedPassword'],
+    ['an already encrypted password', upstream({ encrypted: { password: 'AAAA' } }), 400, '/encrypted'],
     ['a limit of zero', settings({ uploadBytesPerS: 0 }), 400, '/uploadBytesPerS'],
     ['an unknown limit', settings({ upload: 1_000_000 }), 400, '/upload'],
   ];

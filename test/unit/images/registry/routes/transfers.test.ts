@@ -21,13 +21,11 @@ const transferOf = (number: number, doneBytes = 0): Transfer => ({
 });
 
 describe('transfers', () => {
-  it('are listed in pages', async () => {
+  it('are listed only on request, because all hosts are asked', async () => {
     const { ask, platform } = await openApi();
-    platform.images.allTransfers.push(transferOf(2), transferOf(1));
-    const first = (await ask({ url: '/v1/transfers?limit=1' })).json();
-    expect(first.items).toEqual([transferOf(1)]);
-    const next = (await ask({ url: `/v1/transfers?cursor=${first.nextCursor}` })).json();
-    expect(next).toEqual({ items: [transferOf(2)] });
+    platform.images.allTransfers.push(transferOf(1));
+    expect((await ask({ url: '/v1/image-storage' })).json()).toEqual({ hosts: [] });
+    expect((await ask({ url: '/v1/image-storage?transfers=true' })).json().transfers).toEqual([transferOf(1)]);
   });
 
   it('are streamed on connect and on change, and hosts are not polled without a watcher', async () => {

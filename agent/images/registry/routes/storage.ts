@@ -1,9 +1,10 @@
 import Type from 'typebox';
 import { Transfer } from '../../../../protocol/schemas/images/image.ts';
+import { ImageStorage } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import type { EventStream } from '../../../foundation/http/event-stream.ts';
 import { pageOfItems } from '../../../foundation/http/pages.ts';
-import { eventStream, ref } from '../../../foundation/http/schemas.ts';
+import { eventStream, flag, ref } from '../../../foundation/http/schemas.ts';
 import type { ImagesPlatform } from '../api.ts';
 import { TransferFeed } from './transfer-feed.ts';
 
@@ -11,16 +12,23 @@ import { TransferFeed } from './transfer-feed.ts';
 const SHOWN_MAX = 200;
 const keyOf = ({ hostName, hostId, digest }: Transfer): string => `${hostName}/${hostId}/${digest}`;
 
-export const transferRoutes = defineRoutes<ImagesPlatform>('images', (api, { platform, streams }) => {
+export const storageRoutes = defineRoutes<ImagesPlatform>('images', (api, { platform, streams }) => {
   const feed = new TransferFeed(platform);
 
-  api.list('/v1/transfers', {
-    id: 'listTransfers',
+  api.get('/v1/image-storage', {
+    id: 'getImageStorage',
     needs: ['read', 'mesh'],
-    description: 'Lists the blob downloads in progress on all hosts. Hosts that do not respond are left out.',
-    item: Transfer,
-    handle: async () => await platform.images.transfers(),
-    keyOf: keyOf,
+    description: "Returns the disk usage of each host's blob store, as last reported by the host.",
+    query: {
+      bucket: flag("Add the image bucket's backlog and problems. This member checks that the bucket responds."),
+      transfers: flag('Add the blob downloads in progress on all hosts. Hosts that do not respond are left out.'),
+    },
+    returns: ImageStorage,
+    handle: async ({ query }) => ({
+      hosts: platform.images.usage().toSorted((a, b) => a.hostName.localeCompare(b.hostName, 'en', { numeric: true })),
+      ...(query.bucket === 'true' && { bucket: await platform.imageBucket.status() }),
+      ...(query.transfers === 'true' && { transfers: await platform.images.transfers() }),
+    }),
   });
 
   api.get('/v1/transfers/events', {
