@@ -58,7 +58,10 @@ async function commandOf({ kind, hooks }: Handled, id: ResourceId, isDryRun: boo
     ...(encrypted.length > 0 && { encrypted: Object.fromEntries(encrypted) }),
     basedOn: before?.updatedAt ?? '',
   };
-  return { command, before, changed };
+  // What another server supplies can change although no field does. A dry run has only placeholders for it.
+  const shown = isDryRun ? [] : Object.keys(kind.derived ?? {}).filter((name) => kind.computed?.[name]);
+  const refreshed = shown.filter((name) => !isSameValue(before?.[name], values[name]));
+  return { command, before, changed: [...changed, ...refreshed] };
 }
 
 /** Applies the body of a request to an item. A concurrent change of other fields is kept. @throws ShoalError */

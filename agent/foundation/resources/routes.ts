@@ -27,7 +27,7 @@ const HOOK_MS = 120_000;
 
 const outcome = {
   isNew: Type.Boolean(),
-  changed: Type.Array(Type.String(), { description: 'The fields whose value is different from before.' }),
+  changed: Type.Array(Type.String(), { description: 'The fields and derived values that are different from before.' }),
 };
 const dryRun = flag('Check the request and return its result, but change nothing and contact no other server.');
 

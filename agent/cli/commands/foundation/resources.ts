@@ -53,7 +53,9 @@ function addCollection(program: Command, kind: ResourceKind, collection: Collect
   handle<Flags>(onItem('show', `Show ${one}`), async (session, flags, args) =>
     printItem(session, kind, await (await resourcesOf(session)).get(kind, idOf(kind, flags, args))),
   );
-  addSet(onItem('set', `Create or update ${one}`), kind, handle);
+  // A module can bring its own `set`, if it has questions to ask.
+  if (!group.commands.some((each) => each.name() === 'set'))
+    addSet(onItem('set', `Create or update ${one}`), kind, handle);
   for (const [verb, action] of Object.entries(kind.actions ?? {})) addAction(onItem(verb), kind, verb, action, handle);
   const remove = addFieldFlags(onItem('rm', `Remove ${one}`), collection.deleteOptions ?? {});
   handle<Flags>(withConfirmFlags(remove), (session, flags, args) =>
