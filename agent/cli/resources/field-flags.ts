@@ -52,7 +52,8 @@ function optionsOf(name: string, field: Field): Option[] {
   if (type === 'boolean')
     return [new Option(long, description), new Option(long.replace('--', '--no-'), `Turn ${long} off`)];
   const flags = `${long} <${VALUE_NAMES[type] ?? type}>`;
-  if (type === 'list' || type === 'map') return [repeatable(flags, description)];
+  if (type === 'list' || type === 'map')
+    return [repeatable(flags, type === 'map' ? `${description}; KEY- removes one` : description)];
   return [choices ? new Option(flags, description).choices(choices) : new Option(flags, description)];
 }
 
@@ -77,8 +78,40 @@ export function parseField(name: string, field: Field, text: string): unknown {
   throw usageError(`${longOf(name, field)}: invalid value${quoted}: expected ${EXPECTED[type]}`);
 }
 
-/** Returns the values that the flags of `addFieldFlags` give, with null for those of `--unset`. It reads the files that they name. */
-export async function readFieldFlags(session: Session, fields: Fields, flags: AnyValues): Promise<AnyValues> {
+/** Reads a map in the format of an environment file, with comments, `export` and quotes. An error never quotes a line. */
+function parseMapFile(flag: string, text: string): AnyValues {
+  const pairs = text.split('\n').flatMap((line, index) => {
+    if (/^\s*(#|$)/.test(line)) return [];
+    const [, key, , value = ''] = /^(?:export +)?([^\s=]+)=(["']?)(.*)\2$/.exec(line.trim()) ?? [];
+    if (key === undefined) throw usageError(`${flag}: line ${index + 1} is not KEY=VALUE`);
+    return [[key, value]];
+  });
+  return Object.fromEntries(pairs);
+}
+
+/** Applies lines of `KEY=VALUE` and `KEY-` to a map. */
+function changeMap(name: string, field: Field, before: unknown, text: string): AnyValues {
+  const pairs = new Map(Object.entries(Object(before)));
+  for (const line of text.split('\n')) {
+    if (line.includes('=') || !line.endsWith('-'))
+      for (const pair of Object.entries(Object(parseField(name, field, line)))) pairs.set(...pair);
+    else if (!pairs.delete(line.slice(0, -1)))
+      throw usageError(`${longOf(name, field)}: there is no ${line.slice(0, -1)} to remove`);
+  }
+  return Object.fromEntries(pairs);
+}
+
+/**
+ * Returns the values that the flags of `addFieldFlags` give, with null for those of `--unset`. It reads the files that they name.
+ *
+ * @param stored fetches the item, whose maps keep the entries that no flag names
+ */
+export async function readFieldFlags(
+  session: Session,
+  fields: Fields,
+  flags: AnyValues,
+  stored?: () => Promise<AnyValues | undefined>,
+): Promise<AnyValues> {
   const entries = Object.entries(fields);
   const given = entries.flatMap(([name, field]) => {
     const text = flags[new Option(longOf(name, field)).attributeName()];
@@ -90,12 +123,12 @@ export async function readFieldFlags(session: Session, fields: Fields, flags: An
       `only one of ${fromInput.map(({ name, field }) => longOf(name, field)).join(', ')} can read stdin`,
     );
   const values: Record<string, unknown> = {};
-  for (const { name, field, text } of given)
-    values[name] = parseField(
-      name,
-      field,
-      isInFile(field) ? await readText(session.io.in, text, FILE_MAX_BYTES) : text,
-    );
+  for (const { name, field, text } of given) {
+    const content = isInFile(field) ? await readText(session.io.in, text, FILE_MAX_BYTES) : text;
+    if (notationOf(name, field).type !== 'map') values[name] = parseField(name, field, content);
+    else if (isInFile(field)) values[name] = parseMapFile(longOf(name, field), content);
+    else values[name] = changeMap(name, field, (await stored?.())?.[name], content);
+  }
   for (const flag of [flags.unset ?? []].flat()) {
     const [name] = entries.find((entry) => flagNameOf(...entry) === flag) ?? [];
     if (name === undefined) throw usageError(`--unset: there is no value called '${flag}'`, 'see --help for the names');

@@ -65,7 +65,9 @@ export function addSet(command: Command, kind: ResourceKind, handle: Handle): vo
   command.addHelpText('after', ['', kind.purpose, 'Values that you omit stay as they are.', ...examples].join('\n'));
   handle<Flags>(addFieldFlags(command, kind.fields, true), async (session, flags, args) => {
     const id = idOf(kind, flags, args);
-    const saved = await save(session, kind, id, await readFieldFlags(session, kind.fields, flags));
+    const stored = async () =>
+      (await (await resourcesOf(session)).list(kind)).find((item) => pathOf(item) === pathOf(id));
+    const saved = await save(session, kind, id, await readFieldFlags(session, kind.fields, flags, stored));
     const columns = allColumnsOf(kind);
     const changes = saved.changed.map((name) => {
       const column = columns[name];
@@ -95,5 +97,6 @@ export async function removeItem(session: Session, kind: ResourceKind, id: Resou
   const options = await readFieldFlags(session, kind.collection?.deleteOptions ?? {}, flags);
   await confirm(session, flags, id.name ?? kind.name, `This removes the ${subjectOf(kind, id)}. ${kind.deletion}`);
   await (await resourcesOf(session)).delete(kind, id, options);
-  session.done(`${subjectOf(kind, id)} ${hasDefaults(kind) ? 'reset to its defaults' : 'removed'}`);
+  const removed = kind.derived?.isDeleting ? 'is being removed' : 'removed';
+  session.done(`${subjectOf(kind, id)} ${hasDefaults(kind) ? 'reset to its defaults' : removed}`);
 }

@@ -18,7 +18,7 @@ export const encryptSecret = (
 export function decryptSecrets<K extends ResourceKind>(
   cipher: Pick<SecretCipher, 'decrypt'>,
   kind: K,
-  record: TypeOf<K, 'record'>,
+  record: ResourceId & Pick<TypeOf<ResourceKind, 'record'>, 'encrypted'>,
 ): TypeOf<K, 'secrets'> {
   const decrypted = Object.entries(record.encrypted ?? {}).map(([field, encrypted]) => [
     field,

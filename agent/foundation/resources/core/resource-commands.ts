@@ -19,8 +19,8 @@ export interface ItemChange<R> {
 export interface ResourceRules<R> {
   /** Default: one key for the whole kind, so that its limits hold. */
   readonly stewardKey?: string;
-  /** The keys of other records that `decide` reads. */
-  readonly references?: readonly string[];
+  /** The keys of other records that `decide` reads. A function gets the values of a put, or the id of a delete. */
+  readonly references?: readonly string[] | ((values: Partial<R>) => readonly string[]);
   /** Refuses a change, or returns further writes. A write to the item's own key replaces the usual one. */
   decide?(change: ItemChange<R>, view: CatalogView, context: DecideContext): Refused | readonly Write[] | undefined;
 }
@@ -102,7 +102,7 @@ export function resourceCommands(kind: ResourceKind, rules: ResourceRules<AnyRec
         references: (id) => [
           records.key(id),
           ...(id.team === undefined ? [] : [teamRecords.key(id.team)]),
-          ...(rules.references ?? []),
+          ...(typeof rules.references === 'function' ? rules.references(id) : (rules.references ?? [])),
         ],
         decide,
       },
