@@ -13,7 +13,7 @@ export const VERB_ALIASES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The top-level commands that users also look for under `shoal app`. */
-const APP_VERBS = ['deploy', 'logs', 'ps', 'restart', 'rollback'];
+const APP_VERBS = ['deploy', 'logs', 'ps', 'restart', 'rollback', 'scale'];
 
 /** Rewrites `app deploy` to `deploy`, and `--version` to `version`. Global flags may stand before or between the names. */
 export function expandAliases(program: Command, argv: readonly string[]): readonly string[] {

@@ -17,6 +17,14 @@ const EXPLAIN_WAIT_MS = 3_000;
 
 export const paramsOf = ({ stack, app, id }: Run) => ({ stack, app, run: id });
 
+/** Fetches one run. @throws CliError if it does not exist */
+export async function readRun(api: Api, query: ReturnType<typeof paramsOf>): Promise<Run> {
+  const [run] = await api.list('listRuns', { query });
+  if (run !== undefined) return run;
+  const job = `${query.stack}/${query.app}`;
+  throw new CliError(exitCodes.notFound, `run ${query.run} of ${job} not found`, { next: `shoal job ls ${job}` });
+}
+
 /** Prints a line of a run's output to the stream that the container wrote it to. Escapes are removed only for a terminal. */
 export async function printOutput(session: Session, entry: LogEntry): Promise<void> {
   const { out, err } = session.io;
@@ -53,7 +61,7 @@ export async function followRun(
   try {
     for await (const { event, data: entry } of reconnecting(open, session.signal)) {
       if (event === 'end') {
-        const latest = await api.call('getRun', { params });
+        const latest = await readRun(api, params);
         if (!isActive(latest)) return latest;
       } else if ((entry.type === 'missing' || position.take(entry, Date.now())) && hasOutput) {
         await printOutput(session, entry);
@@ -63,12 +71,12 @@ export async function followRun(
     clearTimeout(explaining);
   }
   throw new CliError(exitCodes.unreachable, `lost contact with run ${run.id}; it may still be running`, {
-    next: `shoal job wait ${run.stack}/${run.app} ${run.id}`,
+    next: `shoal job show --wait ${run.stack}/${run.app} ${run.id}`,
   });
 }
 
 async function explainWait(session: Session, api: Api, run: Run): Promise<void> {
-  const { state, attempts, detail } = await api.call('getRun', { params: paramsOf(run) });
+  const { state, attempts, detail } = await readRun(api, paramsOf(run));
   const attempt = attempts.at(-1);
   if (state !== 'pending' || attempt?.outcome !== undefined) return;
   if (attempt === undefined) return session.info(printableLine(`waiting for a host${detail ? `: ${detail}` : ''}`));

@@ -28,6 +28,7 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
     ls: 'List apps and their URLs',
     ps: 'List containers',
     logs: 'Show the logs of an app or a container',
+    top: 'Show the resource usage of hosts and containers',
     exec: 'Run a command or a shell in a container',
     scale: 'Change the number of replicas',
     restart: "Replace an app's containers",
@@ -53,7 +54,7 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
     backup: 'Back up and restore the mesh',
   },
   Administer: {
-    host: 'Add, drain and remove hosts; live usage, capacity and clusters',
+    host: 'Add, drain and remove hosts; capacity, clusters and pools',
     mesh: "Upgrade Shoal; mesh key, console's name and log forwarding",
     setting: 'Settings of the mesh, such as its domain and SMTP server',
     user: 'Users, SSH keys and single sign-on',

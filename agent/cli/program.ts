@@ -47,7 +47,7 @@ const acquiringCommands = new Set([
   'run',
   'stack deploy',
   'stack set',
-  'host cluster create',
+  'host cluster set',
   'network create',
   'volume create',
 ]);

@@ -25,10 +25,12 @@ export async function signatureToSend(
   canBeUnverified: boolean,
 ): Promise<ReleaseSignature | undefined> {
   const warn = (text: string) => void session.io.err.write(`warning: ${text}\n`);
-  const { publicKey: key } = await (await session.api()).call('getReleaseKey');
-  if (key === null) {
+  const key = (await (await session.api()).call('getSettings'))['release-key']?.publicKey;
+  if (key === undefined) {
     const state = signature === undefined ? 'unsigned' : 'not verified';
-    return warn(`the release is ${state}, and this mesh has no pinned key. To pin one: shoal mesh release key set KEY`);
+    return warn(
+      `the release is ${state}, and this mesh has no pinned key. To pin one: shoal setting set release-key --key KEY`,
+    );
   }
   if (signature !== undefined) {
     const result = checkSignature(key, checksums, signature);
@@ -46,6 +48,6 @@ export async function signatureToSend(
   const problem = `the release ${found}, but this mesh has pinned the key ${key}`;
   if (canBeUnverified) return warn(problem);
   throw new CliError(exitCodes.conflict, problem, {
-    next: "pin the publisher's new key (shoal mesh release key set KEY), or accept this release (shoal mesh upgrade --allow-unverified)",
+    next: "pin the publisher's new key (shoal setting set release-key --key KEY), or accept this release (shoal mesh upgrade --allow-unverified)",
   });
 }

@@ -105,7 +105,10 @@ function throwIfPaused(operation: Operation): void {
   if (paused === undefined || cancelRequested === true || isAppOperation(operation)) return;
   const active = steps.filter(({ state }) => state === 'running' || state === 'waiting');
   if (active.length > 0 && active.every(({ detail }) => detail !== paused.detail)) return;
-  const next = kind === 'mesh-upgrade' ? 'shoal mesh resume   (or: shoal mesh cancel)' : `shoal op show ${id}`;
+  const next =
+    kind === 'mesh-upgrade'
+      ? 'shoal op resume mesh-upgrade   (or: shoal op cancel mesh-upgrade)'
+      : `shoal op show ${id}`;
   throw new CliError(exitCodes.failed, paused.detail, { next });
 }
 

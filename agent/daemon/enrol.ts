@@ -48,6 +48,7 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
     createdAt: member.joinedAt,
     ...(await writeAdminToken(config.dataDir)),
   };
+  const stamps = { createdAt: member.joinedAt, updatedAt: member.joinedAt, updatedBy: admin.id };
   const drafted = draft(
     newCatalog(),
     [
@@ -56,7 +57,7 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
       { key: networkSettingsRecord.key(), value: JSON.stringify({ range }) },
       ...(config.releaseKey === undefined
         ? []
-        : [{ key: releaseKeyRecord.key(), value: JSON.stringify({ publicKey: config.releaseKey }) }]),
+        : [{ key: releaseKeyRecord.key(), value: JSON.stringify({ publicKey: config.releaseKey, ...stamps }) }]),
     ],
     hostId,
     systemClock.nowMs(),

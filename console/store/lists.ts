@@ -43,8 +43,6 @@ export const useStack = (stack: string) => useItem('getStack', { params: { stack
 
 export const useAlerts = () => useList('listAlerts', { topics: ['apps'], pollMs: 10_000, keyOf: ({ id }) => id });
 
-export const useStackDefaults = () => useItem('getStackDefaults', { topics: ['apps'] });
-
 export const useClusters = () => useList('listClusters', { topics: ['apps', 'hosts'], keyOf: nameOf });
 
 export const useImageUsage = () => useItem('getImageStorage', { topics: ['images', 'hosts'] });

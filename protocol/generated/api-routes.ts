@@ -62,7 +62,6 @@ interface Schemas {
   DatabaseRequest: Static<typeof import('../schemas/data/database.ts').DatabaseRequest>;
   DatabaseUpgradeRequest: Static<typeof import('../schemas/data/database.ts').DatabaseUpgradeRequest>;
   DeployRequest: Static<typeof import('../schemas/workloads/app.ts').DeployRequest>;
-  Deployment: Static<typeof import('../schemas/workloads/app.ts').Deployment>;
   DeploymentPlan: Static<typeof import('../schemas/workloads/plan.ts').DeploymentPlan>;
   DetectBuildRequest: Static<typeof import('../schemas/stacks/build-detection.ts').DetectBuildRequest>;
   Detection: Static<typeof import('../schemas/stacks/build-detection.ts').Detection>;
@@ -117,8 +116,8 @@ interface Schemas {
   LogForwardChange: Static<typeof import('../schemas/inspection/log-forward.ts').logForwards.change>;
   LogLine: Static<typeof import('../schemas/inspection/logs.ts').LogLine>;
   LogMissing: Static<typeof import('../schemas/inspection/logs.ts').LogMissing>;
-  MachinePool: Static<typeof import('../schemas/fleet/machine-pool.ts').MachinePool>;
-  MachinePoolRequest: Static<typeof import('../schemas/fleet/machine-pool.ts').MachinePoolRequest>;
+  MachinePool: Static<typeof import('../schemas/fleet/machine-pool.ts').machinePools.item>;
+  MachinePoolChange: Static<typeof import('../schemas/fleet/machine-pool.ts').machinePools.change>;
   Me: Static<typeof import('../schemas/foundation/credential.ts').Me>;
   Member: Static<typeof import('../schemas/foundation/host.ts').Member>;
   Membership: Static<typeof import('../schemas/tenancy/team.ts').Membership>;
@@ -163,12 +162,13 @@ interface Schemas {
   RebalanceRequest: Static<typeof import('../schemas/workloads/move.ts').RebalanceRequest>;
   RebootPlan: Static<typeof import('../schemas/fleet/reboot.ts').RebootPlan>;
   RebootRequest: Static<typeof import('../schemas/fleet/reboot.ts').RebootRequest>;
-  RebootWindow: Static<typeof import('../schemas/fleet/reboot.ts').RebootWindow>;
-  RebootWindowStatus: Static<typeof import('../schemas/fleet/reboot.ts').RebootWindowStatus>;
+  RebootWindow: Static<typeof import('../schemas/fleet/reboot.ts').rebootWindow.item>;
+  RebootWindowChange: Static<typeof import('../schemas/fleet/reboot.ts').rebootWindow.change>;
   RecentTraffic: Static<typeof import('../schemas/traffic/traffic.ts').RecentTraffic>;
   RecoveryCodes: Static<typeof import('../schemas/foundation/second-factor.ts').RecoveryCodes>;
   ReleaseArchive: Static<typeof import('../schemas/fleet/release.ts').ReleaseArchive>;
-  ReleaseKey: Static<typeof import('../schemas/fleet/release.ts').ReleaseKey>;
+  ReleaseKey: Static<typeof import('../schemas/fleet/release.ts').releaseKey.item>;
+  ReleaseKeyChange: Static<typeof import('../schemas/fleet/release.ts').releaseKey.change>;
   ReleaseSignature: Static<typeof import('../schemas/fleet/release.ts').ReleaseSignature>;
   Repository: Static<typeof import('../schemas/images/registry-storage.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/images/image-requests.ts').RepositoryChange>;
@@ -218,8 +218,8 @@ interface Schemas {
   StackBackupPlan: Static<typeof import('../schemas/data/stack-backup.ts').StackBackupPlan>;
   StackBackupRequest: Static<typeof import('../schemas/data/stack-backup.ts').StackBackupRequest>;
   StackChange: Static<typeof import('../schemas/workloads/stack.ts').StackChange>;
-  StackDefaults: Static<typeof import('../schemas/workloads/stack.ts').StackDefaults>;
-  StackDefaultsChange: Static<typeof import('../schemas/workloads/stack.ts').StackDefaultsChange>;
+  StackDefaults: Static<typeof import('../schemas/workloads/stack.ts').stackDefaults.item>;
+  StackDefaultsChange: Static<typeof import('../schemas/workloads/stack.ts').stackDefaults.change>;
   StackDiff: Static<typeof import('../schemas/stacks/stack-review.ts').StackDiff>;
   StackDrills: Static<typeof import('../schemas/data/drill.ts').StackDrills>;
   StackExport: Static<typeof import('../schemas/stacks/stack-source.ts').StackExport>;
@@ -246,7 +246,6 @@ interface Schemas {
   TokenRequest: Static<typeof import('../schemas/foundation/join-token.ts').TokenRequest>;
   TotpSecret: Static<typeof import('../schemas/foundation/second-factor.ts').TotpSecret>;
   TrafficHistory: Static<typeof import('../schemas/traffic/traffic.ts').TrafficHistory>;
-  TrafficRequest: Static<typeof import('../schemas/workloads/app.ts').TrafficRequest>;
   Transfer: Static<typeof import('../schemas/images/image.ts').Transfer>;
   UnlinkRequest: Static<typeof import('../schemas/data/database-link.ts').UnlinkRequest>;
   UpgradeRequest: Static<typeof import('../schemas/fleet/release.ts').UpgradeRequest>;
@@ -282,8 +281,12 @@ export interface RouteTypes {
     request: { params: { team: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Membership'];
   };
+  actOnContainer: {
+    request: { params: { container: string | number; verb: 'start' | 'stop' | 'restart' | 'kill' | 'remove' }; query?: never; body?: Schemas['KillRequest'] };
+    response: Schemas['Container'];
+  };
   actOnRollout: {
-    request: { params: { stack: string | number; app: string | number; action: 'continue' | 'pause' | 'resume' | 'abort' }; query?: never; body?: Schemas['RolloutRequest'] };
+    request: { params: { stack: string | number; app: string | number; action: 'continue' | 'pause' | 'resume' | 'abort' | 'traffic' }; query?: never; body?: Schemas['RolloutRequest'] };
     response: Schemas['Operation'];
   };
   addClusterHost: {
@@ -345,29 +348,17 @@ export interface RouteTypes {
     request: { params: { repository: string | number }; query?: never; body?: Schemas['RepositoryChange'] };
     response: Schemas['Repository'];
   };
-  changeStackDefaults: {
-    request: { params?: never; query?: never; body?: Schemas['StackDefaultsChange'] };
-    response: Schemas['StackDefaults'];
-  };
   checkBackupHosts: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['BackupHostCheck'];
-  };
-  checkControllers: {
-    request: { params?: never; query?: never; body?: never };
-    response: { failures: Array<{ hostName: string; controller: string; detail: string; codedDetail?: { code: string; params: {  } } }> };
   };
   checkDnsZone: {
     request: { params: { zone: string | number }; query?: never; body?: never };
     response: Schemas['DnsZone'];
   };
-  checkNetwork: {
-    request: { params?: never; query?: never; body?: never };
-    response: { checks: Array<Schemas['NetworkCheck']> };
-  };
-  checkReferences: {
-    request: { params?: never; query?: never; body?: never };
-    response: { dangling: Array<{ stack: string; app: string; kind: 'stack' | 'cluster' | 'version' | 'file' | 'secret' | 'volume' | 'network' | 'image'; name: string }> };
+  checkMesh: {
+    request: { params?: never; query?: { only?: 'controllers' | 'network' | 'references' }; body?: never };
+    response: { controllers: Array<{ hostName: string; controller: string; detail: string; codedDetail?: { code: string; params: {  } } }>; network: Array<Schemas['NetworkCheck']>; references: Array<{ stack: string; app: string; kind: 'stack' | 'cluster' | 'version' | 'file' | 'secret' | 'volume' | 'network' | 'image'; name: string }> };
   };
   checkRouteDns: {
     request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body?: never };
@@ -400,6 +391,10 @@ export interface RouteTypes {
   connectStack: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['GitStackRequest'] };
     response: Schemas['GitStack'];
+  };
+  controlMeshUpgrade: {
+    request: { params: { operationId: string | number; action: 'pause' | 'resume' }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
   };
   convertOldCopy: {
     request: { params: { stack: string | number; volume: string | number; copy: string | number }; query?: never; body: Schemas['OldCopyConversion'] };
@@ -530,7 +525,7 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteMachinePool: {
-    request: { params: { pool: string | number }; query?: never; body?: never };
+    request: { params: { name: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteNetwork: {
@@ -687,10 +682,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['SecondFactorRequest'] };
     response: Schemas['RecoveryCodes'];
   };
-  evictMember: {
-    request: { params: { member: string | number }; query?: never; body?: Schemas['EvictRequest'] };
-    response: undefined;
-  };
   exportAudit: {
     request: { params?: never; query?: { actor?: string; action?: string; host?: string; source?: string; team?: string; result?: 'succeeded' | 'denied' | 'failed'; text?: string; since?: string; until?: string; format?: 'jsonl' | 'csv' }; body?: never };
     line: string;
@@ -753,10 +744,6 @@ export interface RouteTypes {
   getAuditSettings: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['AuditSettings'];
-  };
-  getAutoscaler: {
-    request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
-    response: Schemas['Autoscaler'];
   };
   getBackup: {
     request: { params: { backup: string | number }; query?: never; body?: never };
@@ -874,6 +861,10 @@ export interface RouteTypes {
     request: { params: { name: string | number }; query?: never; body?: never };
     response: Schemas['LogForward'];
   };
+  getMachinePool: {
+    request: { params: { name: string | number }; query?: never; body?: never };
+    response: Schemas['MachinePool'];
+  };
   getMe: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['Me'];
@@ -929,17 +920,9 @@ export interface RouteTypes {
     request: { params: { team: string | number }; query?: never; body?: never };
     response: Schemas['QuotaStatus'];
   };
-  getRebootWindow: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['RebootWindowStatus'];
-  };
   getRecentTraffic: {
     request: { params?: never; query?: { apps?: string }; body?: never };
     response: Schemas['RecentTraffic'];
-  };
-  getReleaseKey: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['ReleaseKey'];
   };
   getRepository: {
     request: { params: { repository: string | number }; query?: never; body?: never };
@@ -957,17 +940,9 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body?: never };
     response: Schemas['Route'];
   };
-  getRun: {
-    request: { params: { stack: string | number; app: string | number; run: string | number }; query?: never; body?: never };
-    response: Schemas['Run'];
-  };
   getSecondFactor: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['SecondFactorStatus'];
-  };
-  getSecret: {
-    request: { params: { stack: string | number; secret: string | number }; query?: never; body?: never };
-    response: Schemas['Secret'];
   };
   getSettings: {
     request: { params?: never; query?: never; body?: never };
@@ -992,10 +967,6 @@ export interface RouteTypes {
   getStack: {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['Stack'];
-  };
-  getStackDefaults: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['StackDefaults'];
   };
   getStackForge: {
     request: { params: { stack: string | number }; query?: never; body?: never };
@@ -1065,10 +1036,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: { status: 'ok' };
   };
-  killContainer: {
-    request: { params: { container: string | number }; query?: never; body?: Schemas['KillRequest'] };
-    response: Schemas['Container'];
-  };
   linkDatabase: {
     request: { params: { stack: string | number; database: string | number }; query?: never; body: Schemas['LinkRequest'] };
     response: Schemas['LinkResult'];
@@ -1099,7 +1066,7 @@ export interface RouteTypes {
     item: Schemas['AuditEntry'];
   };
   listAutoscalers: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; cluster?: string }; body?: never };
     response: { items: Array<Schemas['Autoscaler']>; nextCursor?: string };
     item: Schemas['Autoscaler'];
   };
@@ -1158,11 +1125,6 @@ export interface RouteTypes {
     response: { items: Array<Schemas['OperationDecision']>; nextCursor?: string };
     item: Schemas['OperationDecision'];
   };
-  listDeployments: {
-    request: { params: { stack: string | number; app: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['Deployment']>; nextCursor?: string };
-    item: Schemas['Deployment'];
-  };
   listDnsZones: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['DnsZone']>; nextCursor?: string };
@@ -1199,8 +1161,9 @@ export interface RouteTypes {
     item: Schemas['LogForward'];
   };
   listMachinePools: {
-    request: { params?: never; query?: never; body?: never };
-    response: { items: Array<Schemas['MachinePool']> };
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['MachinePool']>; nextCursor?: string };
+    item: Schemas['MachinePool'];
   };
   listMembers: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
@@ -1248,7 +1211,7 @@ export interface RouteTypes {
     item: Schemas['Route'];
   };
   listRuns: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; run?: string }; body?: never };
     response: { items: Array<Schemas['Run']>; nextCursor?: string };
     item: Schemas['Run'];
   };
@@ -1359,10 +1322,6 @@ export interface RouteTypes {
     request: { params: { container: string | number }; query?: never; body?: Schemas['ShellRequest'] };
     response: Schemas['ShellTicket'];
   };
-  pauseMeshUpgrade: {
-    request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
-    response: Schemas['Operation'];
-  };
   planDeployment: {
     request: { params: { stack: string | number; app: string | number }; query?: { keepImageOf?: string; withStack?: boolean }; body?: Schemas['DeployRequest'] };
     response: Schemas['DeploymentPlan'];
@@ -1374,10 +1333,6 @@ export interface RouteTypes {
   planRebalance: {
     request: { params?: never; query?: { maxMoves?: number }; body?: never };
     response: { moves: Array<Schemas['Move']> };
-  };
-  planReboot: {
-    request: { params?: never; query?: never; body?: Schemas['RebootRequest'] };
-    response: Schemas['RebootPlan'];
   };
   planRoutes: {
     request: { params: { stack: string | number; app: string | number }; query?: { ports?: boolean }; body: Schemas['RoutePlanRequest'] };
@@ -1456,8 +1411,8 @@ export interface RouteTypes {
     response: Schemas['LogForward'] & { isNew: boolean; changed: Array<string> };
   };
   putMachinePool: {
-    request: { params: { pool: string | number }; query?: never; body: Schemas['MachinePoolRequest'] };
-    response: Schemas['MachinePool'];
+    request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['MachinePoolChange'] };
+    response: Schemas['MachinePool'] & { isNew: boolean; changed: Array<string> };
   };
   putNamespace: {
     request: { params: { namespace: string | number }; query?: never; body?: Schemas['NamespaceChange'] };
@@ -1478,6 +1433,10 @@ export interface RouteTypes {
   putSmtp: {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['SmtpChange'] };
     response: Schemas['Smtp'] & { isNew: boolean; changed: Array<string> };
+  };
+  putStackDefaults: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['StackDefaultsChange'] };
+    response: Schemas['StackDefaults'] & { isNew: boolean; changed: Array<string> };
   };
   putTeam: {
     request: { params: { team: string | number }; query?: never; body?: Schemas['TeamChange'] };
@@ -1533,7 +1492,7 @@ export interface RouteTypes {
     response: Schemas['Operation'];
   };
   rebootHosts: {
-    request: { params?: never; query?: never; body?: Schemas['RebootRequest'] };
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['RebootRequest'] };
     response: Schemas['RebootPlan'] | Schemas['Operation'];
   };
   refreshPreviews: {
@@ -1552,12 +1511,8 @@ export interface RouteTypes {
     request: { params: { cluster: string | number; host: string | number }; query?: never; body?: never };
     response: undefined;
   };
-  removeContainer: {
-    request: { params: { container: string | number }; query?: never; body?: never };
-    response: Schemas['Container'];
-  };
   removeHost: {
-    request: { params: { host: string | number }; query?: { force?: boolean }; body?: never };
+    request: { params: { host: string | number }; query?: { force?: boolean }; body?: Schemas['EvictRequest'] };
     response: { hostId: string };
   };
   renewRecoveryCodes: {
@@ -1588,10 +1543,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['RestartRequest'] };
     response: Schemas['Operation'];
   };
-  restartContainer: {
-    request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
-    response: Schemas['Container'];
-  };
   restoreSnapshot: {
     request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
     response: Schemas['Operation'];
@@ -1606,10 +1557,6 @@ export interface RouteTypes {
   };
   restoreVolumeBackup: {
     request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['BackupRestoreRequest'] };
-    response: Schemas['Operation'];
-  };
-  resumeMeshUpgrade: {
-    request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
   };
   resumeRestore: {
@@ -1732,18 +1679,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['PreviewsChange'] };
     response: Schemas['Previews'];
   };
-  setRebootWindow: {
-    request: { params?: never; query?: never; body: Schemas['RebootWindow'] };
-    response: Schemas['RebootWindowStatus'];
-  };
-  setReleaseKey: {
-    request: { params?: never; query?: never; body: Schemas['ReleaseKey'] };
-    response: Schemas['ReleaseKey'];
-  };
-  setRolloutTraffic: {
-    request: { params: { stack: string | number; app: string | number }; query?: never; body: Schemas['TrafficRequest'] };
-    response: Schemas['Operation'];
-  };
   setSecret: {
     request: { params: { stack: string | number; secret: string | number }; query?: never; body?: Schemas['SecretChange'] };
     response: Schemas['SecretUpdate'];
@@ -1780,10 +1715,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; definition: string | number }; query?: never; body?: Schemas['StartBuildRequest'] };
     response: Schemas['Build'];
   };
-  startContainer: {
-    request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
-    response: Schemas['Container'];
-  };
   startDrill: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['DrillRequest'] };
     response: Schemas['StackDrills'];
@@ -1795,10 +1726,6 @@ export interface RouteTypes {
   startRun: {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['RunRequest'] };
     response: Schemas['Run'];
-  };
-  stopContainer: {
-    request: { params: { container: string | number }; query?: never; body?: Schemas['NoRequest'] };
-    response: Schemas['Container'];
   };
   stopGrantUses: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
@@ -1878,7 +1805,7 @@ export interface RouteTypes {
   };
   verifyRelease: {
     request: { params?: never; query?: never; body: Schemas['ReleaseSignature'] };
-    response: Schemas['ReleaseKey'];
+    response: { publicKey: string };
   };
   watchChanges: {
     request: { params?: never; query?: never; body?: never };
@@ -1901,6 +1828,7 @@ export interface RouteTypes {
 export const routes = {
   acceptInvitation: { method: 'POST', path: '/v1/sessions/invitation', hasBody: true },
   acceptTeamInvitation: { method: 'POST', path: '/v1/me/team-invitations/{team}/accept', hasBody: true, hasIdempotencyKey: true },
+  actOnContainer: { method: 'POST', path: '/v1/containers/{container}/{verb}', hasBody: true, hasIdempotencyKey: true },
   actOnRollout: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
   addClusterHost: { method: 'PUT', path: '/v1/clusters/{cluster}/hosts/{host}' },
   addForgeWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/forge/webhook', hasBody: true },
@@ -1917,12 +1845,9 @@ export const routes = {
   changeHost: { method: 'PATCH', path: '/v1/hosts/{host}', hasBody: true },
   changePassword: { method: 'PUT', path: '/v1/me/password', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
-  changeStackDefaults: { method: 'PATCH', path: '/v1/stack-defaults', hasBody: true },
   checkBackupHosts: { method: 'GET', path: '/v1/backup-hosts' },
-  checkControllers: { method: 'GET', path: '/v1/controller-checks' },
   checkDnsZone: { method: 'GET', path: '/v1/ingress/dns/{zone}/check' },
-  checkNetwork: { method: 'GET', path: '/v1/network-checks' },
-  checkReferences: { method: 'GET', path: '/v1/reference-checks' },
+  checkMesh: { method: 'GET', path: '/v1/checks' },
   checkRouteDns: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/dns' },
   claimName: { method: 'POST', path: '/v1/teams/{team}/claims', hasBody: true, hasIdempotencyKey: true },
   closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
@@ -1931,6 +1856,7 @@ export const routes = {
   confirmPush: { method: 'POST', path: '/v1/stacks/{stack}/git/pushes/{push}/confirm', hasBody: true, hasIdempotencyKey: true },
   connectDnsZone: { method: 'PUT', path: '/v1/ingress/dns/{zone}/provider', hasBody: true },
   connectStack: { method: 'PUT', path: '/v1/stacks/{stack}/git', hasBody: true },
+  controlMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operationId}/{action}', hasBody: true, hasIdempotencyKey: true },
   convertOldCopy: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}/convert', hasBody: true, hasIdempotencyKey: true },
   createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
   createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
@@ -1963,7 +1889,7 @@ export const routes = {
   deleteFloatingRange: { method: 'DELETE', path: '/v1/ingress/floating-range' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{name}' },
-  deleteMachinePool: { method: 'DELETE', path: '/v1/machine-pools/{pool}' },
+  deleteMachinePool: { method: 'DELETE', path: '/v1/machine-pools/{name}' },
   deleteNetwork: { method: 'DELETE', path: '/v1/networks/{network}' },
   deleteNotificationChannel: { method: 'DELETE', path: '/v1/notification-channels/{name}' },
   deleteOidc: { method: 'DELETE', path: '/v1/oidc' },
@@ -2003,7 +1929,6 @@ export const routes = {
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
   dumpDatabase: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}/dump' },
   enableSecondFactor: { method: 'PUT', path: '/v1/me/second-factor', hasBody: true },
-  evictMember: { method: 'DELETE', path: '/v1/members/{member}', hasBody: true },
   exportAudit: { method: 'GET', path: '/v1/audit/export' },
   exportBackup: { method: 'GET', path: '/v1/backup' },
   exportSnapshot: { method: 'GET', path: '/v1/stacks/{stack}/volume-snapshots/{snapshot}/archive' },
@@ -2021,7 +1946,6 @@ export const routes = {
   getAppMetrics: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/metrics' },
   getAppRequests: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/requests' },
   getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
-  getAutoscaler: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler' },
   getBackup: { method: 'GET', path: '/v1/backups/{backup}' },
   getBackupSchedule: { method: 'GET', path: '/v1/backup-schedule' },
   getBuild: { method: 'GET', path: '/v1/stacks/{stack}/builds/{build}' },
@@ -2052,6 +1976,7 @@ export const routes = {
   getJoinToken: { method: 'GET', path: '/v1/join/token' },
   getListeningPorts: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/listening-ports' },
   getLogForward: { method: 'GET', path: '/v1/log-forwards/{name}' },
+  getMachinePool: { method: 'GET', path: '/v1/machine-pools/{name}' },
   getMe: { method: 'GET', path: '/v1/me' },
   getMesh: { method: 'GET', path: '/v1' },
   getMeshKey: { method: 'GET', path: '/v1/key' },
@@ -2066,23 +1991,18 @@ export const routes = {
   getPrices: { method: 'GET', path: '/v1/prices' },
   getPushPlan: { method: 'GET', path: '/v1/stacks/{stack}/git/pushes/{push}/plan' },
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
-  getRebootWindow: { method: 'GET', path: '/v1/reboot-window' },
   getRecentTraffic: { method: 'GET', path: '/v1/traffic' },
-  getReleaseKey: { method: 'GET', path: '/v1/release-key' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRestore: { method: 'GET', path: '/v1/restore' },
   getRestoreReport: { method: 'GET', path: '/v1/restore/report' },
   getRoute: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
-  getRun: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}' },
   getSecondFactor: { method: 'GET', path: '/v1/me/second-factor' },
-  getSecret: { method: 'GET', path: '/v1/stacks/{stack}/secrets/{secret}' },
   getSettings: { method: 'GET', path: '/v1/settings' },
   getSharedLimits: { method: 'GET', path: '/v1/shared-limits' },
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
   getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
   getStack: { method: 'GET', path: '/v1/stacks/{stack}' },
-  getStackDefaults: { method: 'GET', path: '/v1/stack-defaults' },
   getStackForge: { method: 'GET', path: '/v1/stacks/{stack}/forge' },
   getStackSource: { method: 'GET', path: '/v1/stacks/{stack}/source' },
   getStackValues: { method: 'GET', path: '/v1/stacks/{stack}/source/values' },
@@ -2100,7 +2020,6 @@ export const routes = {
   importSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/import' },
   isLive: { method: 'GET', path: '/livez' },
   isReady: { method: 'GET', path: '/readyz' },
-  killContainer: { method: 'POST', path: '/v1/containers/{container}/kill', hasBody: true, hasIdempotencyKey: true },
   linkDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/link', hasBody: true },
   listAccessTokens: { method: 'GET', path: '/v1/access-tokens' },
   listAlerts: { method: 'GET', path: '/v1/alerts' },
@@ -2119,7 +2038,6 @@ export const routes = {
   listDatabaseLinks: { method: 'GET', path: '/v1/database-links' },
   listDatabases: { method: 'GET', path: '/v1/databases' },
   listDecisions: { method: 'GET', path: '/v1/operations/{operation}/decisions' },
-  listDeployments: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/deployments' },
   listDnsZones: { method: 'GET', path: '/v1/ingress/dns' },
   listDrills: { method: 'GET', path: '/v1/drills' },
   listEvents: { method: 'GET', path: '/v1/events' },
@@ -2160,11 +2078,9 @@ export const routes = {
   listVolumes: { method: 'GET', path: '/v1/volumes' },
   moveVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/move', hasBody: true, hasIdempotencyKey: true },
   openShell: { method: 'POST', path: '/v1/containers/{container}/shells', hasBody: true },
-  pauseMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/pause', hasBody: true, hasIdempotencyKey: true },
   planDeployment: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/deployments/plan', hasBody: true },
   planGitStack: { method: 'POST', path: '/v1/stacks/{stack}/git/plan', hasBody: true },
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
-  planReboot: { method: 'POST', path: '/v1/reboots/plan', hasBody: true },
   planRoutes: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
   planStack: { method: 'POST', path: '/v1/stacks/{stack}/plan', hasBody: true },
   planStackBackupRestore: { method: 'POST', path: '/v1/stacks/{stack}/backups/restore/plan', hasBody: true },
@@ -2184,12 +2100,13 @@ export const routes = {
   putImageBucket: { method: 'PUT', path: '/v1/settings/image-bucket', hasBody: true },
   putImageLimits: { method: 'PUT', path: '/v1/settings/image-limits', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{name}', hasBody: true },
-  putMachinePool: { method: 'PUT', path: '/v1/machine-pools/{pool}', hasBody: true },
+  putMachinePool: { method: 'PUT', path: '/v1/machine-pools/{name}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
   putNotificationChannel: { method: 'PUT', path: '/v1/notification-channels/{name}', hasBody: true },
   putPrices: { method: 'PUT', path: '/v1/prices', hasBody: true },
   putQuota: { method: 'PUT', path: '/v1/teams/{team}/quota', hasBody: true },
   putSmtp: { method: 'PUT', path: '/v1/settings/smtp', hasBody: true },
+  putStackDefaults: { method: 'PUT', path: '/v1/settings/stack-defaults', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
   putTemplateLibrary: { method: 'PUT', path: '/v1/template-libraries/{library}', hasBody: true },
@@ -2207,8 +2124,7 @@ export const routes = {
   releaseAppAddress: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/floating-address' },
   releaseIngressAddress: { method: 'DELETE', path: '/v1/ingress/floating-address' },
   removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
-  removeContainer: { method: 'DELETE', path: '/v1/containers/{container}' },
-  removeHost: { method: 'DELETE', path: '/v1/hosts/{host}' },
+  removeHost: { method: 'DELETE', path: '/v1/hosts/{host}', hasBody: true },
   renewRecoveryCodes: { method: 'PUT', path: '/v1/me/second-factor/recovery-codes', hasBody: true },
   replaceCa: { method: 'POST', path: '/v1/ca/replacements', hasIdempotencyKey: true },
   rerunBuild: { method: 'POST', path: '/v1/stacks/{stack}/builds/{build}/rerun', hasBody: true, hasIdempotencyKey: true },
@@ -2216,12 +2132,10 @@ export const routes = {
   resetSecondFactor: { method: 'DELETE', path: '/v1/users/{user}/second-factor' },
   resetVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
   restartApp: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
-  restartContainer: { method: 'POST', path: '/v1/containers/{container}/restart', hasBody: true, hasIdempotencyKey: true },
   restoreSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
   restoreStackBackup: { method: 'POST', path: '/v1/stacks/{stack}/backups/restore', hasBody: true, hasIdempotencyKey: true },
   restoreStackSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/snapshots/{snapshot}/restore', hasBody: true, hasIdempotencyKey: true },
   restoreVolumeBackup: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/restore-backup', hasBody: true, hasIdempotencyKey: true },
-  resumeMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operation}/resume', hasBody: true, hasIdempotencyKey: true },
   resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasIdempotencyKey: true },
   retryOperation: { method: 'POST', path: '/v1/operations/{operation}/retry', hasBody: true, hasIdempotencyKey: true },
   revokeAccessToken: { method: 'DELETE', path: '/v1/access-tokens/{accessToken}' },
@@ -2252,9 +2166,6 @@ export const routes = {
   setOidc: { method: 'PUT', path: '/v1/oidc', hasBody: true },
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
   setPreviews: { method: 'PUT', path: '/v1/stacks/{stack}/previews', hasBody: true },
-  setRebootWindow: { method: 'PUT', path: '/v1/reboot-window', hasBody: true },
-  setReleaseKey: { method: 'PUT', path: '/v1/release-key', hasBody: true },
-  setRolloutTraffic: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/rollout/traffic', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/stacks/{stack}/secrets/{secret}', hasBody: true },
   setSnapshotSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/volumes/{volume}/schedule', hasBody: true },
   setStack: { method: 'PATCH', path: '/v1/stacks/{stack}', hasBody: true },
@@ -2264,11 +2175,9 @@ export const routes = {
   signInToRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },
   startBackupOperation: { method: 'POST', path: '/v1/backup-operations', hasBody: true, hasIdempotencyKey: true },
   startBuild: { method: 'POST', path: '/v1/stacks/{stack}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },
-  startContainer: { method: 'POST', path: '/v1/containers/{container}/start', hasBody: true, hasIdempotencyKey: true },
   startDrill: { method: 'POST', path: '/v1/stacks/{stack}/drills', hasBody: true, hasIdempotencyKey: true },
   startOidcSignIn: { method: 'POST', path: '/v1/sign-in/oidc', hasBody: true },
   startRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
-  stopContainer: { method: 'POST', path: '/v1/containers/{container}/stop', hasBody: true, hasIdempotencyKey: true },
   stopGrantUses: { method: 'POST', path: '/v1/teams/{team}/grants/{cluster}/stop', hasBody: true, hasIdempotencyKey: true },
   stopRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
   takeAppAddress: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/floating-address', hasBody: true },

@@ -13,7 +13,7 @@ export const alerts = {
   'alerts.inodes-filling':
     'The disk of {path} on {host} will run out of inodes in about {hours} {hours|hour|hours}. Find the app that creates many files. Check it with: shoal host df {host}',
   'alerts.host-memory':
-    'Host {host} uses {percent}% of its memory, so the kernel may kill processes. Move or limit the largest apps. Find them with: shoal host top',
+    'Host {host} uses {percent}% of its memory, so the kernel may kill processes. Move or limit the largest apps. Find them with: shoal top',
   'alerts.crash-loop':
     'App {app} keeps crashing on {host}: {count} {count|time|times} within 10 minutes ({reason}). Check it with: shoal logs {app}',
   'alerts.sidecar-exited': 'a sidecar exited',

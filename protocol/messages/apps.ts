@@ -35,7 +35,7 @@ export const apps = {
   'apps.mode-fixed':
     'App {stack}/{app} has mode {mode}, which cannot be changed to {wanted}. Use another name, or remove the app first: shoal app rm {stack}/{app}',
   'apps.cron-job-has-no-replicas':
-    '{stack}/{app} is a cron job, so it has no replicas or rollouts. Start a run with: shoal job cron run {stack}/{app}. Remove it with: shoal app rm {stack}/{app}',
+    '{stack}/{app} is a cron job, so it has no replicas or rollouts. Start a run with: shoal run {stack}/{app}. Remove it with: shoal app rm {stack}/{app}',
   'apps.job-has-no-replicas':
     '{stack}/{app} is a job, so it has no replicas or rollouts. Start a run with: shoal run {stack}/{app}. Remove it with: shoal app rm {stack}/{app}',
   'apps.not-a-job-settings':
@@ -176,7 +176,6 @@ export const apps = {
   'apps.containers-moved': '{count} of {total} {total|container|containers} moved',
 
   // Events
-  'apps.event-stack-defaults-set': 'Changed the mesh-wide defaults for stacks',
   'apps.event-stack-set': 'stack {stack} was saved',
   'apps.event-cluster-deleted': 'cluster {cluster} was deleted',
   'apps.event-app-set': 'app {app} was saved',

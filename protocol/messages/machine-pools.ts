@@ -1,11 +1,7 @@
 /** English templates for machine pools. */
 export const machinePools = {
-  'machine-pools.set': 'Pool {pool} set to between {min} and {max} machines',
-  'machine-pools.deleting': 'Pool {pool} is being deleted',
   'machine-pools.created': 'Machine {name} created',
   'machine-pools.deleted': 'Machine {name} deleted',
-  'machine-pools.not-found': 'Pool "{pool}" does not exist. List the pools with `shoal host pool ls`.',
-  'machine-pools.too-many': 'A mesh can have at most {max} pools. Delete one first.',
   'machine-pools.min-above-max': 'The minimum of {min} is above the maximum of {max}.',
   'machine-pools.own-label': 'Shoal sets the label "pool" to the name of the pool. Use another label.',
   'machine-pools.driver-in-use': 'Pool {pool} has machines, so its driver cannot change. Create another pool.',

@@ -5,8 +5,12 @@ export const nouns = {
   'nouns.image-bucket': 'image bucket',
   'nouns.image-limits': 'bandwidth limits for images',
   'nouns.log-forward': 'log forward',
+  'nouns.machine-pool': 'machine pool',
   'nouns.notification-channel': 'notification channel',
+  'nouns.reboot-window': 'reboot window',
+  'nouns.release-key': 'release key',
   'nouns.smtp': 'SMTP server',
   'nouns.upstream': 'upstream',
   'nouns.volume-plugin': 'volume plugin',
+  'nouns.stack-defaults': 'defaults for stacks',
 } as const;

@@ -39,7 +39,7 @@ export const offsiteRestore = {
   'offsite-restore.no-ingress-host':
     'No host matches the selector of the ingress, so no route is served. See "shoal ingress --help".',
   'offsite-restore.needs-paths':
-    'It needs the files in {paths} of its old host. Put them on a host, then run "shoal host label HOST {label}=true".',
+    'It needs the files in {paths} of its old host. Put them on a host, then run "shoal host set HOST --label {label}=true".',
   'offsite-restore.starting': 'Starting',
   'offsite-restore.copying': 'Copying to {host}',
   'offsite-restore.failing': 'A replica keeps failing. Check its logs.',

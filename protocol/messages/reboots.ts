@@ -4,7 +4,6 @@ export const reboots = {
   'reboots.no-host':
     'Shoal cannot reboot {hosts}. A host must be online, and install.sh must have set it up under systemd.',
   'reboots.must-wait': 'No host was rebooted. Wait for {what}, then try again.',
-  'reboots.no-window': 'There is no reboot window.',
   'reboots.stopped':
     'Stopped at {host}: {reason}. Shoal restores its cordon state as soon as it is healthy. Later hosts were not touched.',
   'reboots.cancelled': 'Shoal restores the cordon state of the current host as soon as it is healthy.',
@@ -26,8 +25,6 @@ export const reboots = {
   'reboots.event-started': 'Started a rolling reboot of {count} {count|host|hosts}',
   'reboots.event-started-outages':
     'Started a rolling reboot of {count} {count|host|hosts}. These apps will be down for a while: {apps}',
-  'reboots.event-window-set': 'Set the weekly reboot window to {day} {time} ({timeZone})',
-  'reboots.event-window-deleted': 'Removed the weekly reboot window',
   'reboots.event-window-blocked':
     'The reboot window is open, but no run could start. Shoal tries again until it closes. {reason}',
   'reboots.of-host': 'reboot of {host}',

@@ -13,7 +13,7 @@ export const releases = {
   'releases.lacks-features':
     'The release lacks features that {host} has: {features}. Apps that use them would no longer be managed. To continue anyway, use shoal mesh upgrade --force.',
   'releases.in-progress':
-    'An upgrade to {release} has not ended. Wait for it, or use shoal mesh resume or shoal mesh cancel.',
+    'An upgrade to {release} has not ended. Wait for it, or use shoal op resume mesh-upgrade or shoal op cancel mesh-upgrade.',
   'releases.not-running': 'The operation {id} is not a running mesh upgrade.',
   'releases.paused-by': 'The upgrade was paused by {actor}.',
   'releases.host-failed': 'The upgrade is paused, because {host} failed: {reason}',
@@ -27,17 +27,15 @@ export const releases = {
   'releases.unverified':
     'The archive of {release} for {platform} is not signed with the pinned key. Upload the release with its SHA256SUMS.minisig, or confirm with shoal mesh upgrade --allow-unverified.',
   'releases.other-signer':
-    'The release is signed with another key than the pinned one. If its publisher has a new key, pin it with shoal mesh release key set.',
+    'The release is signed with another key than the pinned one. If its publisher has a new key, pin it with shoal setting set release-key.',
   'releases.invalid-signature':
     'SHA256SUMS does not match its signature, so the release was damaged or tampered with. Download it again.',
   'releases.nothing-signed': 'SHA256SUMS lists no uploaded archive. Upload the archives first.',
   'releases.no-key':
-    'This mesh has no pinned release key, so it cannot verify who built a release. Pin one with shoal mesh release key set.',
+    'This mesh has no pinned release key, so it cannot verify who built a release. Pin one with shoal setting set release-key.',
   'releases.downgrade':
     'Version {version} is older than {installed}, which {host} runs, and may lack security fixes. To confirm, use shoal mesh upgrade --allow-downgrade.',
   'releases.event-verified': 'Release verified with the key {key}',
-  'releases.event-key-set': 'Release key {key} pinned',
-  'releases.event-key-removed': 'Release key removed',
   'releases.event-started-unverified': 'Mesh upgrade to {release} started without a signature of the pinned key',
   'releases.event-added': 'Release {release} uploaded for {platform}',
   'releases.event-started': 'Mesh upgrade to {release} started',

@@ -38,11 +38,11 @@ export const teams = {
   'teams.cluster-public': 'Cluster {cluster} is public, so its selector chooses its hosts.',
   'teams.cluster-private': 'Cluster {cluster} is private to team {team}, which does not own stack {stack}.',
   'teams.cluster-has-hosts':
-    'Cluster {cluster} still has hosts. Remove them first: shoal host cluster rm-host {cluster} {host}',
+    'Cluster {cluster} still has hosts. Remove them first: shoal host cluster set {cluster} --remove-host {host}',
   'teams.private-selector':
-    'A private cluster cannot have a selector. Request each host instead: shoal host cluster add-host {cluster} HOST',
+    'A private cluster cannot have a selector. Request each host instead: shoal host cluster set {cluster} --add-host HOST',
   'teams.private-label':
-    'Shoal manages the label private-cluster. Use shoal host cluster add-host or shoal host cluster rm-host.',
+    'Shoal manages the label private-cluster. Use shoal host cluster set with --add-host or --remove-host.',
   'teams.host-reserved': 'The host is reserved for another private cluster. Choose another host.',
   'teams.host-private': 'reserved for a private cluster',
   'teams.host-in-use': 'The host still has containers or volumes of {names}. Drain the host or remove them first.',

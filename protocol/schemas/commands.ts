@@ -9,7 +9,6 @@ import { offsiteBackupCommands } from './data/offsite-backup.ts';
 import { offsiteRestoreCommands } from './data/offsite-restore.ts';
 import { previewCommands } from './data/preview.ts';
 import { stackBackupCommands } from './data/stack-backup.ts';
-import { machinePoolCommands } from './fleet/machine-pool.ts';
 import { rebootCommands } from './fleet/reboot.ts';
 import { meshReleaseCommands } from './fleet/release.ts';
 import { auditCommands } from './foundation/audit.ts';
@@ -50,12 +49,16 @@ import { moveCommands } from './workloads/move.ts';
 import { runCommands } from './workloads/run-request.ts';
 import { secretCommands } from './workloads/secret.ts';
 import { stackRecordCommands } from './workloads/stack.ts';
+import { machinePools } from './fleet/machine-pool.ts';
+import { rebootWindow } from './fleet/reboot.ts';
+import { releaseKey } from './fleet/release.ts';
 import { notificationChannels } from './health/notification.ts';
 import { heartbeat, smtp } from './health/notification-settings.ts';
 import { imageBucket, imageLimits } from './images/image-settings.ts';
 import { upstreams } from './images/upstream.ts';
 import { logForwards } from './inspection/log-forward.ts';
 import { volumePlugins } from './storage/volume-plugin.ts';
+import { stackDefaults } from './workloads/stack.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
 export const Command = Type.Union([
@@ -68,7 +71,6 @@ export const Command = Type.Union([
   ...offsiteRestoreCommands,
   ...previewCommands,
   ...stackBackupCommands,
-  ...machinePoolCommands,
   ...rebootCommands,
   ...meshReleaseCommands,
   ...auditCommands,
@@ -109,6 +111,9 @@ export const Command = Type.Union([
   ...runCommands,
   ...secretCommands,
   ...stackRecordCommands,
+  ...machinePools.commands,
+  ...rebootWindow.commands,
+  ...releaseKey.commands,
   ...notificationChannels.commands,
   ...smtp.commands,
   ...heartbeat.commands,
@@ -117,6 +122,7 @@ export const Command = Type.Union([
   ...upstreams.commands,
   ...logForwards.commands,
   ...volumePlugins.commands,
+  ...stackDefaults.commands,
 ]);
 export type Command = Type.Static<typeof Command>;
 export type CommandKind = Command['kind'];

@@ -19,7 +19,7 @@ enrol() {
   ! is_member || {
     [ "$JOIN" = no ] || note 'this host is already a member of a mesh, so the token was not used'
     [ -z "${SHOAL_NETWORK_RANGE:-}" ] || note 'this host is already a member of a mesh, so the network range was not used'
-    [ -z "$RELEASE_KEY" ] || note 'this host is already a member of a mesh, so the key was not pinned. Run: shoal mesh release key set KEY'
+    [ -z "$RELEASE_KEY" ] || note 'this host is already a member of a mesh, so the key was not pinned. Run: shoal setting set release-key --key KEY'
     return 0
   }
   if [ "$JOIN" = yes ]; then what='join the mesh'; else what='start a new mesh'; fi

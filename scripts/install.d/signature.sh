@@ -23,7 +23,11 @@ verify_release() {
   required_key=$RELEASE_KEY
   if [ -z "$required_key" ] && is_member; then
     # While the agent is down, the key of the installed release stands in for the pinned one.
-    required_key=$(local_shoal mesh release key show || public_key "$PREFIX/current/release.pub" || :)
+    if pinned=$(local_shoal setting show release-key --json); then
+      required_key=$(public_key "$(say "$pinned" | tr '"' '\n')" || :)
+    else
+      required_key=$(public_key "$PREFIX/current/release.pub" || :)
+    fi
   fi
   archive=${INSTALL_SHOAL_ARCHIVE:-${SOURCE%/*}/shoal-$(json_field "$SOURCE/release.json" version)-$PLATFORM.tar.gz}
   sums=$(dirname "$archive")/SHA256SUMS

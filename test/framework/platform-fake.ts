@@ -23,7 +23,6 @@ import { createNetworkApi } from '../../agent/traffic/network/create-api.ts';
 import { composeMoves } from '../../agent/workloads/apps/core/moves/compose-moves.ts';
 import { composeOperation } from '../../agent/workloads/apps/core/operation-view.ts';
 import { retryCommand } from '../../agent/workloads/apps/core/operations.ts';
-import { readStackDefaults } from '../../agent/workloads/apps/core/stacks.ts';
 import { diffVersions } from '../../agent/workloads/apps/core/version-diff.ts';
 import { fileRecords, runRecords } from '../../agent/workloads/apps/records.ts';
 import { listSecrets } from '../../agent/workloads/secrets/core/secrets.ts';
@@ -264,7 +263,6 @@ export class FakePlatform implements Platform {
     hosts: this.hosts().map(({ id: hostId, name: hostName }) => ({ hostId, hostName })),
     outages: [],
   });
-  rebootWindow: Platform['rebootWindow'] = (window) => ({ ...(window && { window }), isOpen: false });
   planMeshUpgrade: Platform['planMeshUpgrade'] = async ({ release }) => ({
     kind: 'mesh-upgrade.start',
     release,
@@ -340,19 +338,11 @@ export class FakePlatform implements Platform {
     records: [],
   });
   dnsZones = { list: (): unknown[] => [] } as Platform['dnsZones'];
-  machinePools: Platform['machinePools'] = {
-    list: () => [],
-    putCommand: (name, { credentials: _, ...pool }) => ({
-      kind: 'machine-pool.put',
-      name,
-      ...pool,
-      encryptedCredentials: '',
-    }),
-  };
+  withPoolStatus: Platform['withPoolStatus'] = (pools) =>
+    pools.map((pool) => ({ ...pool, machines: [], problems: [] }));
   floatingAddresses: Platform['floatingAddresses'] = async () => ({ items: [] });
   withForwardProgress: Platform['withForwardProgress'] = async (forwards) =>
     forwards.map((each) => ({ ...each, hosts: [], missing: [] }));
-  stackDefaults = () => readStackDefaults(this.world);
   accessLog: Platform['accessLog'] = async function* () {};
   searchLogs: Platform['searchLogs'] = (...args) => this.logs(...args);
   previousLogs: Platform['previousLogs'] = async (...args) => this.logs(...args);

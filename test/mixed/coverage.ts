@@ -43,7 +43,7 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
   ],
   'A plain setting, whose generator will follow from its declaration': [
     'setAuditSettings',
-    'changeStackDefaults',
+    'putStackDefaults',
     'putImageLimits',
     'putUpstream',
     'deleteUpstream',
@@ -76,8 +76,7 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
     'setStackForge',
     'addForgeWebhook',
     'deleteBackupTarget',
-    'setRebootWindow',
-    'deleteRebootWindow',
+    'putRebootWindow',
     'createSilence',
     'deleteSilence',
     'putNotificationChannel',
@@ -85,7 +84,7 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
     'putSmtp',
     'putHeartbeat',
     'deleteSetting',
-    'setReleaseKey',
+    'putReleaseKey',
   ],
   'It changes nothing': ['detectBuild', 'scanBackupHostKey', 'testNotificationChannel', 'testSmtp', 'testHeartbeat'],
   'It works inside a container, and simulated containers have no processes or files': [
@@ -105,13 +104,11 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
     'resumeRestore',
   ],
   'It sends the command of another action': ['retryOperation'],
-  'It is the last step of removeHost': ['evictMember'],
   'It needs a second build of the agent. See test/upgrade': [
     'addRelease',
     'verifyRelease',
     'upgradeMesh',
-    'pauseMeshUpgrade',
-    'resumeMeshUpgrade',
+    'controlMeshUpgrade',
   ],
 };
 

@@ -43,7 +43,7 @@ async function removeObstacles(run: Run): Promise<void> {
   for (const { name: host, labels } of await admin.list('listHosts')) {
     const request = { params: { cluster: CLUSTER, host } };
     if (Object.values(labels).includes(CLUSTER))
-      await adminDoes(run, `host cluster rm-host ${CLUSTER} ${host}`, 'removeClusterHost', request);
+      await adminDoes(run, `host cluster set ${CLUSTER} --remove-host ${host}`, 'removeClusterHost', request);
   }
   for (const { team, containers, volumes } of await admin.list('listQuotas'))
     if (teams.some((name) => name === team) && (containers ?? volumes) !== undefined) {
@@ -52,7 +52,7 @@ async function removeObstacles(run: Run): Promise<void> {
     }
   for (const { id: container, name, wanted } of await admin.list('listContainers'))
     if (wanted === 'stopped')
-      await adminDoes(run, `container start ${name}`, 'startContainer', { params: { container } });
+      await adminDoes(run, `container start ${name}`, 'actOnContainer', { params: { container, verb: 'start' } });
 }
 
 /** A volume is lost if its host was removed, or if one side of a partition deleted it. Its replica waits for this command. */

@@ -101,7 +101,7 @@ async function expectNoDisruption(phase: string): Promise<void> {
 
 /** Pauses the running upgrade during the turn of the given host in its order, and waits until that host is upgraded. */
 async function pauseAfter(count: number): Promise<void> {
-  const steps = async () => (await json<SequentialOperation>('shoal mesh status')).steps;
+  const steps = async () => (await json<SequentialOperation>('shoal op show mesh-upgrade')).steps;
   const doneCount = async () => (await steps()).filter(({ depth, state }) => depth === 0 && state === 'done').length;
   const isRestarting = async () =>
     (await doneCount()) === count - 1 && (await steps()).some(({ name }) => name.startsWith('restart-agent'));
@@ -110,7 +110,7 @@ async function pauseAfter(count: number): Promise<void> {
     async () => (await isRestarting()) || (await doneCount()) === count,
     WAIT_MS,
   );
-  await on('h1', 'shoal mesh pause');
+  await on('h1', 'shoal op pause mesh-upgrade');
   await waitFor('its upgrade', async () => (await doneCount()) === count, WAIT_MS);
   const expected = HOSTS.map((_, index) => (index < count ? NEWER_VERSION : OLDER_VERSION));
   await expect.poll(async () => (await versions()).sort()).toEqual(expected.sort());
@@ -187,7 +187,7 @@ it('serves traffic through every host', async () => {
 
 it.each([
   [1, 'shoal mesh upgrade /mnt/newer --detach'],
-  [2, 'shoal mesh resume --detach'],
+  [2, 'shoal op resume mesh-upgrade --detach'],
 ])(
   'deploys, builds and runs cron jobs, but refuses the new feature, while %i of 3 hosts are upgraded',
   async (count, command) => {
@@ -202,7 +202,7 @@ it.each([
 );
 
 it('finishes the upgrade without restarting a container or failing a request', async () => {
-  await on('h1', 'shoal mesh resume');
+  await on('h1', 'shoal op resume mesh-upgrade');
   await expect.poll(versions).toEqual(HOSTS.map(() => NEWER_VERSION));
   await Promise.all([expectDeploysToWork('after'), expectPushToGoLive('after'), expectNextTick()]);
   await expectNoDisruption('after the upgrade');

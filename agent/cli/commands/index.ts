@@ -47,7 +47,6 @@ import { routeCommands } from './traffic/route.ts';
 import { appCommands } from './workloads/app.ts';
 import { capacityCommands } from './workloads/capacity.ts';
 import { containerCommands } from './workloads/container.ts';
-import { cronCommands } from './workloads/cron.ts';
 import { deployCommands } from './workloads/deploy.ts';
 import { rolloutCommands } from './workloads/rollout.ts';
 import { secretCommands } from './workloads/secret.ts';
@@ -62,7 +61,6 @@ export const commandModules: readonly CommandModule[] = [
   jobCommands,
   rolloutCommands,
   autoscaleCommands,
-  cronCommands,
   routeCommands,
   dnsCommands,
   ingressCommands,

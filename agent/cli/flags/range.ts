@@ -7,7 +7,7 @@ import { option } from './option.ts';
 export type RangeFlags = Pick<ApiQuery<'getHostMetrics'>, 'since' | 'until' | 'step'>;
 
 /** Adds the flags that choose the range of a history. */
-export const withRangeFlags = (command: Command, steps = ['5s', '30s', '5m', '1h']): Command =>
+export const withRangeFlags = (command: Command): Command =>
   command
     .addOption(
       option(
@@ -18,7 +18,12 @@ export const withRangeFlags = (command: Command, steps = ['5s', '30s', '5m', '1h
     )
     .addOption(option('--until <time>', 'End at a timestamp or a duration ago (default: now)', parseTime))
     .addOption(
-      new Option('--step <duration>', 'Time between rows (default: 5m, or 1h for more than 3 days)').choices(steps),
+      new Option('--step <duration>', 'Time between rows (default: 5m, or 1h for more than 3 days)').choices([
+        '5s',
+        '30s',
+        '5m',
+        '1h',
+      ]),
     );
 
 /** Reads a history in steps of 5 minutes, unless the flags or the length of the range ask for others. */

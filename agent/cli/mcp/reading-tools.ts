@@ -150,7 +150,11 @@ export const readingTools: readonly Tool[] = [
     effect: 'none',
     call: ({ stack, app, since }, runner, signal) =>
       runner.read(
-        ['app', 'route'].map((noun) => [noun, 'usage', `${stack}/${app}`, ...flagsOf({ since })]),
+        [['top'], ['route', 'usage']].map((command) => [
+          ...command,
+          `${stack}/${app}`,
+          ...flagsOf({ since: since ?? '1h' }),
+        ]),
         signal,
         'use a shorter time',
       ),

@@ -70,7 +70,7 @@ export function addFieldFlags(command: Command, fields: Fields, canUnset = false
 }
 
 /** Converts the text of a field to its value. The line break at the end of a file or a prompt is not part of it. */
-export function parseField(name: string, field: Field, text: string): unknown {
+function parseField(name: string, field: Field, text: string): unknown {
   const { type, parse } = notationOf(name, field);
   const value = parse(field.isMultiline ? text : text.replace(/\r?\n$/, ''));
   if (value !== undefined) return value;

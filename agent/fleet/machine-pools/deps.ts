@@ -1,6 +1,8 @@
 import type { MeshId } from '../../../protocol/ids.ts';
 import type { PoolRecord } from '../../../protocol/schemas/fleet/machine-pool.ts';
+import { machinePools } from '../../../protocol/schemas/fleet/machine-pool.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import { decryptSecrets } from '../../foundation/resources/secrets.ts';
 import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
 import type { BootstrapServices } from '../bootstrap/index.ts';
 import type { DriverAccess, PoolDriver } from './pool-driver.ts';
@@ -15,14 +17,13 @@ export type MachinePoolsModuleDeps = AppsModuleDeps &
 
 export type PoolDeps = MachinePoolsModuleDeps & { readonly records: CatalogView };
 
-/** Credentials are bound to their pool and driver, so that no change of a record can give them to another program. */
-export const purposeOf = ({ name, driver }: Pick<PoolRecord, 'name' | 'driver'>): string =>
-  `machine-pool/${name}/${driver}`;
-
 /** Decrypts what a pool's driver needs. */
-export const accessOf = ({ cipher, meshId }: PoolDeps, pool: PoolRecord): DriverAccess => ({
+export const accessOf = (
+  { cipher, meshId }: PoolDeps,
+  pool: Pick<PoolRecord, 'name' | 'driver' | 'settings' | 'encrypted'>,
+): DriverAccess => ({
   driver: pool.driver,
-  settings: pool.settings,
-  credentials: JSON.parse(cipher.decrypt(pool.encryptedCredentials, purposeOf(pool))),
+  settings: pool.settings ?? {},
+  credentials: decryptSecrets(cipher, machinePools, pool).credentials ?? {},
   tags: { 'shoal-mesh': meshId, 'shoal-pool': pool.name },
 });

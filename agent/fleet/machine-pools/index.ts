@@ -1,37 +1,59 @@
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
-import { type MachinePool, POOL_DETAIL_LENGTH, PoolRecord } from '../../../protocol/schemas/fleet/machine-pool.ts';
+import type { TypeOf } from '../../../protocol/resources/resource.ts';
+import { type MachinePool, machinePools, POOL_DETAIL_LENGTH } from '../../../protocol/schemas/fleet/machine-pool.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandHandler } from '../../foundation/catalog/extension-points.ts';
+import { clusterRecords } from '../../foundation/hosts/records.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { defineCall, NoFields } from '../../foundation/mesh/define-call.ts';
-import type { MachinePoolsApi } from './api.ts';
-import { poolCommands } from './commands.ts';
-import { machinesOf, poolsIn, refuseVariables } from './core/pools.ts';
-import { accessOf, type MachinePoolsModuleDeps, type PoolDeps, purposeOf } from './deps.ts';
+import { type HooksOf, serveResource } from '../../foundation/resources/serve-resource.ts';
+import { deletePool, machinesOf, putPool, refuseVariables } from './core/pools.ts';
+import { accessOf, type MachinePoolsModuleDeps, type PoolDeps } from './deps.ts';
 import { MachineRequests } from './machine-requests.ts';
 import { MeshPoolDriver } from './mesh-pool-driver.ts';
 import { keptHosts, newMachines } from './observe-hosts.ts';
 import { PoolController } from './pool-controller.ts';
 import { machineRecords, poolRecords, poolStateRecords, STEWARD_KEY } from './records.ts';
-import { machinePoolRoutes } from './routes.ts';
 
 export type { MachinePoolsAdapters } from './deps.ts';
 
+/** What the HTTP API uses of machine pools. */
+export interface MachinePoolsApi {
+  /** Adds the machines and the problems to pools. */
+  withPoolStatus(pools: readonly TypeOf<typeof machinePools, 'summary'>[]): MachinePool[];
+}
+
+const hooks: HooksOf<typeof machinePools, MachinePoolsApi> = {
+  stewardKey: STEWARD_KEY,
+  references: ({ cluster }) => (cluster ? [clusterRecords.key(cluster)] : []),
+  prepare(values, { before }) {
+    const refused = refuseVariables(values.driver, Object.keys(values.credentials ?? {}));
+    if (refused) throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
+    // Only a new size takes back a deletion.
+    return before?.isDeleting && values.max === 0 ? { ...values, isDeleting: true } : values;
+  },
+  decide: ({ before, after }, view) => (after ? putPool(before, after, view) : before && deletePool(before)),
+  present: (pools, { platform }) => platform.withPoolStatus(pools),
+};
+
 export const machinePoolsModule = {
-  records: [poolRecords, machineRecords, poolStateRecords],
-  commands: poolCommands,
-  routes: [machinePoolRoutes],
+  records: [machineRecords, poolStateRecords],
+  resources: [serveResource(machinePools, hooks)],
   adds: { putPool: commandHandler('machine-pool.put') },
 };
 
-const checkCall = defineCall('machine-pools.check', { request: PoolRecord, response: NoFields, timeoutMs: 20_000 });
+const checkCall = defineCall('machine-pools.check', {
+  request: machinePools.commands[0],
+  response: NoFields,
+  timeoutMs: 20_000,
+});
 
 /** Creates the services that grow and shrink machine pools. */
 export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
   const deps: PoolDeps = { ...base, poolDriver: new MeshPoolDriver(base), records: catalogViewOf(base.catalog) };
-  const { records, runner, calls, view, cipher } = deps;
+  const { records, runner, calls, view } = deps;
   const requests = new MachineRequests(deps, new PoolController(deps));
 
   calls.serve(checkCall, async (pool) => {
@@ -47,29 +69,14 @@ export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
     return {};
   });
 
-  const api: MachinePoolsApi = {
-    machinePools: {
-      list: () => listPools(deps),
-      putCommand(name, { credentials, ...settings }) {
-        const refused = refuseVariables(settings.driver, Object.keys(credentials ?? {}));
-        if (refused) throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
-        const before = records.get(poolRecords.key(name));
-        const encryptedCredentials =
-          credentials === undefined && before?.driver === settings.driver
-            ? before.encryptedCredentials
-            : cipher.encrypt(JSON.stringify(credentials ?? {}), purposeOf({ name, ...settings }));
-        return { kind: 'machine-pool.put', name, ...settings, encryptedCredentials };
-      },
-    },
-  };
+  const api: MachinePoolsApi = { withPoolStatus: (pools) => withStatus(deps, pools) };
   const adds: Implementations<typeof machinePoolsModule.adds> = {
     putPool: async (command, context) => {
-      const { kind: _, ...pool } = command;
-      const accessIn = (each?: PoolRecord) =>
-        each && canonicalJson([each.driver, each.settings, each.encryptedCredentials]);
+      const accessIn = (pool?: Parameters<typeof accessOf>[1]) =>
+        pool && canonicalJson([pool.driver, pool.settings ?? {}, pool.encrypted ?? {}]);
       // The size must be changeable while the provider is down.
-      if (accessIn(pool) !== accessIn(records.get(poolRecords.key(pool.name))))
-        await calls.call(view.stewardOf(STEWARD_KEY) ?? deps.hostId, checkCall, pool, { signal: context.signal });
+      if (accessIn(command) !== accessIn(records.get(poolRecords.key(command))))
+        await calls.call(view.stewardOf(STEWARD_KEY) ?? deps.hostId, checkCall, command, { signal: context.signal });
       return runner.submit(command, context);
     },
   };
@@ -80,12 +87,11 @@ export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
   };
 }
 
-function listPools(deps: PoolDeps): MachinePool[] {
+function withStatus(deps: PoolDeps, pools: readonly TypeOf<typeof machinePools, 'summary'>[]): MachinePool[] {
   const { records, view } = deps;
-  const pools = poolsIn(records);
   const kept = pools.length > 0 ? keptHosts(deps) : undefined;
   const paused = view.conditions().majority ? [] : [toDetail(msg('machine-pools.no-majority'))];
-  return pools.map(({ encryptedCredentials: _, ...pool }) => ({
+  return pools.map((pool) => ({
     ...pool,
     problems: [...paused, ...(records.get(poolStateRecords.key(pool.name))?.problems ?? [])],
     machines: machinesOf(records, pool.name).map(({ pool: _pool, tokenId: _token, drainId: _drain, ...machine }) => {

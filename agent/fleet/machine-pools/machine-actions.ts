@@ -8,7 +8,7 @@ import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { tokenRecords } from '../../foundation/hosts/records.ts';
 import { drainCancellation } from '../../workloads/apps/core/drains.ts';
 import type { Step } from './core/next-step.ts';
-import { hostSettingsOf, POOL_DEFAULTS } from './core/pools.ts';
+import { hostSettingsOf } from './core/pools.ts';
 import { userDataOf } from './core/user-data.ts';
 import { accessOf, type PoolDeps } from './deps.ts';
 import { movableOn } from './observe-hosts.ts';
@@ -36,7 +36,7 @@ export class MachineActions {
     const name = `${pool.name}-${newId('token', 0, () => clock.random())
       .slice(-6)
       .toLowerCase()}`;
-    const expiresInMs = pool.joinTimeoutMs ?? POOL_DEFAULTS.joinTimeoutMs;
+    const expiresInMs = pool.joinTimeoutMs;
     const request = { ...hostSettingsOf(pool), name, description: name, maxUses: 1, expiresInMs };
     const createToken = async () => (await this.run({ kind: 'token.create', ...request })).body as CreatedToken;
     const { tokenId, commands } = await joinCommands(createToken, this.#signal);

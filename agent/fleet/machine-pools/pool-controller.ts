@@ -12,7 +12,7 @@ import { backoffMs } from '../../foundation/lib/core/backoff.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { type MachineFacts, nextStep, WARM_UP_MS } from './core/next-step.ts';
-import { machinesOf, POOL_DEFAULTS, poolsIn } from './core/pools.ts';
+import { machinesOf, poolsIn } from './core/pools.ts';
 import { accessOf, type PoolDeps } from './deps.ts';
 import { MachineActions } from './machine-actions.ts';
 import { hostOf, keptHosts, movableOn, spareCheck } from './observe-hosts.ts';
@@ -91,7 +91,7 @@ export class PoolController {
 
   /** Asks for one more machine. */
   grow(name: string): void {
-    const pool = this.#deps.records.get(poolRecords.key(name));
+    const pool = this.#deps.records.get(poolRecords.key({ name }));
     if (pool !== undefined) this.#memoryOf(name).wanted = this.supplyOf(pool).wanted + 1;
     this.#controller.wake(name);
   }
@@ -100,7 +100,7 @@ export class PoolController {
   recall(name: string, isDryRun: boolean): boolean {
     const { records } = this.#deps;
     const active = machinesOf(records, name).filter(({ phase }) => phase !== 'deleting');
-    if (active.length > (records.get(poolRecords.key(name))?.max ?? 0)) return false;
+    if (active.length > (records.get(poolRecords.key({ name }))?.max ?? 0)) return false;
     const draining = active.find(({ phase }) => phase === 'draining');
     if (draining !== undefined && !isDryRun) this.#memoryOf(name).recalled.add(draining.name);
     return draining !== undefined;
@@ -118,11 +118,11 @@ export class PoolController {
 
   async #reconcile(name: string, signal: AbortSignal): Promise<Result> {
     const { records, steward } = this.#deps;
-    const pool = records.get(poolRecords.key(name));
+    const pool = records.get(poolRecords.key({ name }));
     if (pool === undefined) return;
-    const isEnded = () => records.get(poolRecords.key(name))?.isDeleting && machinesOf(records, name).length === 0;
+    const isEnded = () => records.get(poolRecords.key({ name }))?.isDeleting && machinesOf(records, name).length === 0;
     if (isEnded()) {
-      const writes = [poolRecords, poolStateRecords].map((kind) => ({ key: kind.key(name), value: undefined }));
+      const writes = [poolRecords.key({ name }), poolStateRecords.key(name)].map((key) => ({ key, value: undefined }));
       return steward.change(STEWARD_KEY, () => (isEnded() ? writes : []));
     }
     const [memory, actions] = [this.#memoryOf(name), new MachineActions(this.#deps, pool, signal)];
@@ -147,7 +147,7 @@ export class PoolController {
   async #list(pool: PoolRecord, isBusy: boolean): Promise<void> {
     const { clock, poolDriver } = this.#deps;
     const [memory, atMs] = [this.#memoryOf(pool.name), clock.monotonicMs()];
-    const of = canonicalJson([pool.driver, pool.settings, pool.encryptedCredentials]);
+    const of = canonicalJson([pool.driver, pool.settings ?? {}, pool.encrypted ?? {}]);
     if (memory.list?.of === of && atMs - memory.list.atMs < (isBusy ? LIST_MS.busy : LIST_MS.settled)) return;
     try {
       memory.list = { atMs, of, deletions: new Map(), machines: await poolDriver.list(accessOf(this.#deps, pool)) };
@@ -169,7 +169,7 @@ export class PoolController {
       if (machine.phase !== 'draining') memory.recalled.delete(machine.name);
       const facts: MachineFacts = {
         ageMs,
-        joinTimeoutMs: pool.joinTimeoutMs ?? POOL_DEFAULTS.joinTimeoutMs,
+        joinTimeoutMs: pool.joinTimeoutMs,
         listed: found ?? (isCurrent ? 'absent' : 'unknown'),
         host: hostOf(this.#deps, machine, new Map()),
         isNeeded: memory.recalled.has(machine.name),
@@ -227,7 +227,7 @@ export class PoolController {
       phase === 'draining' && !(hostId && view.host(hostId)?.drainedAt);
     if (records.list(machineRecords.prefix()).some(({ value }) => isMoving(value))) return [];
     const isOver = joined.length > pool.max;
-    const { idleMs = POOL_DEFAULTS.idleMs } = pool;
+    const { idleMs } = pool;
     const isDue = ({ name, since }: MachineRecord) =>
       isOver ||
       (nowMs - (memory.unneeded.get(name) ?? nowMs) >= idleMs &&

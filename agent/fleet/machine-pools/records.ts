@@ -1,16 +1,11 @@
-import { MachineRecord, PoolRecord, PoolState } from '../../../protocol/schemas/fleet/machine-pool.ts';
+import { MachineRecord, machinePools, PoolState } from '../../../protocol/schemas/fleet/machine-pool.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
 /** One steward runs all pools, so that two never grow for the same replicas, or count on the same free capacity. */
 export const STEWARD_KEY = 'machinepools';
 
-export const poolRecords = defineRecordKind({
-  name: 'machinepools',
-  schema: PoolRecord,
-  path: (name: string) => name,
-  idOf: ({ name }) => [name] as const,
-  topics: ['hosts'],
-});
+export const poolRecords = resourceRecords(machinePools);
 
 /** Each machine has its own key, so that no merge after a partition can lose track of one. */
 export const machineRecords = defineRecordKind({

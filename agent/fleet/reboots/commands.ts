@@ -1,14 +1,17 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { rebootWindow } from '../../../protocol/schemas/fleet/reboot.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
-import { deleteWindow, setWindow, startReboot } from './core/decisions.ts';
+import type { ResourcesApi } from '../../foundation/resources/api.ts';
+import { type HooksOf, serveResource } from '../../foundation/resources/serve-resource.ts';
+import { comingWindow, refuseWindow, startReboot } from './core/decisions.ts';
 import { STEWARD_KEY } from './core/reboot-run.ts';
-
-const common = { resource: meshResource, stewardKey: () => STEWARD_KEY, references: () => [] };
 
 export const rebootCommands = [
   defineCommand('reboot.start', {
-    ...common,
+    resource: meshResource,
+    stewardKey: () => STEWARD_KEY,
+    references: () => [],
     decide: startReboot,
     event: ({ hosts, outages }) => {
       const count = hosts.filter(({ notRebooted }) => !notRebooted).length;
@@ -20,17 +23,16 @@ export const rebootCommands = [
       return { kind: 'reboot.started', message };
     },
   }),
-  defineCommand('reboot-window.set', {
-    ...common,
-    decide: setWindow,
-    event: ({ day, time, timeZone = 'UTC' }) => ({
-      kind: 'reboot-window.set',
-      message: msg('reboots.event-window-set', { day, time, timeZone }),
-    }),
-  }),
-  defineCommand('reboot-window.delete', {
-    ...common,
-    decide: deleteWindow,
-    event: () => ({ kind: 'reboot-window.deleted', message: msg('reboots.event-window-deleted') }),
-  }),
 ];
+
+const windowHooks: HooksOf<typeof rebootWindow, ResourcesApi> = {
+  stewardKey: STEWARD_KEY,
+  decide: ({ after }, _view, { nowMs }) => after && refuseWindow(after, nowMs),
+  present: (windows, { platform }) =>
+    windows.map((window) => {
+      const coming = comingWindow(window, platform.resources.clock.nowMs());
+      return { ...window, ...(coming && { opensAt: coming.opensAt }), isOpen: coming?.isOpen ?? false };
+    }),
+};
+
+export const windowResource = serveResource(rebootWindow, windowHooks);

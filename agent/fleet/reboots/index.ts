@@ -2,13 +2,12 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { RebootsApi } from './api.ts';
-import { rebootCommands } from './commands.ts';
-import { comingWindow } from './core/decisions.ts';
+import { rebootCommands, windowResource } from './commands.ts';
 import type { RebootsModuleDeps } from './deps.ts';
 import { holdHosts } from './hold-hosts.ts';
 import { planReboot } from './plan-reboot.ts';
 import { rebootHosts } from './reboot-hosts.ts';
-import { lastWindowRecord, rebootWindowRecord } from './records.ts';
+import { lastWindowRecord } from './records.ts';
 import { rebootRoutes } from './routes.ts';
 import { serveMachine } from './serve-machine.ts';
 import { watchWindow } from './watch-window.ts';
@@ -16,7 +15,8 @@ import { watchWindow } from './watch-window.ts';
 export type { RebootsAdapters } from './serve-machine.ts';
 
 export const rebootsModule = {
-  records: [lastWindowRecord, rebootWindowRecord],
+  records: [lastWindowRecord],
+  resources: [windowResource],
   commands: rebootCommands,
   routes: [rebootRoutes],
   adds: { reboot: operationKind('reboot') },
@@ -28,17 +28,7 @@ export function createRebootsModule(base: RebootsModuleDeps) {
   serveMachine(deps);
   holdHosts(deps);
   watchWindow(deps);
-  const api: RebootsApi = {
-    planReboot: (request) => planReboot(deps, request),
-    rebootWindow(window = deps.records.get(rebootWindowRecord.key())) {
-      const coming = window && comingWindow(window, deps.clock.nowMs());
-      return {
-        ...(window && { window }),
-        ...(coming && { opensAt: coming.opensAt }),
-        isOpen: coming?.isOpen ?? false,
-      };
-    },
-  };
+  const api: RebootsApi = { planReboot: (request) => planReboot(deps, request) };
   const adds: Implementations<typeof rebootsModule.adds> = {
     reboot: rebootHosts(deps),
   };

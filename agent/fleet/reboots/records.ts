@@ -1,7 +1,8 @@
 import Type from 'typebox';
-import { RebootWindow } from '../../../protocol/schemas/fleet/reboot.ts';
+import { rebootWindow } from '../../../protocol/schemas/fleet/reboot.ts';
 import { Timestamp } from '../../../protocol/schemas/foundation/common.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
 /** The last window that had a run. */
 export const lastWindowRecord = defineRecordKind({
@@ -9,8 +10,4 @@ export const lastWindowRecord = defineRecordKind({
   schema: Type.Object({ opensAt: Timestamp }),
 });
 
-export const rebootWindowRecord = defineRecordKind({
-  name: 'reboots/window',
-  schema: Type.Object(RebootWindow.properties),
-  topics: ['members'],
-});
+export const rebootWindowRecord = resourceRecords(rebootWindow);

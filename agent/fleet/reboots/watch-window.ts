@@ -25,7 +25,8 @@ export function watchWindow(deps: RebootsDeps): void {
       const { isOpen, ...window } = coming;
       if (!isOpen) return { requeueAfterMs: Math.min(RECHECK_MS, Date.parse(window.opensAt) - clock.nowMs()) };
       if (records.get(lastWindowRecord.key())?.opensAt === window.opensAt) return { requeueAfterMs: RECHECK_MS };
-      const { day: _day, time: _time, timeZone: _timeZone, durationMs: _durationMs, ...options } = settings;
+      const { upgradePackages = false, moveVolumes = false, drainTimeoutMs, bootTimeoutMs } = settings;
+      const options = { upgradePackages, moveVolumes, drainTimeoutMs, bootTimeoutMs };
       try {
         const plan = await planReboot(deps, { ...options, onlyIfNeeded: true });
         const command = { kind: 'reboot.start', ...options, ...plan, onlyIfNeeded: true, window } as const;

@@ -1,9 +1,11 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import { addArchive, controlUpgrade, STEWARD_KEY, startUpgrade } from './core/decisions.ts';
-import { recordSigner, setReleaseKey } from './core/trust.ts';
+import { recordSigner } from './core/trust.ts';
 import { archiveRecords } from './records.ts';
 
 const controlEvents = {
@@ -27,14 +29,6 @@ export const releaseCommands = [
     decide: recordSigner,
     event: ({ signedBy }) => ({ kind: 'release.verified', message: msg('releases.event-verified', { key: signedBy }) }),
   }),
-  defineCommand('release-key.set', {
-    ...common,
-    decide: setReleaseKey,
-    event: ({ publicKey: key }) => ({
-      kind: 'release-key.changed',
-      message: key === null ? msg('releases.event-key-removed') : msg('releases.event-key-set', { key }),
-    }),
-  }),
   defineCommand('mesh-upgrade.start', {
     ...common,
     decide: startUpgrade,
@@ -47,6 +41,16 @@ export const releaseCommands = [
   }),
   defineCommand('mesh-upgrade.control', {
     ...common,
+    route: {
+      id: 'controlMeshUpgrade',
+      at: 'POST /v1/upgrades/:operationId/:action',
+      on: 'mesh',
+      tag: 'members',
+      summary: 'Pause or resume a mesh upgrade',
+      description: 'With `pause`, a host that is restarting finishes first. `resume` tries a failed host again.',
+      body: NoRequest,
+      returns: { 202: Operation },
+    },
     references: ({ operationId }) => [operationRecords.key(operationId)],
     decide: controlUpgrade,
     event: ({ action }) => ({ kind: `mesh-upgrade.${action}`, message: msg(controlEvents[action]) }),

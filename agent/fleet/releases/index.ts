@@ -1,15 +1,17 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { UpgradedHost } from '../../../protocol/schemas/fleet/release.ts';
+import { releaseKey } from '../../../protocol/schemas/fleet/release.ts';
 import { activeFeatureRecords } from '../../foundation/hosts/records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
+import { serveResource } from '../../foundation/resources/serve-resource.ts';
 import { keptBlobs, workerReadRule } from '../../images/blobs/extension-points.ts';
 import type { ReleasesApi } from './api.ts';
 import { releaseCommands } from './commands.ts';
 import { planUpgrade } from './core/plan-upgrade.ts';
 import { HostUpgrader, type HostUpgraderDeps } from './host-upgrader.ts';
-import { archiveRecords, releaseKeyRecord, workerReleaseRecord } from './records.ts';
+import { archiveRecords, workerReleaseRecord } from './records.ts';
 import { ReleaseStore, type ReleaseStoreDeps } from './release-store.ts';
 import { releaseRoutes } from './routes.ts';
 import type { UpgradeMeshDeps } from './upgrade-mesh.ts';
@@ -17,7 +19,8 @@ import { upgradeMesh } from './upgrade-mesh.ts';
 import { WorkerUpgrades, type WorkerUpgradesDeps } from './worker-upgrades.ts';
 
 export const releasesModule = {
-  records: [archiveRecords, releaseKeyRecord, workerReleaseRecord],
+  records: [archiveRecords, workerReleaseRecord],
+  resources: [serveResource(releaseKey)],
   commands: releaseCommands,
   routes: [releaseRoutes],
   adds: {

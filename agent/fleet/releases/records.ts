@@ -1,7 +1,8 @@
 import Type from 'typebox';
-import { PublicKey, ReleaseArchive, ReleaseId, unverified } from '../../../protocol/schemas/fleet/release.ts';
+import { ReleaseArchive, ReleaseId, releaseKey, unverified } from '../../../protocol/schemas/fleet/release.ts';
 import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
 /** The uploaded archives. Their content is in private blobs. */
 export const archiveRecords = defineRecordKind({
@@ -14,11 +15,7 @@ export const archiveRecords = defineRecordKind({
 });
 
 /** The pinned key. Without this record, any release is accepted. */
-export const releaseKeyRecord = defineRecordKind({
-  name: 'settings/release-key',
-  schema: Type.Object({ publicKey: PublicKey }),
-  topics: ['members'],
-});
+export const releaseKeyRecord = resourceRecords(releaseKey);
 
 /** The release that workers follow: that of the last upgrade which has reached all members. It outlasts the operation. */
 export const workerReleaseRecord = defineRecordKind({

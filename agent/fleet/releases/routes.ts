@@ -1,24 +1,17 @@
 import Type from 'typebox';
 import {
+  PublicKey,
   ReleaseArchive,
-  ReleaseKey,
   ReleaseSignature,
   UpgradeRequest,
 } from '../../../protocol/schemas/fleet/release.ts';
-import { OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
-import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { actorOf, run } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { uploadOf } from '../../foundation/http/upload.ts';
 import type { OperationsPlatform } from '../../foundation/operations/api.ts';
 import { runOperation } from '../../foundation/operations/run-operation.ts';
 import type { ReleasesApi } from './api.ts';
-
-const controls = [
-  ['pause', 'Pauses a mesh upgrade. A host that is restarting finishes first.'],
-  ['resume', 'Resumes a paused mesh upgrade, and tries a failed host again.'],
-] as const;
 
 export const releaseRoutes = defineRoutes<ReleasesApi & OperationsPlatform>('members', (api, { platform }) => {
   api.list('/v1/releases', {
@@ -53,32 +46,11 @@ export const releaseRoutes = defineRoutes<ReleasesApi & OperationsPlatform>('mem
       "Verifies a release's checksums with the pinned key, and sets `signedBy` on the uploaded archives that they list.",
     body: ReleaseSignature,
     example: { checksums: 'CHECKSUMS', signature: 'SIGNATURE' },
-    returns: ReleaseKey,
+    returns: Type.Object({ publicKey: PublicKey }),
     async handle(request, reply) {
       const command = platform.releases.verify(request.body);
       await run(platform, request, reply, command);
       return { publicKey: command.signedBy };
-    },
-  });
-
-  api.get('/v1/release-key', {
-    id: 'getReleaseKey',
-    needs: ['read', 'mesh'],
-    description: 'Returns the key that releases must be signed with.',
-    returns: ReleaseKey,
-    handle: () => ({ publicKey: platform.releases.pinnedKey() ?? null }),
-  });
-
-  api.put('/v1/release-key', {
-    id: 'setReleaseKey',
-    needs: ['release-key.set', 'mesh'],
-    description: 'Pins, replaces or removes the key that releases must be signed with.',
-    body: ReleaseKey,
-    example: { publicKey: 'RWQ'.padEnd(56, 'X') },
-    returns: ReleaseKey,
-    async handle(request, reply) {
-      await run(platform, request, reply, { kind: 'release-key.set', ...request.body });
-      return request.body;
     },
   });
 
@@ -95,21 +67,4 @@ export const releaseRoutes = defineRoutes<ReleasesApi & OperationsPlatform>('mem
       return runOperation(platform, request, reply, await platform.planMeshUpgrade(request.body));
     },
   });
-
-  for (const [action, description] of controls) {
-    api.post(`/v1/upgrades/:operation/${action}`, {
-      id: `${action}MeshUpgrade`,
-      needs: ['mesh-upgrade.control', 'mesh'],
-      description,
-      params: Type.Object({ operation: OperationIdSchema }),
-      body: NoRequest,
-      returns: { 202: Operation },
-      handle: (request, reply) =>
-        runOperation(platform, request, reply, {
-          kind: 'mesh-upgrade.control',
-          operationId: request.params.operation,
-          action,
-        }),
-    });
-  }
 });

@@ -1,6 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { Cluster, ClusterChange } from '../../../protocol/schemas/foundation/cluster.ts';
 import { type CommandEvent, defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
 import { decideAdmission } from './core/admission.ts';
@@ -87,6 +88,15 @@ export const hostCommands = [
   }),
   defineCommand('cluster.put', {
     ...onCluster,
+    route: {
+      id: 'putCluster',
+      at: 'PUT /v1/clusters/:cluster',
+      on: 'cluster',
+      tag: 'clusters',
+      body: ClusterChange,
+      example: { selector: [{ label: 'disk', op: '==', values: ['ssd'] }] },
+      returns: { 200: Cluster, 201: Cluster },
+    },
     decide: putCluster,
     event: ({ cluster }) => ({ kind: 'cluster.set', message: msg('hosts.event-cluster-set', { cluster }) }),
   }),

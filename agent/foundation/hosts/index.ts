@@ -46,7 +46,6 @@ import {
 import { RecoveryService } from './recovery-service.ts';
 import { clusterRoutes } from './routes/clusters.ts';
 import { hostRoutes } from './routes/hosts.ts';
-import { memberRoutes } from './routes/members.ts';
 import { meshRoutes } from './routes/mesh.ts';
 import { tokenRoutes } from './routes/tokens.ts';
 import { TokenIssuer } from './token-issuer.ts';
@@ -68,7 +67,7 @@ export const hostsModule = {
     pastAssignmentRecords,
   ],
   commands: hostCommands,
-  routes: [meshRoutes, hostRoutes, clusterRoutes, memberRoutes, tokenRoutes],
+  routes: [meshRoutes, hostRoutes, clusterRoutes, tokenRoutes],
   adds: {
     featuresSupported: commandCheck(...commandKinds),
     createToken: commandHandler('token.create'),

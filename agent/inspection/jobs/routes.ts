@@ -12,15 +12,14 @@ import { RunRequest } from '../../../protocol/schemas/workloads/run-request.ts';
 import { actorOf, run as runCommand } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { inReadableStacks, requires } from '../../foundation/http/permission.ts';
-import { pageOf, pageQuery, query } from '../../foundation/http/schemas.ts';
+import { inReadableStacks } from '../../foundation/http/permission.ts';
+import { pageOf, pageQuery } from '../../foundation/http/schemas.ts';
 import { logResponse, sendLogs } from '../logs/routes/logs.ts';
 import type { JobsPlatform } from './api.ts';
 import { startCommand } from './start-command.ts';
 
 const ofJob = Type.Object({ stack: Name, app: AppName });
 const params = Type.Object({ ...ofJob.properties, run: RunId });
-const tags = ['jobs'];
 const path = '/v1/stacks/:stack/apps/:app/runs';
 const { previous: _previous, history: _history, ...runLogQuery } = logQuery;
 
@@ -35,11 +34,12 @@ export const runRoutes = defineRoutes<JobsPlatform>('jobs', (api, { platform, st
     id: 'listRuns',
     needs: ['read', 'app'],
     description: 'Lists the active and kept runs of jobs and cron jobs, newest first.',
-    query: { ...pageQuery, stack: Type.Optional(Name), app: Type.Optional(AppName) },
+    query: { ...pageQuery, stack: Type.Optional(Name), app: Type.Optional(AppName), run: Type.Optional(RunId) },
     returns: pageOf(Run),
     handle(request) {
       const keyOf = (run: Run) => `${runOrder(run)} ${run.appUid}`;
-      return pageOfItems(inReadableStacks(request, platform.runs(request.query)), keyOf, request.query, 'descending');
+      const runs = platform.runs(request.query).filter(({ id }) => id === (request.query.run ?? id));
+      return pageOfItems(inReadableStacks(request, runs), keyOf, request.query, 'descending');
     },
   });
 
@@ -60,16 +60,8 @@ export const runRoutes = defineRoutes<JobsPlatform>('jobs', (api, { platform, st
       const { body } = await runCommand(platform, request, reply, command);
       const run = find({ ...request.params, run: (body as AppOperationRecord).runId ?? '' });
       reply.removeHeader('etag');
-      return reply.code(201).header('location', `/v1/stacks/${run.stack}/apps/${run.app}/runs/${run.id}`).send(run);
+      return reply.code(201).header('location', `/v1/runs?stack=${run.stack}&app=${run.app}&run=${run.id}`).send(run);
     },
-  });
-
-  api.get(`${path}/:run`, {
-    id: 'getRun',
-    needs: ['read', 'app'],
-    params,
-    returns: Run,
-    handle: (request) => find(request.params),
   });
 
   api.post(`${path}/:run/stop`, {
@@ -86,24 +78,18 @@ export const runRoutes = defineRoutes<JobsPlatform>('jobs', (api, { platform, st
     },
   });
 
-  api.app.get(
-    `${path}/:run/logs`,
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'readRunLogs',
-        description:
-          "Returns the output of a run's attempts in the format of `readContainerLogs`. With `follow=true`, the stream waits for " +
-          'the run to start, and sends `end` when it has finished.',
-        tags,
-        params,
-        querystring: query(runLogQuery),
-        response: logResponse,
-      },
-    },
-    (request, reply) => {
+  api.get(`${path}/:run/logs`, {
+    id: 'readRunLogs',
+    needs: ['read', 'app'],
+    description:
+      "Returns the output of a run's attempts in the format of `readContainerLogs`. With `follow=true`, the stream waits for " +
+      'the run to start, and sends `end` when it has finished.',
+    params,
+    query: runLogQuery,
+    returns: logResponse,
+    handle(request, reply) {
       const run = find(request.params);
       return sendLogs(streams, reply, request.query, (options, signal) => platform.runLogs(run, options, signal));
     },
-  );
+  });
 });

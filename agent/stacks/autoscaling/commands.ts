@@ -14,6 +14,13 @@ export const autoscalingCommands = [
   }),
   defineCommand('autoscale.delete', {
     ...onDeployment,
+    route: {
+      id: 'deleteAutoscaler',
+      at: 'DELETE /v1/stacks/:stack/apps/:app/deployments/:cluster/autoscaler',
+      on: 'app',
+      tag: 'autoscaling',
+      description: 'Stops autoscaling. The deployment keeps its current number of replicas.',
+    },
     decide: deletePolicy,
     event: ({ stack, app, cluster }) => {
       const message = msg('autoscaling.event-deleted', { app: `${stack}/${app}`, cluster });

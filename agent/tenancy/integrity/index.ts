@@ -14,7 +14,6 @@ import type { RepairView } from './core/repair.ts';
 import { isStackBusy } from './core/versions.ts';
 import { defineRepairs, type RepairsDeps, runningVersions } from './define-repairs.ts';
 import { restoreStacks } from './restore-stacks.ts';
-import { integrityRoutes } from './routes.ts';
 
 export const integrityModule = {
   records: [
@@ -23,7 +22,6 @@ export const integrityModule = {
       keepDeleted(kind, 1_000),
     ),
   ],
-  routes: [integrityRoutes],
   adds: { versionNotInUse: commandCheck('version.delete') },
 };
 

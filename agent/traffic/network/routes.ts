@@ -3,17 +3,10 @@ import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
-import {
-  AppAddress,
-  DEFAULT_NETWORK,
-  Network,
-  NetworkCheck,
-  NetworkRequest,
-} from '../../../protocol/schemas/traffic/network.ts';
+import { AppAddress, DEFAULT_NETWORK, Network, NetworkRequest } from '../../../protocol/schemas/traffic/network.ts';
 import { run } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { inReadableStacks } from '../../foundation/http/permission.ts';
-import { ref } from '../../foundation/http/schemas.ts';
 import type { NetworkPlatform } from './api.ts';
 
 const params = Type.Object({ network: Name });
@@ -71,16 +64,6 @@ export const networkRoutes = defineRoutes<NetworkPlatform>('networks', (api, { p
     description: 'Deletes a network. Fails if a deployed app is on it.',
     params,
     handle: (request, reply) => run(platform, request, reply, { kind: 'network.delete', ...request.params }),
-  });
-
-  api.get('/v1/network-checks', {
-    id: 'checkNetwork',
-    needs: ['read', 'mesh'],
-    description:
-      'Checks the network service of the host that serves the request, and the tunnel, MTU and DNS from there to every other ' +
-      'host. Another host connects to the TCP ports of its routes. It takes up to 20 s.',
-    returns: Type.Object({ checks: Type.Array(ref(NetworkCheck)) }),
-    handle: async () => ({ checks: [...(await platform.checkNetwork())] }),
   });
 });
 

@@ -4,7 +4,6 @@ import type { Move } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { CapacityRequest, CapacityResponse } from '../../../protocol/schemas/workloads/capacity.ts';
 import type { DeploymentPlan } from '../../../protocol/schemas/workloads/plan.ts';
-import type { StackDefaults } from '../../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../../protocol/schemas/workloads/version.ts';
 import type { VersionDiff } from '../../../protocol/schemas/workloads/version-diff.ts';
 import type { Revisioned } from '../../foundation/catalog/api.ts';
@@ -20,7 +19,6 @@ export interface PlanContext {
 
 /** The functions of the apps module that routes call. */
 export interface AppsApi {
-  stackDefaults(): StackDefaults;
   apps(stack?: string): readonly Revisioned<App>[];
   app(stack: string, name: string): Revisioned<App> | undefined;
   versions(stack: string, app: string): readonly Version[];

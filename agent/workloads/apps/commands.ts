@@ -2,7 +2,8 @@ import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import { isAppOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import { isAppOperation, Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import { App, AppChange, ScaleRequest } from '../../../protocol/schemas/workloads/app.ts';
 import { type CommandEvent, defineCommand } from '../../foundation/catalog/core/command.ts';
 import { appResource, meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
 import type { Accepted } from '../../foundation/catalog/core/verdict.ts';
@@ -17,7 +18,7 @@ import { chunkKeysOf } from './core/file-chunks.ts';
 import { startRebalance } from './core/rebalances.ts';
 import { restart } from './core/restart.ts';
 import { actOnRollout, rollback, setTraffic } from './core/rollouts.ts';
-import { putStack, setStackDefaults } from './core/stacks.ts';
+import { putStack } from './core/stacks.ts';
 import { createVersion } from './core/versions.ts';
 import { appRecords, stackDefaultsRecord, stackRecords, versionRecords } from './records.ts';
 
@@ -60,16 +61,16 @@ const stackRecordCommands = [
     decide: putStack,
     event: ({ stack }) => ({ kind: 'stack.set', message: msg('apps.event-stack-set', { stack }), stack }),
   }),
-  defineCommand('stack-defaults.set', {
-    resource: meshResource,
-    stewardKey: () => stackDefaultsRecord.key(),
-    references: () => [stackDefaultsRecord.key()],
-    decide: setStackDefaults,
-    event: () => ({ kind: 'stack-defaults.set', message: msg('apps.event-stack-defaults-set') }),
-  }),
   // Declared here and not in `hosts`, because a cluster with deployments cannot be deleted.
   defineCommand('cluster.delete', {
     ...onCluster,
+    route: {
+      id: 'deleteCluster',
+      at: 'DELETE /v1/clusters/:cluster',
+      on: 'cluster',
+      tag: 'clusters',
+      description: 'Deletes a cluster. Fails while an app is deployed in it.',
+    },
     decide: deleteUnusedCluster,
     event: ({ cluster }) => ({ kind: 'cluster.deleted', message: msg('apps.event-cluster-deleted', { cluster }) }),
   }),
@@ -78,6 +79,15 @@ const stackRecordCommands = [
 const deploymentCommands = [
   defineCommand('app.put', {
     ...onApp,
+    route: {
+      id: 'putApp',
+      at: 'PUT /v1/stacks/:stack/apps/:app',
+      on: 'app',
+      tag: 'apps',
+      body: AppChange,
+      example: { description: 'The storefront', rollout: { batch: 2 } },
+      returns: { 200: App, 201: App },
+    },
     decide: putApp,
     event: (command) => {
       const params = { app: nameOf(command) };
@@ -88,6 +98,15 @@ const deploymentCommands = [
   }),
   defineCommand('app.delete', {
     ...onApp,
+    route: {
+      id: 'deleteApp',
+      at: 'DELETE /v1/stacks/:stack/apps/:app',
+      on: 'app',
+      tag: 'apps',
+      description:
+        "Removes the app's containers, then deletes the app and its versions. Named volumes stay on their hosts.",
+      returns: { 202: Operation },
+    },
     decide: deleteApp,
     event: (command) => appEvent(command, 'app.deleting', msg('apps.event-app-deleting', { app: nameOf(command) })),
   }),
@@ -136,12 +155,30 @@ const deploymentCommands = [
   }),
   defineCommand('app.scale', {
     ...onDeployment,
+    route: {
+      id: 'scale',
+      at: 'PATCH /v1/stacks/:stack/apps/:app/deployments/:cluster',
+      on: 'app',
+      tag: 'deployments',
+      summary: 'Scale an app',
+      body: ScaleRequest,
+      example: { replicas: 5 },
+      returns: { 202: Operation },
+    },
     decide: scale,
     event: (command) =>
       appEvent(command, 'app.scaled', msg('apps.event-scale', { ...namesOf(command), count: command.replicas })),
   }),
   defineCommand('app.undeploy', {
     ...onDeployment,
+    route: {
+      id: 'undeploy',
+      at: 'DELETE /v1/stacks/:stack/apps/:app/deployments/:cluster',
+      on: 'app',
+      tag: 'deployments',
+      summary: 'Remove an app from a cluster',
+      returns: { 202: Operation },
+    },
     decide: undeploy,
     event: (command) => appEvent(command, 'app.undeployed', msg('apps.event-undeploy', namesOf(command))),
   }),

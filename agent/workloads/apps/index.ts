@@ -2,6 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { stackDefaults } from '../../../protocol/schemas/workloads/stack.ts';
 import { revisioned } from '../../foundation/catalog/api.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
@@ -15,6 +16,7 @@ import type { Implementations, WithExtensions } from '../../foundation/lib/exten
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
+import { serveResource } from '../../foundation/resources/serve-resource.ts';
 import type { AuctioneerDeps } from '../placement/auctioneer.ts';
 import { Auctioneer } from '../placement/auctioneer.ts';
 import { resolvedSpec } from '../placement/core/resolved-spec.ts';
@@ -29,7 +31,6 @@ import { appOfKey, definePerApp } from './controller/define-per-app.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { isPausedByRestore } from './core/restore-pause.ts';
-import { readStackDefaults } from './core/stacks.ts';
 import { diffVersions } from './core/version-diff.ts';
 import { CronScheduler } from './cron/cron-scheduler.ts';
 import { TickVotes } from './cron/tick-votes.ts';
@@ -46,45 +47,24 @@ import {
   fileRecords,
   lastTickRecords,
   runRecords,
-  stackDefaultsRecord,
   stackRecords,
   stuckRecords,
   versionRecords,
 } from './records.ts';
 import { appRoutes } from './routes/apps.ts';
-import { capacityRoutes } from './routes/capacity.ts';
 import { deploymentRoutes } from './routes/deployments.ts';
 import { drainRoutes } from './routes/drains.ts';
 import { fileRoutes } from './routes/files.ts';
 import { rolloutRoutes } from './routes/rollouts.ts';
 import { selectionRoutes } from './routes/selection.ts';
-import { stackRecordRoutes } from './routes/stacks.ts';
 import { versionRoutes } from './routes/versions.ts';
 import { submitWithStack } from './submit-with-stack.ts';
 
 export const appsModule = {
-  records: [
-    stackRecords,
-    stackDefaultsRecord,
-    appRecords,
-    versionRecords,
-    fileRecords,
-    runRecords,
-    lastTickRecords,
-    stuckRecords,
-  ],
+  records: [stackRecords, appRecords, versionRecords, fileRecords, runRecords, lastTickRecords, stuckRecords],
   commands: appCommands,
-  routes: [
-    stackRecordRoutes,
-    appRoutes,
-    versionRoutes,
-    fileRoutes,
-    deploymentRoutes,
-    rolloutRoutes,
-    selectionRoutes,
-    capacityRoutes,
-    drainRoutes,
-  ],
+  resources: [serveResource(stackDefaults, { topics: ['apps'] })],
+  routes: [appRoutes, versionRoutes, fileRoutes, deploymentRoutes, rolloutRoutes, selectionRoutes, drainRoutes],
   adds: {
     canariesValid: commandCheck('app.deploy'),
     deployApp: commandHandler('app.deploy'),
@@ -195,7 +175,6 @@ export type AppsServices = ReturnType<typeof createAppsModule>['services'];
 function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: DeploymentPlanner): AppsApi {
   const { catalog, runner } = deps;
   return {
-    stackDefaults: () => readStackDefaults(catalogViewOf(catalog)),
     apps: (stack) => catalog.list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack)).map(revisioned),
     app(stack, name) {
       const stored = catalog.get(appRecords.key(stack, name));

@@ -7,9 +7,10 @@ import { LastTick } from '../../../protocol/schemas/workloads/cron.ts';
 import { FileRecord } from '../../../protocol/schemas/workloads/file.ts';
 import { StuckRecord } from '../../../protocol/schemas/workloads/move.ts';
 import { Run } from '../../../protocol/schemas/workloads/run.ts';
-import { StackDefaults, StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
+import { StackRecord, stackDefaults } from '../../../protocol/schemas/workloads/stack.ts';
 import { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
 /** The stacks and their settings. */
 export const stackRecords = defineRecordKind({
@@ -22,11 +23,7 @@ export const stackRecords = defineRecordKind({
 });
 
 /** The mesh-wide defaults for stacks. */
-export const stackDefaultsRecord = defineRecordKind({
-  name: 'settings/stack-defaults',
-  schema: StackDefaults,
-  topics: ['apps'],
-});
+export const stackDefaultsRecord = resourceRecords(stackDefaults);
 
 /** Apps with their deployments. A rollout's progress is stored here, so a change also affects operations. */
 export const appRecords = defineRecordKind({

@@ -1,10 +1,8 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
 import { Container } from '../../../protocol/schemas/foundation/host.ts';
-import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { KillRequest } from '../../../protocol/schemas/workloads/app.ts';
 import type { HostsPlatform } from '../../foundation/hosts/api.ts';
 import { run } from '../../foundation/http/command.ts';
@@ -14,6 +12,7 @@ import { pageOfItems } from '../../foundation/http/pages.ts';
 import { inReadableStacks } from '../../foundation/http/permission.ts';
 import type { RouteContext } from '../../foundation/http/route-context.ts';
 import { pageOrChangesOf, pageQuery, containerParams as params, sinceQuery } from '../../foundation/http/schemas.ts';
+import { invalidInput } from '../../foundation/http/validation-error.ts';
 
 const filters = {
   stack: Type.Optional(Name),
@@ -54,31 +53,23 @@ export const containerRoutes = defineRoutes<HostsPlatform>('containers', (api, c
     handle: (request) => find(context, request.params.container),
   });
 
-  const withBody = { start: NoRequest, stop: NoRequest, restart: NoRequest, kill: KillRequest } as const;
-  for (const action of ['start', 'stop', 'restart', 'kill'] as const) {
-    api.post(`/v1/containers/:container/${action}`, {
-      id: `${action}Container`,
-      needs: ['container.power', 'container'],
-      params,
-      body: withBody[action],
-      returns: Container,
-      async handle(request, reply) {
-        const container = find(context, request.params.container);
-        const { body } = await run(platform, request, reply, power(container, action, signalOf(request.body)));
-        return body;
-      },
-    });
-  }
-
-  api.delete('/v1/containers/:container', {
-    id: 'removeContainer',
+  api.post('/v1/containers/:container/:verb', {
+    id: 'actOnContainer',
     needs: ['container.power', 'container'],
-    description: 'Shoal starts a replacement container to keep the desired number of replicas.',
-    params,
+    summary: 'Start, stop, restart, kill or remove a container',
+    description:
+      'A stopped container stays stopped until it is started. A removed one is replaced, to keep the number of replicas. Only `kill` takes a `signal`.',
+    params: Type.Object({ ...params.properties, verb: Type.Enum(['start', 'stop', 'restart', 'kill', 'remove']) }),
+    body: KillRequest,
+    example: {},
     returns: Container,
     async handle(request, reply) {
-      const container = find(context, request.params.container);
-      return (await run(platform, request, reply, power(container, 'remove'))).body;
+      const [{ container, verb: action }, { signal }] = [request.params, request.body];
+      if (signal !== undefined && action !== 'kill')
+        throw invalidInput('body', [{ pointer: '/signal', detail: msg('http.field-unknown') }]);
+      const { stack, app, id: containerId } = find(context, container);
+      const command = { kind: 'container.power', stack, app, containerId, action, ...request.body } as const;
+      return (await run(platform, request, reply, command)).body;
     },
   });
 });
@@ -89,16 +80,3 @@ function find({ platform }: RouteContext<HostsPlatform>, idOrName: string): Cont
     throw new ShoalError('not-found', msg('runtime.container-not-found', { container: idOrName }));
   return container;
 }
-
-type PowerCommand = CommandOf<'container.power'>;
-
-const power = ({ stack, app, id }: Container, action: PowerCommand['action'], signal?: string): PowerCommand => ({
-  kind: 'container.power',
-  stack,
-  app,
-  containerId: id,
-  action,
-  ...(signal === undefined ? {} : { signal }),
-});
-
-const signalOf = (body: { readonly signal?: string }): string | undefined => body.signal;

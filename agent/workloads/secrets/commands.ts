@@ -31,6 +31,13 @@ export const secretCommands = [
   }),
   defineCommand('secret.delete', {
     ...onSecret,
+    route: {
+      id: 'deleteSecret',
+      at: 'DELETE /v1/stacks/:stack/secrets/:secret',
+      on: 'stack',
+      tag: 'secrets',
+      description: 'Deletes a secret with all its versions. It fails with 409 while an app uses the secret.',
+    },
     decide: deleteSecret,
     event: ({ stack, secret }) => ({
       kind: 'secret.deleted',

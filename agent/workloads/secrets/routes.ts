@@ -11,9 +11,6 @@ import { inReadableStacks } from '../../foundation/http/permission.ts';
 import type { SecretsPlatform } from './api.ts';
 import { restartApps } from './restart-apps.ts';
 
-const path = '/v1/stacks/:stack/secrets/:secret';
-const params = Type.Object({ stack: Name, secret: SecretName });
-
 /** Registers the routes for secrets. No response contains a value. */
 export const secretRoutes = defineRoutes<SecretsPlatform>('secrets', (api, { platform }) => {
   api.list('/v1/secrets', {
@@ -25,24 +22,12 @@ export const secretRoutes = defineRoutes<SecretsPlatform>('secrets', (api, { pla
     keyOf: ({ stack, name }) => `${stack}/${name}`,
   });
 
-  api.get(path, {
-    id: 'getSecret',
-    needs: ['read', 'stack'],
-    params,
-    returns: Secret,
-    handle({ params: { stack, secret } }) {
-      const found = platform.secrets.list(stack).find(({ name }) => name === secret);
-      if (found !== undefined) return found;
-      throw new ShoalError('not-found', msg('secrets.not-found', { secret: `${stack}/${secret}` }));
-    },
-  });
-
-  api.put(path, {
+  api.put('/v1/stacks/:stack/secrets/:secret', {
     id: 'setSecret',
     needs: ['secret.set', 'stack'],
     description:
       'Adds a version to a secret, and creates the secret and its stack if needed. Running containers keep their value until they restart.',
-    params,
+    params: Type.Object({ stack: Name, secret: SecretName }),
     body: SecretChange,
     example: { value: 'SECRET' },
     returns: { 200: SecretUpdate, 201: SecretUpdate },
@@ -58,14 +43,6 @@ export const secretRoutes = defineRoutes<SecretsPlatform>('secrets', (api, { pla
       const restarts = request.body.restart === true && (await restartApps(platform, changed, actorOf(request)));
       return reply.code(changed.version === 1 ? 201 : 200).send({ ...changed, ...(restarts && { restarts }) });
     },
-  });
-
-  api.delete(path, {
-    id: 'deleteSecret',
-    needs: ['secret.delete', 'stack'],
-    description: 'Deletes a secret with all its versions. It fails with 409 while an app uses the secret.',
-    params,
-    handle: (request, reply) => run(platform, request, reply, { kind: 'secret.delete', ...request.params }),
   });
 });
 

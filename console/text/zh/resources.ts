@@ -5,6 +5,97 @@ export const zhResources: Readonly<Record<string, Readonly<Record<string, string
   // Foundation and tenancy
 
   // Workloads and fleet
+  'stack-defaults': {
+    'defaults for stacks': '堆栈的全局默认值',
+    'Sets the defaults of all stacks that have none of their own. Existing versions are not affected.':
+      '适用于所有未自行设置默认值的堆栈。已有版本不受影响。',
+    'New versions without memory settings reserve 64 MiB again.': '未设置内存的新版本将恢复为预留 64 MiB。',
+    'Memory reservation': '内存预留',
+    'It applies to versions without memory settings.': '适用于未设置内存的版本。',
+  },
+  'release-key': {
+    'release key': '发行密钥',
+    'Pins the key that releases of Shoal must be signed with. Without it, Shoal cannot verify who built a release.':
+      '固定 Shoal 发行版必须使用的签名密钥。未固定时，Shoal 无法验证发行版的来源。',
+    'The mesh will accept any release.': '网格将接受任何发行版。',
+    'Public key': '公钥',
+    'The line of a minisign public key that starts with RW. It has 56 characters.':
+      'minisign 公钥中以 RW 开头的那一行，共 56 个字符。',
+  },
+  'reboot-window': {
+    'reboot window': '重启窗口',
+    'Reboots the hosts that need it in a weekly window, one at a time. To list the apps that will be down, run: shoal host reboot --all --dry-run':
+      '在每周的窗口内逐台重启需要重启的主机。列出将会中断的应用：shoal host reboot --all --dry-run',
+    'Hosts are no longer rebooted automatically. A run that has started continues.':
+      '主机将不再自动重启。已开始的重启会继续。',
+    Day: '星期',
+    Sunday: '周日',
+    Monday: '周一',
+    Tuesday: '周二',
+    Wednesday: '周三',
+    Thursday: '周四',
+    Friday: '周五',
+    Saturday: '周六',
+    'Time (HH:MM)': '时间（HH:MM）',
+    'Time zone': '时区',
+    'For example, Europe/Berlin.': '例如 Asia/Shanghai。',
+    Duration: '时长',
+    'No further host is started after this time.': '超过此时长后不再开始重启其他主机。',
+    'Upgrade packages with apt': '使用 apt 升级软件包',
+    'Move volumes, instead of letting their replicas wait': '迁移卷，而不是让其副本等待',
+    'Drain timeout': '排空时限',
+    'How long to wait for containers to move and jobs to end.': '等待容器迁移和任务结束的时长。',
+    'Boot timeout': '启动时限',
+    'How long a host may take to return, and then to be healthy.': '主机恢复以及随后变为健康的时限。',
+    Opens: '开启时间',
+    'Open since': '已开启，始于',
+  },
+  'machine-pool': {
+    'machine pool': '机器池',
+    'Creates cloud machines when replicas fit on no host, and deletes them when they are no longer needed. They join as workers. New settings and credentials are first tried with the provider.':
+      '当副本在任何主机上都放不下时创建云主机，并在不再需要时将其删除。它们以工作主机的身份加入。新的设置和凭据会先向云服务商验证。',
+    'Its machines are drained and deleted first. A machine with a volume, a job or replicas that fit nowhere else stays.':
+      '会先排空并删除其机器。带有卷、任务或无处可去的副本的机器会保留。',
+    Name: '名称',
+    Driver: '驱动',
+    'aws, hcloud, openstack, or a file in /etc/shoal/pool-drivers.':
+      'aws、hcloud、openstack，或 /etc/shoal/pool-drivers 中的文件。',
+    Settings: '设置',
+    "The driver's settings, such as image or location.": '驱动的设置，例如 image 或 location。',
+    Credentials: '凭据',
+    "The driver's environment variables, such as HCLOUD_TOKEN.": '驱动的环境变量，例如 HCLOUD_TOKEN。',
+    Minimum: '最少',
+    'The smallest number of machines.': '最少机器数。',
+    Maximum: '最多',
+    'The largest number of machines.': '最多机器数。',
+    Memory: '内存',
+    'Of one machine, as its kernel reports it.': '每台机器的内存，以其内核报告的为准。',
+    Cores: '核数',
+    'Of one machine.': '每台机器的核数。',
+    Architecture: '架构',
+    'Labels of new machines': '新机器的标签',
+    'Zone of new machines': '新机器的可用区',
+    'Cluster of new machines': '新机器的集群',
+    'Price per hour': '每小时价格',
+    'Of one machine. The usage report divides it between the replicas.': '每台机器的价格。用量报告会把它分摊给各副本。',
+    'Delete an unneeded machine after': '机器闲置多久后删除',
+    'Time for a new machine to join': '新机器的加入时限',
+    State: '状态',
+    ready: '就绪',
+    unhealthy: '异常',
+    booting: '启动中',
+    joined: '已加入',
+    draining: '排空中',
+    deleting: '删除中',
+    Problems: '问题',
+    Problem: '问题',
+    Machines: '机器',
+    Machine: '机器',
+    Phase: '阶段',
+    Since: '起始时间',
+    "Provider's ID": '云服务商 ID',
+    'Kept for': '保留原因',
+  },
 
   // Images and storage
   upstream: {

@@ -1,7 +1,9 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
+import { field } from '../../resources/fields.ts';
+import { resource, type TypeOf } from '../../resources/resource.ts';
 import { HostIdSchema, OperationIdSchema, Timestamp } from '../foundation/common.ts';
-import { requestBody } from '../foundation/request.ts';
+import { command, requestBody } from '../foundation/request.ts';
 import { TimeZone } from '../workloads/schedule.ts';
 
 const MINUTE_MS = 60_000;
@@ -12,7 +14,7 @@ export const rebootDefaults = { drainTimeoutMs: 30 * MINUTE_MS, bootTimeoutMs: 1
 export const weekdays = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const;
 
 const flag = (description: string) => Type.Optional(Type.Boolean({ description }));
-const duration = (description: string) => Type.Integer({ minimum: MINUTE_MS, maximum: 1_440 * MINUTE_MS, description });
+const duration = (description = '') => Type.Integer({ minimum: MINUTE_MS, maximum: 1_440 * MINUTE_MS, description });
 const HostName = Type.String({ maxLength: 63 });
 
 const options = {
@@ -106,30 +108,62 @@ export const RebootHold = Type.Object({
   mayGoDown: Type.Optional(Type.Boolean()),
 });
 
-export const RebootWindow = requestBody('RebootWindow', {
-  day: Type.Enum(weekdays),
-  time: Type.String({ pattern: '^([01][0-9]|2[0-3]):[0-5][0-9]$', description: 'HH:MM in `timeZone`.' }),
-  timeZone: Type.Optional(TimeZone),
-  durationMs: duration('No further host is started after this time.'),
-  ...options,
-});
-export type RebootWindow = Type.Static<typeof RebootWindow>;
-
-export const RebootWindowStatus = Type.Object(
-  {
-    window: Type.Optional(Type.Object(RebootWindow.properties)),
+export const rebootWindow = resource('reboot-window', {
+  noun: 'reboot window',
+  purpose:
+    'Reboots the hosts that need it in a weekly window, one at a time. To list the apps that will be down, run: shoal host reboot --all --dry-run',
+  deletion: 'Hosts are no longer rebooted automatically. A run that has started continues.',
+  examples: ['shoal setting set reboot-window --day sun --time 03:00 --time-zone Europe/Berlin'],
+  fields: {
+    day: field(Type.Enum(weekdays), {
+      label: 'Day',
+      isRequired: true,
+      example: 'sun',
+      labels: {
+        sun: 'Sunday',
+        mon: 'Monday',
+        tue: 'Tuesday',
+        wed: 'Wednesday',
+        thu: 'Thursday',
+        fri: 'Friday',
+        sat: 'Saturday',
+      },
+    }),
+    time: field(Type.String({ pattern: '^([01]?[0-9]|2[0-3]):[0-5][0-9]$', examples: ['03:00'] }), {
+      label: 'Time (HH:MM)',
+      isRequired: true,
+      example: '03:00',
+    }),
+    timeZone: field(TimeZone, { label: 'Time zone', help: 'For example, Europe/Berlin.', default: 'UTC' }),
+    durationMs: field(duration(), {
+      label: 'Duration',
+      help: 'No further host is started after this time.',
+      default: 240 * MINUTE_MS,
+    }),
+    upgradePackages: field(Type.Boolean(), { label: 'Upgrade packages with apt' }),
+    moveVolumes: field(Type.Boolean(), { label: 'Move volumes, instead of letting their replicas wait' }),
+    drainTimeoutMs: field(duration(), {
+      label: 'Drain timeout',
+      help: 'How long to wait for containers to move and jobs to end.',
+      default: rebootDefaults.drainTimeoutMs,
+    }),
+    bootTimeoutMs: field(duration(), {
+      label: 'Boot timeout',
+      help: 'How long a host may take to return, and then to be healthy.',
+      default: rebootDefaults.bootTimeoutMs,
+    }),
+  },
+  status: {
     opensAt: Type.Optional(Timestamp),
     isOpen: Type.Boolean({ description: 'If true, `opensAt` is in the past.' }),
   },
-  { $id: 'RebootWindowStatus' },
-);
-export type RebootWindowStatus = Type.Static<typeof RebootWindowStatus>;
+  computed: {
+    opens: { label: 'Opens', value: ({ isOpen, opensAt }) => (isOpen ? undefined : opensAt) },
+    openSince: { label: 'Open since', value: ({ isOpen, opensAt }) => (isOpen ? opensAt : undefined) },
+  },
+  columns: ['day', 'time', 'timeZone', 'durationMs'],
+});
+/** When a window opens and closes. */
+export type RebootWindow = Pick<TypeOf<typeof rebootWindow, 'values'>, 'day' | 'time' | 'timeZone' | 'durationMs'>;
 
-const command = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
-  Type.Object({ kind: Type.Literal(kind), ...properties }, { additionalProperties: false });
-
-export const rebootCommands = [
-  command('reboot.start', { ...plan, ...rebootSettings }),
-  command('reboot-window.set', RebootWindow.properties),
-  command('reboot-window.delete', {}),
-] as const;
+export const rebootCommands = [command('reboot.start', { ...plan, ...rebootSettings })] as const;

@@ -1,7 +1,9 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
+import { field } from '../../resources/fields.ts';
+import { resource } from '../../resources/resource.ts';
 import { Bytes, HostIdSchema, OperationIdSchema, Timestamp } from '../foundation/common.ts';
-import { command, orNull, requestBody } from '../foundation/request.ts';
+import { command, requestBody } from '../foundation/request.ts';
 
 export const releaseLimits = { archives: 8, archiveBytes: 256 * 1024 ** 2, restartMs: 10 * 60_000 } as const;
 
@@ -23,12 +25,23 @@ const Archives = Type.Array(Sha256, { maxItems: 64 });
 /** The second line of a minisign public key file. */
 export const PublicKey = Type.String({ pattern: '^RW[Q-T][A-Za-z0-9+/]{53}$' });
 
-export const ReleaseKey = requestBody(
-  'ReleaseKey',
-  { publicKey: orNull(PublicKey) },
-  'The minisign public key that releases must be signed with, or null if none is pinned.',
-);
-export type ReleaseKey = Type.Static<typeof ReleaseKey>;
+export const releaseKey = resource('release-key', {
+  noun: 'release key',
+  purpose:
+    'Pins the key that releases of Shoal must be signed with. Without it, Shoal cannot verify who built a release.',
+  deletion: 'The mesh will accept any release.',
+  examples: ['shoal setting set release-key --key "$(tail -n 1 minisign.pub)"'],
+  fields: {
+    publicKey: field(PublicKey, {
+      label: 'Public key',
+      flag: 'key',
+      help: 'The line of a minisign public key that starts with RW. It has 56 characters.',
+      isRequired: true,
+      example: 'RWQ'.padEnd(56, 'X'),
+    }),
+  },
+  columns: ['publicKey'],
+});
 
 export const ReleaseSignature = requestBody('ReleaseSignature', {
   checksums: Type.String({ maxLength: 65_536, description: 'The text of SHA256SUMS.' }),
@@ -88,11 +101,7 @@ export type UpgradeRequest = Type.Static<typeof UpgradeRequest>;
 export const meshReleaseCommands = [
   command('release.add', { archive: ReleaseArchive }),
   command('mesh-upgrade.start', UpgradePlan.properties),
-  Type.Object(
-    { kind: Type.Literal('release.verify'), archives: Archives, signedBy: PublicKey },
-    { additionalProperties: false },
-  ),
-  Type.Object({ kind: Type.Literal('release-key.set'), ...ReleaseKey.properties }, { additionalProperties: false }),
+  command('release.verify', { archives: Archives, signedBy: PublicKey }),
   command('mesh-upgrade.control', {
     operationId: OperationIdSchema,
     action: Type.Enum(['pause', 'resume']),

@@ -250,16 +250,13 @@ export const RestartRequest = requestBody(
   "`cluster` defaults to `default`. `rollout` overrides fields of the app's rollout policy.",
 );
 
+const whichRollout = { cluster: Type.Optional(Name), operationId: Type.Optional(OperationIdSchema) };
+
 export const RolloutRequest = requestBody(
   'RolloutRequest',
-  { cluster: Type.Optional(Name), operationId: Type.Optional(OperationIdSchema) },
-  '`cluster` defaults to `default`. With `operationId`, the request fails with 409 if another rollout has replaced that one.',
-);
-
-export const TrafficRequest = requestBody(
-  'TrafficRequest',
-  { ...RolloutRequest.properties, traffic: CanaryTraffic },
-  '`traffic` is replaced as a whole, so an empty object restores the defaults. `cluster` defaults to `default`.',
+  { ...whichRollout, traffic: Type.Optional(CanaryTraffic) },
+  '`cluster` defaults to `default`. With `operationId`, the request fails with 409 if another rollout has replaced that one. ' +
+    'Only the action `traffic` takes `traffic`. It is replaced as a whole, so without it the defaults are restored.',
 );
 
 export const RolloutAction = Type.Union([
@@ -296,8 +293,8 @@ export const appCommands = [
   command('app.undeploy', { ...app, cluster: Name }),
   command('app.rollback', { ...app, ...RollbackRequest.properties, cluster: Name }),
   command('app.restart', { ...app, ...RestartRequest.properties, cluster: Name }),
-  command('app.rollout', { ...app, ...RolloutRequest.properties, cluster: Name, action: RolloutAction }),
-  command('app.traffic', { ...app, ...TrafficRequest.properties, cluster: Name }),
+  command('app.rollout', { ...app, ...whichRollout, cluster: Name, action: RolloutAction }),
+  command('app.traffic', { ...app, ...whichRollout, traffic: CanaryTraffic, cluster: Name }),
   command('container.power', {
     ...app,
     containerId: ContainerIdSchema,

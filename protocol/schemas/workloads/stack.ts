@@ -1,5 +1,8 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
+import { DEFAULT_RESERVATION_BYTES } from '../../memory.ts';
+import { field } from '../../resources/fields.ts';
+import { resource, type TypeOf } from '../../resources/resource.ts';
 import { ForkOrigin } from '../data/fork-origin.ts';
 import {
   AppName,
@@ -122,23 +125,21 @@ export const StackChange = requestBody(
   PARTIAL_UPDATE,
 );
 
-/** The mesh-wide defaults, which apply to stacks that set none. */
-export const StackDefaults = Type.Object({ memoryReservationBytes: reservation }, { $id: 'StackDefaults' });
-export type StackDefaults = Type.Static<typeof StackDefaults>;
-
-export const StackDefaultsChange = requestBody(
-  'StackDefaultsChange',
-  {
-    memoryReservationBytes: Type.Optional(
-      Type.Union([reservation, Type.Null()], {
-        description: 'Memory reservation for versions without memory settings. Null restores the initial 64 MiB.',
-      }),
-    ),
+export const stackDefaults = resource('stack-defaults', {
+  noun: 'defaults for stacks',
+  purpose: 'Sets the defaults of all stacks that have none of their own. Existing versions are not affected.',
+  deletion: 'New versions without memory settings reserve 64 MiB again.',
+  isPublic: true,
+  examples: ['shoal setting set stack-defaults --memory-reservation 128m'],
+  fields: {
+    memoryReservationBytes: field(reservation, {
+      label: 'Memory reservation',
+      help: 'It applies to versions without memory settings.',
+      default: DEFAULT_RESERVATION_BYTES,
+    }),
   },
-  PARTIAL_UPDATE,
-);
+  columns: ['memoryReservationBytes'],
+});
+export type StackDefaults = TypeOf<typeof stackDefaults, 'values'>;
 
-export const stackRecordCommands = [
-  command('stack-defaults.set', StackDefaultsChange.properties),
-  command('stack.put', { stack: Name, ...StackChange.properties }),
-] as const;
+export const stackRecordCommands = [command('stack.put', { stack: Name, ...StackChange.properties })] as const;

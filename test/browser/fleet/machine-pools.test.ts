@@ -1,6 +1,8 @@
 /** @module-tag long */
+
 import { expect, it } from 'vitest';
 import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { poolsIn } from '../../../agent/fleet/machine-pools/core/pools.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { fillRows } from '../../framework/rows.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
@@ -15,7 +17,7 @@ it("creates, edits and deletes a pool, shows its problem, and sets a host's pric
   const save = () => dialog.getByRole('button', { name: 'Save' }).click();
 
   await page.goto(`${served.url}/#/hosts?tab=pools`);
-  await page.getByRole('button', { name: 'Create a pool' }).click();
+  await page.getByRole('button', { name: 'Add machine pool' }).click();
   const fields = {
     Name: 'burst',
     Driver: 'aws',
@@ -34,14 +36,14 @@ it("creates, edits and deletes a pool, shows its problem, and sets a host's pric
   await dialog.getByLabel('Minimum').fill('1');
   await save();
   // This mesh serves no HTTPS, so no machine could join it.
-  await page.getByRole('alert').getByText('Host h1 does not serve HTTPS').waitFor();
-  expect(platform.machinePools.list()).toMatchObject([
+  await page.getByText('Host h1 does not serve HTTPS').waitFor();
+  expect(poolsIn(platform.resources.view)).toMatchObject([
     { min: 1, max: 3, cpuMilli: 2_000, settings: { region: 'eu-west-1' } },
   ]);
   expect(await brokenRules(page, 'pools')).toEqual([]);
   await page.getByRole('button', { name: 'Delete' }).click();
   await dialog.getByRole('button', { name: 'Delete' }).click();
-  await expect.poll(() => platform.machinePools.list()).toEqual([]);
+  await expect.poll(() => poolsIn(platform.resources.view)).toEqual([]);
 
   await page.goto(`${served.url}/#/hosts/${id}`);
   await page.getByRole('button', { name: 'Set price' }).click();

@@ -17,10 +17,12 @@ it('sets the weekly window, and starts a rolling reboot after it has shown the o
   const dialog = page.getByRole('dialog');
 
   await page.goto(`${served.url}/#/hosts?tab=reboots`);
-  await page.getByRole('button', { name: 'Set window' }).click();
+  await page.getByRole('button', { name: 'Set up' }).click();
+  await dialog.getByLabel('Day').selectOption('sun');
+  await dialog.getByLabel('Time (HH:MM)').fill('03:00');
   await dialog.getByLabel('Time zone').fill('Europe/Berlin');
   await dialog.getByRole('button', { name: 'Save' }).click();
-  await page.getByText('Sunday 03:00 Europe/Berlin, 4 h').waitFor();
+  await page.getByText('Europe/Berlin', { exact: true }).waitFor();
   expect(await brokenRules(page, 'reboots')).toEqual([]);
 
   await page.getByRole('button', { name: 'Reboot hosts' }).click();

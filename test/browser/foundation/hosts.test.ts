@@ -254,10 +254,10 @@ it('pins a release key, and refuses an invalid one', async () => {
   const { publicKey } = releaseSigner('publisher');
   const dialog = page.getByRole('dialog');
   await page.goto(`${proxy.url}/#/hosts?tab=releases`);
-  await page.getByText('No release key is pinned').waitFor();
-  await page.getByRole('button', { name: 'Set release key' }).click();
+  await page.getByText('Shoal cannot verify who built a release').waitFor();
+  await page.getByRole('button', { name: 'Set up' }).click();
   await dialog.getByRole('textbox').fill('secret');
-  await dialog.getByText('not a minisign public key').waitFor();
+  await expect.poll(() => dialog.getByRole('button', { name: 'Save' }).isDisabled()).toBe(true);
   await dialog.getByRole('textbox').fill(publicKey);
   await dialog.getByRole('button', { name: 'Save' }).click();
   await page.getByText(publicKey).waitFor();

@@ -733,16 +733,16 @@ it('creates a secret, changes it and deletes it', async () => {
 it('sets the default memory reservation of the mesh and of a stack', async () => {
   mesh.world.do({ kind: 'stack.put', stack: 'modest' });
   const { page, visit } = await openSignedIn();
-  for (const [screen, name, sizeMiB] of [
-    ['stacks', 'Mesh-wide defaults', 96],
-    ['stacks/modest/settings', 'Stack', 24],
+  for (const [screen, name, size, shown] of [
+    ['stacks', 'Defaults for stacks', '96m', '96m'],
+    ['stacks/modest/settings', 'Stack', '24m', '24 MiB'],
   ] as const) {
     await visit(screen);
     const place = page.getByRole('region', { name, exact: true });
     await place.getByRole('button', { name: 'Edit' }).click();
-    await page.getByLabel('Default memory reservation').fill(`${sizeMiB}m`);
+    await page.getByLabel(/^(Default m|M)emory reservation/).fill(size);
     await page.getByRole('button', { name: 'Save' }).click();
-    await place.getByText(`${sizeMiB} MiB`).waitFor();
+    await place.getByText(shown).waitFor();
   }
   await page.close();
 });

@@ -38,7 +38,7 @@ describe('shoal db', () => {
   beforeAll(async () => {
     cluster = await RealCluster.up({ purpose: 'q', hosts: 2 });
     await cluster.script('registry');
-    await run('shoal image upstream set docker.io --url http://registry.test:5000; shoal host label h2 data=yes');
+    await run('shoal image upstream set docker.io --url http://registry.test:5000; shoal host set h2 --label data=yes');
   });
 
   afterAll(() => cluster?.down());

@@ -105,7 +105,7 @@ describe('an evicted member', () => {
     await deployed(cluster.host(1), 'team/kept', { replicas: 5 });
     await waitForReplicas([...stay, victim], 'kept', 5);
     const { id } = await request<Host>(cluster.host(1), 'GET', `/v1/hosts/${victim.name}`, 200);
-    await request(cluster.host(2), 'DELETE', `/v1/members/${id}`, 204, { reason: 'a test' });
+    await request(cluster.host(2), 'DELETE', `/v1/hosts/${id}`, 200, { reason: 'a test' });
     const isOut = async (host: RealHost) =>
       (await itemsOf<Member>(host, '/v1/members')).find(({ hostId }) => hostId === id)?.status === 'evicted' &&
       !Object.hasOwn(await statuses(host), victim.name);

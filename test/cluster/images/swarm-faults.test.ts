@@ -164,7 +164,7 @@ describe('while all hosts pull one layer at the same time', () => {
     const isBegun = ({ hostName, doneBytes }: Transfer) => hostName === victim.name && doneBytes > 0.1 * LAYER_BYTES;
     await transferTo(h1, 'it to begin', layer, isBegun);
     const taken = () => metric(victim, 'shoal_images_downloaded_bytes_total');
-    await request(h1, 'DELETE', `/v1/members/${id}`, 204);
+    await request(h1, 'DELETE', `/v1/hosts/${id}`, 200, { reason: 'a test' });
     const before = await taken();
     expect(new Set(await Promise.all(pulls))).toEqual(new Set([idOf(image)]));
     // The evicted host may still get the rest directly from the upstream registry, which is public.

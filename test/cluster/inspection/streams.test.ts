@@ -284,7 +284,7 @@ describe('logs, shells and usage', () => {
     expect(history.stepMs).toBe(5_000);
     expect(history.memoryBytes.length).toBe(history.atMs.length);
     expect(Math.max(...history.memoryBytes)).toBeGreaterThan(0);
-    expect(await cluster.host(1).exec('shoal', 'host', 'top')).toContain('team-talk-0');
+    expect(await cluster.host(1).exec('shoal', 'top')).toContain('team-talk-0');
     expect((await cluster.host(1).api<string>('GET', '/metrics')).body).toMatch(/^shoal_host_cpu_milli /m);
   });
 });

@@ -17,8 +17,8 @@ describe('two zones', { tags: 'long' }, () => {
     [h1, h2] = [cluster.host(1), cluster.host(2)];
     await cluster.pushImages('python');
     await h1.api('PATCH', '/v1/stacks/shop', { body: {} });
-    await h1.exec('shoal', 'host', 'label', 'h1', 'zone=a');
-    await h1.exec('shoal', 'host', 'label', 'h2', 'zone=b');
+    await h1.exec('shoal', 'host', 'set', 'h1', '--label', 'zone=a');
+    await h1.exec('shoal', 'host', 'set', 'h2', '--label', 'zone=b');
     await deployed(h1, 'shop/client', { spec: onHost('h2') });
     client = await firstContainer(h1, 'shop/client');
   }, 600_000);

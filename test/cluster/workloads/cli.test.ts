@@ -63,7 +63,7 @@ describe('the command line client on a host', () => {
   });
 
   it('with --json prints one document per change, ending with the final state', async () => {
-    const { exitCode, out } = await shoal('--json', 'app', 'scale', 'team/web', '4');
+    const { exitCode, out } = await shoal('--json', 'scale', 'team/web', '4');
     expect(exitCode).toBe(0);
     const documents = out
       .trim()
@@ -75,7 +75,7 @@ describe('the command line client on a host', () => {
   });
 
   it('with --detach returns immediately, and op watch follows the operation through another host', async () => {
-    const { exitCode, out } = await shoal('--json', 'app', 'scale', 'team/web', '2', '--detach');
+    const { exitCode, out } = await shoal('--json', 'scale', 'team/web', '2', '--detach');
     expect(exitCode).toBe(0);
     const { id } = JSON.parse(out);
     const watched = await on('h2', ['op', 'watch', id]);
@@ -133,9 +133,9 @@ describe('the command line client on a host', () => {
       shoal('deploy', 'team/report', '--image', 'shoal-test:1', '--schedule', schedule, '--', 'echo', 'done');
     expect(await deploy('61 * * * *')).toMatchObject({ exitCode: 2, err: expect.stringContaining('--schedule') });
     expect(await deploy('0 0 29 2 *')).toMatchObject({ exitCode: 0, err: expect.stringMatching(/next run: .*-02-29/) });
-    expect(await shoal('job', 'cron', 'suspend', 'team/report')).toMatchObject({ exitCode: 0 });
-    expect(await shoal('job', 'cron', 'run', 'team/report')).toMatchObject({ exitCode: 0, out: 'done\n' });
-    expect((await shoal('job', 'cron', 'ls')).out).toMatch(/team\/report +0 0 29 2 \* +UTC +succeeded.* suspended/);
+    expect(await shoal('app', 'set', 'team/report', '--suspend')).toMatchObject({ exitCode: 0 });
+    expect(await shoal('run', 'team/report')).toMatchObject({ exitCode: 0, out: 'done\n' });
+    expect((await shoal('job', 'ls', '--cron')).out).toMatch(/team\/report +0 0 29 2 \* +UTC +succeeded.* suspended/);
     expect(await shoal('app', 'rm', 'team/report', '--yes')).toMatchObject({ exitCode: 0 });
   });
 
@@ -154,7 +154,7 @@ describe('the command line client on a host', () => {
 
   const wrong: readonly { name: string; args: readonly string[]; exitCode: number; err: RegExp }[] = [
     { name: 'a flag that does not exist', args: ['ps', '--hots', 'h1'], exitCode: 2, err: /--hots/ },
-    { name: 'an invalid replica count', args: ['app', 'scale', 'team/web', 'many'], exitCode: 2, err: /many/ },
+    { name: 'an invalid replica count', args: ['scale', 'team/web', 'many'], exitCode: 2, err: /many/ },
     { name: 'an app that does not exist', args: ['app', 'show', 'team/none'], exitCode: 3, err: /team\/none/ },
     { name: 'a stack that does not exist', args: ['stack', 'show', 'none'], exitCode: 3, err: /none/ },
     { name: 'a stack in use', args: ['stack', 'rm', 'team'], exitCode: 2, err: /app team\/web/ },

@@ -176,7 +176,7 @@ describe('an app', () => {
     await power(h1, first.id, 'kill', { signal: 'SIGKILL' });
     await until('running', { ready: true, restarts: first.restarts + 2 });
 
-    expect((await h2.api('DELETE', `/v1/containers/${first.id}`)).status).toBe(200);
+    expect((await h2.api('POST', `/v1/containers/${first.id}/remove`, { body: {} })).status).toBe(200);
     const [next] = await waitFor('another container', async () => {
       const containers = await containersOf(h1, name);
       return containers.length === 1 && containers[0]?.id !== first.id && containers[0]?.ready && containers;

@@ -25,19 +25,16 @@ async function rollingApp({ client, dice }: Turn) {
 }
 
 /** Declares a command for one container. */
-const onContainer = (
-  route: 'startContainer' | 'stopContainer' | 'restartContainer' | 'killContainer' | 'removeContainer',
-  verb: string,
-) =>
-  sends(route, { ...apps, weight: 0.4 }, async ({ client, dice }) => {
+const onContainer = (verb: 'start' | 'stop' | 'restart' | 'kill' | 'remove') =>
+  sends('actOnContainer', { ...apps, weight: 0.4 }, async ({ client, dice }) => {
     const all = await client.list('listContainers');
     const fitting = all.filter(({ wanted }) => verb !== 'start' || wanted === 'stopped');
     const found = dice.among('container', fitting, ({ stack, app, replica }) => `${stack}/${app}/${replica}`);
     if (found === undefined) return;
     const { id: container, stack, app, replica } = found;
     return {
-      command: `container ${verb} ${stack}/${app}/${replica}`,
-      request: { params: { container } },
+      command: `container ${verb === 'remove' ? 'rm' : verb} ${stack}/${app}/${replica}`,
+      request: { params: { container, verb } },
       stops: [`${stack}/${app}`],
     };
   });
@@ -118,11 +115,11 @@ export const appActions: Readonly<Record<string, Action>> = {
     const request = { params: { stack, app, action }, body: {} };
     return { command: `rollout ${action} ${stack}/${app}`, request, stops: [`${stack}/*`] };
   }),
-  'shift-traffic': sends('setRolloutTraffic', { ...apps, weight: 1 }, async (turn) => {
+  'shift-traffic': sends('actOnRollout', { ...apps, weight: 1 }, async (turn) => {
     const { stack = '', app } = (await rollingApp(turn)) ?? {};
     const weight = turn.dice.pick('weight', [0, 50, 100]);
     if (app === undefined) return;
-    const request = { params: { stack, app }, body: { traffic: { weight } } };
+    const request = { params: { stack, app, action: 'traffic' as const }, body: { traffic: { weight } } };
     return { command: `rollout traffic ${stack}/${app} --weight ${weight}`, request };
   }),
   'set-app': sends('putApp', { ...apps, weight: 1 }, async (turn) => {
@@ -176,11 +173,11 @@ export const appActions: Readonly<Record<string, Action>> = {
       app && { command: `app autoscale rm ${app.path}`, request: { params: { ...app.params, cluster: 'default' } } }
     );
   }),
-  'start-container': onContainer('startContainer', 'start'),
-  'stop-container': onContainer('stopContainer', 'stop'),
-  'restart-container': onContainer('restartContainer', 'restart'),
-  'kill-container': onContainer('killContainer', 'kill'),
-  'remove-container': onContainer('removeContainer', 'rm'),
+  'start-container': onContainer('start'),
+  'stop-container': onContainer('stop'),
+  'restart-container': onContainer('restart'),
+  'kill-container': onContainer('kill'),
+  'remove-container': onContainer('remove'),
   cancel: sends('cancelOperation', { features: [], weight: 2.5, isReaction: true }, async (turn) => {
     const found = turn.recent(await turn.client.list('listOperations', { query: { state: 'running' } }));
     if (found === undefined) return;
@@ -198,7 +195,7 @@ export const appActions: Readonly<Record<string, Action>> = {
   }),
   'run-cron-job': sends('startRun', { ...jobs, weight: 0.5 }, async (turn) => {
     const app = await turn.app(({ mode }) => mode === 'cron');
-    return app && { command: `job cron run ${app.path}`, request: { params: app.params, body: {} } };
+    return app && { command: `run ${app.path}`, request: { params: app.params, body: {} } };
   }),
   'stop-job': sends('stopRun', { ...jobs, weight: 1 }, async (turn) => {
     const active = (await turn.client.list('listRuns')).filter(({ finishedAt }) => finishedAt === undefined);

@@ -35,10 +35,12 @@ export const hostActions: Readonly<Record<string, Action>> = {
     request: { body: {} },
     stops: EVERY_APP,
   })),
-  reboot: sends('rebootHosts', { ...hosts, weight: 0.7, alsoWrites: ['planReboot'] }, async (turn) => {
+  reboot: sends('rebootHosts', { ...hosts, weight: 0.7 }, async (turn) => {
     const [host, moveVolumes] = [turn.maybe('one host', turn.host(), 0.7), turn.maybe('with volumes', true)];
     const body = { host, moveVolumes, drainTimeoutMs: DRAIN_DEADLINE_MS, bootTimeoutMs: 2 * DRAIN_DEADLINE_MS };
-    const dryRun = { isAccepted: (await turn.client.get('planReboot', { body })) !== undefined };
+    const dryRun = {
+      isAccepted: (await turn.client.get('rebootHosts', { body, query: { dryRun: true } })) !== undefined,
+    };
     const command = `host reboot ${host ?? '--all'}${flags({ 'move-volumes': moveVolumes })}`;
     return { command, request: { body }, dryRun, stops: EVERY_APP };
   }),

@@ -89,7 +89,7 @@ export const teamActions: Readonly<Record<string, Action>> = {
     };
   }),
   'create-cluster': sends('putCluster', { ...clusters, weight: 1, isOpening: true }, () => ({
-    command: `host cluster create ${CLUSTER} --team red`,
+    command: `host cluster set ${CLUSTER} --team red`,
     request: { params: { cluster: CLUSTER }, body: { selector: [] } },
     after: async (_, client) => {
       if (client.user === 'admin')
@@ -102,13 +102,16 @@ export const teamActions: Readonly<Record<string, Action>> = {
   })),
   'add-cluster-host': sends('addClusterHost', { ...clusters, weight: 1.5 }, (turn) => {
     const params = { cluster: CLUSTER, host: turn.host() };
-    return { command: `host cluster add-host ${CLUSTER} ${params.host}`, request: { params } };
+    return { command: `host cluster set ${CLUSTER} --add-host ${params.host}`, request: { params } };
   }),
   'remove-cluster-host': sends('removeClusterHost', { ...clusters, weight: 1 }, async ({ client }) => {
     const { name: host } =
       (await client.list('listHosts')).find(({ labels }) => Object.values(labels).includes(CLUSTER)) ?? {};
     if (host === undefined) return;
-    return { command: `host cluster rm-host ${CLUSTER} ${host}`, request: { params: { cluster: CLUSTER, host } } };
+    return {
+      command: `host cluster set ${CLUSTER} --remove-host ${host}`,
+      request: { params: { cluster: CLUSTER, host } },
+    };
   }),
   grant: sends('setGrant', { features, weight: 0.3, isForAdmins: true }, (turn) => {
     const params = { team: team(turn), cluster: 'default' };

@@ -199,9 +199,11 @@ const previewsMatch: Check = async (run) => {
 
 const nothingKeepsFailing: Check = async (run) => {
   const admin = run.admin();
-  const [failure] = (await admin.get('checkControllers'))?.failures ?? [];
+  const [failure] = (await admin.get('checkMesh', { query: { only: 'controllers' } }))?.controllers ?? [];
   if (failure !== undefined) return { kind: failure.controller, detail: `${failure.hostName}: ${failure.detail}` };
-  const dangling = (await admin.get('checkReferences'))?.dangling.find(({ kind }) => kind !== 'image');
+  const dangling = (await admin.get('checkMesh', { query: { only: 'references' } }))?.references.find(
+    ({ kind }) => kind !== 'image',
+  );
   return dangling && { kind: `missing ${dangling.kind}`, detail: JSON.stringify(dangling) };
 };
 

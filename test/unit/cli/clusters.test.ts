@@ -13,8 +13,8 @@ const big = { name: 'big', selector: [{ label: 'cores', op: '>=', values: ['8'] 
 
 test('updating a cluster keeps its selector and sends If-Match', async () => {
   api.json(`GET ${path}`, big, 200, { etag: '"7"' }).json(`PUT ${path}`, big);
-  expect((await shoal(api.url, ['host', 'cluster', 'create', 'big', '--description', 'x'])).exitCode).toBe(0);
-  await shoal(api.url, ['host', 'cluster', 'create', 'big', '-s', 'zone==a']);
+  expect((await shoal(api.url, ['host', 'cluster', 'set', 'big', '--description', 'x'])).exitCode).toBe(0);
+  await shoal(api.url, ['host', 'cluster', 'set', 'big', '-s', 'zone==a']);
   const asked = api.asked(`PUT ${path}`);
   expect(asked.map(({ body }) => body)).toEqual([
     { selector: big.selector, description: 'x' },
@@ -25,14 +25,14 @@ test('updating a cluster keeps its selector and sends If-Match', async () => {
 
 test('--all-hosts removes the selector', async () => {
   api.json(`GET ${path}`, big).json(`PUT ${path}`, big);
-  await shoal(api.url, ['host', 'cluster', 'create', 'big', '--all-hosts']);
+  await shoal(api.url, ['host', 'cluster', 'set', 'big', '--all-hosts']);
   expect(api.asked(`PUT ${path}`)[0]?.body).toEqual({ selector: [] });
-  expect((await shoal(api.url, ['host', 'cluster', 'create', 'big', '--all-hosts', '-s', 'zone==a'])).exitCode).toBe(2);
+  expect((await shoal(api.url, ['host', 'cluster', 'set', 'big', '--all-hosts', '-s', 'zone==a'])).exitCode).toBe(2);
 });
 
 test('a new cluster without a selector includes all hosts', async () => {
   api.json(`PUT ${path}`, big, 201);
-  expect((await shoal(api.url, ['host', 'cluster', 'create', 'big'])).stderr).toContain('cluster big created');
+  expect((await shoal(api.url, ['host', 'cluster', 'set', 'big'])).stderr).toContain('cluster big created');
   expect(api.asked(`PUT ${path}`)[0]?.body).toEqual({ selector: [] });
 });
 

@@ -11,7 +11,7 @@ let api: FakeApi;
 beforeEach(async () => {
   api = (await FakeApi.start())
     .json('POST /v1/join/commands', { ...token, command: 'LINE', platforms: ['linux-x64'] }, 201)
-    .json('GET /v1/network-checks', { checks: [] })
+    .json('GET /v1/checks', { network: [] })
     .list('GET /v1/tokens', [token])
     .list('GET /v1/hosts', [{ id: 'id2', name: 'h2', status: 'alive', engine: { state: 'ready' } }]);
 });
@@ -33,10 +33,10 @@ it('waits in a terminal until the host is healthy or the token is revoked', asyn
 });
 
 it('does not call a host healthy before its tunnel is up', async () => {
-  api.json('GET /v1/network-checks', { checks: [{ hostName: 'h2', kind: 'tunnel', ok: false, detail: 'down' }] });
+  api.json('GET /v1/checks', { network: [{ hostName: 'h2', kind: 'tunnel', ok: false, detail: 'down' }] });
   const result = shoal(api.url, ['host', 'add'], { isTty: true });
-  await expect.poll(() => api.asked('GET /v1/network-checks').length, { timeout: 30_000 }).toBeGreaterThan(1);
-  api.json('GET /v1/network-checks', { checks: [] });
+  await expect.poll(() => api.asked('GET /v1/checks').length, { timeout: 30_000 }).toBeGreaterThan(1);
+  api.json('GET /v1/checks', { network: [] });
   expect(await result).toMatchObject({ exitCode: 0 });
 });
 

@@ -72,9 +72,11 @@ test('doctor fails if a controller or a network check fails, or an app refers to
   api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []);
   api.json('GET /v1/ingress', { hosts: [] });
   api.list('GET /v1/volumes', []);
-  api.json('GET /v1/reference-checks', { dangling: [{ stack: 'shop', app: 'web', kind: 'network', name: 'lan' }] });
-  api.json('GET /v1/controller-checks', { failures: [{ hostName: 'h2', detail: 'apps keeps failing' }] });
-  api.json('GET /v1/network-checks', { checks: [{ ok: false, detail: 'Allow UDP port 7423 to h2' }] });
+  api.json('GET /v1/checks', {
+    references: [{ stack: 'shop', app: 'web', kind: 'network', name: 'lan' }],
+    controllers: [{ hostName: 'h2', detail: 'apps keeps failing' }],
+    network: [{ ok: false, detail: 'Allow UDP port 7423 to h2' }],
+  });
   expect(await run('doctor')).toMatchObject({
     exitCode: 1,
     stdout: expect.stringMatching(
@@ -100,15 +102,14 @@ test("doctor reports Docker's nftables backend on a host, but not on a client", 
 test('doctor skips the checks that a team member may not run', async () => {
   api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []).list('GET /v1/volumes', []);
   api.json('GET /v1/ingress', { hosts: [{ hostName: 'h1', selected: true, state: 'serving' }] });
-  for (const path of ['image-storage', 'network-checks', 'reference-checks'])
+  for (const path of ['image-storage', 'checks'])
     api.problem(`GET /v1/${path}`, 403, 'forbidden', 'Only a mesh admin may do this');
   expect((await run('doctor')).stdout).toContain('ok   ingress on h1');
 });
 
 test('doctor warns before the catalog is full', async () => {
   api.json('GET /readyz', {}).json('GET /v1', { catalogFullness: 0.85 });
-  api.json('GET /v1/reference-checks', { dangling: [] });
   api.list('GET /v1/hosts', []).list('GET /v1/volumes', []);
-  api.json('GET /v1/ingress', { hosts: [] }).json('GET /v1/network-checks', { checks: [] });
+  api.json('GET /v1/ingress', { hosts: [] }).json('GET /v1/checks', { controllers: [], network: [], references: [] });
   expect((await run('doctor')).stdout).toContain('FAIL the catalog is 85% full');
 });

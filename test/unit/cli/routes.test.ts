@@ -254,8 +254,7 @@ it('doctor fails for a taken port and a failing route, and warns of each bypass 
   const hosts = [{ hostName: 'h2', selected: true, state: 'failed', detail: 'Port 80 is in use' }];
   api.json('GET /v1', {}).list('GET /v1/hosts', []).json('GET /v1/ingress', { hosts });
   api.list('GET /v1/volumes', []);
-  api.json('GET /v1/reference-checks', { dangling: [] });
-  api.json('GET /v1/network-checks', { checks: [] });
+  api.json('GET /v1/checks', { controllers: [], network: [], references: [] });
   const warnings = [{ detail: 'bypass' }];
   api.list('GET /v1/routes', [
     { ...named, warnings, problem: { detail: 'refused' } },

@@ -376,7 +376,7 @@ describe('watching', () => {
     api.operation(OP, [at('waiting for its agent'), at(paused.detail)]);
     const { exitCode, stdout, stderr } = await shoal(api.url, ['op', 'watch', OP]);
     expect([exitCode, stdout]).toEqual([1, expect.stringContaining('Upgrade h2: waiting, h2 has failed')]);
-    expect(stderr).toContain('shoal mesh resume');
+    expect(stderr).toContain('shoal op resume mesh-upgrade');
   });
 
   test('suggests a retry after a failure, and follows the new operation', async () => {
@@ -433,15 +433,13 @@ describe('exit codes', () => {
     }
   });
 
-  test.each([
-    [['nonsense']],
-    [['ps', '--nonsense']],
-    [['app', 'scale', 'shop/web']],
-    [['deploy', 'shop/web', '-m', 'lots']],
-  ])('invalid usage %j exits with 2 and sends no request', async (args) => {
-    expect((await shoal(api.url, args)).exitCode).toBe(2);
-    expect(api.seen).toHaveLength(0);
-  });
+  test.each([[['nonsense']], [['ps', '--nonsense']], [['scale', 'shop/web']], [['deploy', 'shop/web', '-m', 'lots']]])(
+    'invalid usage %j exits with 2 and sends no request',
+    async (args) => {
+      expect((await shoal(api.url, args)).exitCode).toBe(2);
+      expect(api.seen).toHaveLength(0);
+    },
+  );
 
   test('a partial failure exits with 8', async () => {
     api.json('POST /v1/containers/a/stop', {}).problem('POST /v1/containers/b/stop', 404, 'not-found', 'no \u001b[2Jb');
@@ -624,7 +622,7 @@ describe('requests', () => {
 
   test('set and remove host labels', async () => {
     api.json('GET /v1/hosts/h1', { id: HOST, name: 'h1', labels: { old: '1' } }).json(`PATCH /v1/hosts/${HOST}`, {});
-    expect((await shoal(api.url, ['host', 'label', 'h1', 'disk=ssd', 'old-'])).exitCode).toBe(0);
+    expect((await shoal(api.url, ['host', 'set', 'h1', '--label', 'disk=ssd', '-l', 'old-'])).exitCode).toBe(0);
     expect(api.asked(`PATCH /v1/hosts/${HOST}`)[0]?.body).toEqual({ labels: { disk: 'ssd', old: null } });
   });
 });
@@ -704,13 +702,11 @@ test('a new token is printed if its file cannot be written, with no suggestion t
 
 test('host rm --reason sends the reason', async () => {
   const hostId = '12D3KooWQYhTNQdmr3ArTeUHRYzFg94BKyTkoWBDWez9kSCVe2Xo';
-  api.list('GET /v1/members', [
-    { hostId, name: 'h9', status: 'alive', addresses: [], joinedAt: '2026-01-01T00:00:00Z' },
-  ]);
-  api.json(`DELETE /v1/members/${hostId}`, {}).list('GET /v1/volumes', []);
+  api.json('GET /v1/hosts/h9', { id: hostId, name: 'h9', status: 'alive' });
+  api.json(`DELETE /v1/hosts/${hostId}`, {}).list('GET /v1/volumes', []);
   const { exitCode } = await shoal(api.url, ['host', 'rm', 'h9', '--yes', '--reason', 'worn out']);
   expect(exitCode).toBe(0);
-  expect(api.asked(`DELETE /v1/members/${hostId}`)).toMatchObject([{ body: { reason: 'worn out' } }]);
+  expect(api.asked(`DELETE /v1/hosts/${hostId}`)).toMatchObject([{ body: { reason: 'worn out' } }]);
 });
 
 test('passes the arguments of shoal agent on unchanged', async () => {

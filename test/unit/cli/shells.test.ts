@@ -80,9 +80,9 @@ describe('shoal container shell', () => {
     expect([await list.exit, list.io.stdout()]).toEqual([0, expect.stringContaining(id)]);
     expect(await shoal('container', 'shell', 'attach', 'ct_1', id).exit).toBe(0);
     expect(sessions()).toMatchObject([{ id, state: 'open' }]);
-    expect(await shoal('container', 'shell', 'end', 'ct_1', id).exit).toBe(0);
+    expect(await shoal('container', 'shell', 'rm', 'ct_1', id).exit).toBe(0);
     await waitFor('its end', () => sessions()[0]?.state === 'ended');
-    expect(await shoal('container', 'shell', 'end', 'ct_1', 'sh_none').exit).toBe(3);
+    expect(await shoal('container', 'shell', 'rm', 'ct_1', 'sh_none').exit).toBe(3);
   });
 });
 
@@ -104,10 +104,10 @@ test('host usage prints one line per sample, or JSON', async () => {
     readBytesPerS: rate,
     writtenBytesPerS: rate,
   });
-  const { exit, io } = shoal('host', 'usage', 'h1', '--since', '10m');
+  const { exit, io } = shoal('top', '--host', 'h1', '--since', '10m');
   expect(await exit).toBe(0);
   expect(io.stdout()).toMatch(/1970-01-01T00:05:00.000Z +0.25 +1/);
-  const json = shoal('host', 'usage', 'h1', '--json');
+  const json = shoal('top', '--host', 'h1', '--since', '1h', '--json');
   await json.exit;
   expect(JSON.parse(json.io.stdout())).toMatchObject([{ cpuMilli: 1_500 }, { cpuMilli: 250 }]);
 });

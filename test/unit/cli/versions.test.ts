@@ -85,15 +85,15 @@ describe('versions of an app', () => {
   });
 
   test('list their files', async () => {
-    const { stdout } = await shoal(api.url, ['app', 'version', 'files', 'shop/web']);
+    const { stdout } = await shoal(api.url, ['app', 'version', 'show', '--files', 'shop/web']);
     expect(stdout).toMatch(/\/etc\/app\.conf +9B +0444 +0:0 +aaaaaaaaaaaa\n\/srv\/logo +9B +0444 +7:0 +bbbbbbbbbbbb/);
-    expect((await shoal(api.url, ['app', 'version', 'files', 'shop/web', '1'])).stderr).toContain('no files');
+    expect((await shoal(api.url, ['app', 'version', 'show', '--files', 'shop/web', '1'])).stderr).toContain('no files');
   });
 
   test('print a text file verbatim, and write a binary file only with --output', async () => {
     content('a', 'port = 80\n');
     content('b', Buffer.from([0, 255]));
-    const print = (...args: string[]) => shoal(api.url, ['app', 'version', 'file', 'shop/web', ...args]);
+    const print = (...args: string[]) => shoal(api.url, ['app', 'version', 'show', 'shop/web', '--file', ...args]);
     expect(await print('/etc/app.conf', '2')).toMatchObject({ exitCode: 3 });
     expect(await print('/etc/app.conf')).toMatchObject({ exitCode: 0, stdout: 'port = 80\n' });
     expect(await print('/srv/logo')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--output') });
@@ -103,13 +103,13 @@ describe('versions of an app', () => {
     expect(JSON.parse((await print('/srv/logo', '--json')).stdout)).toMatchObject({ uid: 7, contentBase64: 'AP8=' });
     expect(await print('/none')).toMatchObject({
       exitCode: 3,
-      stderr: expect.stringContaining('shoal app version files'),
+      stderr: expect.stringContaining('--files'),
     });
   });
 
   test('never send control characters to a terminal', async () => {
     content('a', 'a\u001b[2Jb\n');
-    const args = ['app', 'version', 'file', 'shop/web', '/etc/app.conf'];
+    const args = ['app', 'version', 'show', 'shop/web', '--file', '/etc/app.conf'];
     expect((await shoal(api.url, args, { isTty: true })).stdout).toBe('a[2Jb\n');
   });
 });

@@ -19,7 +19,10 @@ it('escapes path parameters and leaves out undefined query fields', () => {
 it('sends a body only to routes that take one, and an empty object by default', () => {
   const params = { container: 'web' };
   expect(buildRequest('getContainer', { params })).toMatchObject({ method: 'GET', body: undefined });
-  expect(buildRequest('stopContainer', { params })).toMatchObject({ body: '{}', hasIdempotencyKey: true });
+  expect(buildRequest('actOnContainer', { params: { ...params, verb: 'stop' } })).toMatchObject({
+    body: '{}',
+    hasIdempotencyKey: true,
+  });
   expect(buildRequest('openShell', { params })).toMatchObject({ method: 'POST', hasIdempotencyKey: false });
 });
 

@@ -135,6 +135,6 @@ async function whyUnhealthy(
   if (networkProblem !== undefined) return networkProblem.detail;
   // A worker has no tunnels before its first replica.
   if (worker !== undefined) return undefined;
-  const { checks } = await (await session.api()).call('checkNetwork');
+  const { network: checks } = await (await session.api()).call('checkMesh', { query: { only: 'network' } });
   return checks.find(({ hostName, kind, ok }) => hostName === name && kind === 'tunnel' && !ok)?.detail;
 }

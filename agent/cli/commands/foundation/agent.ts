@@ -101,7 +101,7 @@ export async function runAgentCommand(args: readonly string[], io: Io): Promise<
       throw usageError('--network-range works only with "shoal agent init": the first host sets the range');
     const key = values['release-key'];
     if (key !== undefined && subcommand !== 'init')
-      throw usageError('--release-key works only with "shoal agent init"', 'shoal mesh release key set KEY');
+      throw usageError('--release-key works only with "shoal agent init"', 'shoal setting set release-key --key KEY');
     // The daemon takes many times longer to load than the CLI, so it is imported on demand.
     const daemon = await import('../../../daemon/main.ts');
     const config = daemon.readConfig(io.env, {

@@ -19,6 +19,9 @@ interface ClusterFlags {
   readonly allHosts?: boolean;
   readonly description?: string;
   readonly cpuOvercommit?: number;
+  readonly addHost?: readonly string[];
+  readonly removeHost?: readonly string[];
+  readonly team?: string;
 }
 
 export const clusterCommands: CommandModule = {
@@ -32,12 +35,12 @@ function addCluster(parent: Command, handle: Handle): void {
     .command('cluster')
     .description("Manage clusters (named sets of hosts; 'default' is all hosts)");
   handle(cluster.command('ls').description('List clusters'), listClusters);
-  const create = cluster
-    .command('create')
+  const set = cluster
+    .command('set')
     .description('Create or update a cluster; omitted settings are unchanged')
     .argument('<cluster>');
   handle(
-    create
+    set
       .addOption(repeatable('-s, --selector <rule>', 'Select hosts by label, such as zone==a'))
       .option('--all-hosts', 'Remove the selector, so that the cluster includes all hosts')
       .addOption(
@@ -47,14 +50,12 @@ function addCluster(parent: Command, handle: Handle): void {
           parseRatio,
         ),
       )
-      .option('--description <text>', 'Description of the cluster'),
-    createCluster,
+      .option('--description <text>', 'Description of the cluster')
+      .addOption(repeatable('--add-host <host>', 'Request a host for a private cluster; as a mesh admin, add it'))
+      .addOption(repeatable('--remove-host <host>', 'Remove a host, or the request for it, from a private cluster')),
+    setCluster,
   );
   handle(cluster.command('show').description('Show a cluster and its hosts').argument('<cluster>'), showCluster);
-  const onHost = (name: string, description: string) =>
-    cluster.command(name).description(description).argument('<cluster>').argument('<host>');
-  handle(onHost('add-host', 'Request a host for a private cluster; as a mesh admin, add it'), addHost);
-  handle(onHost('rm-host', 'Remove a host, or the request for it, from a private cluster'), removeHost);
   handle(
     withConfirmFlags(
       cluster.command('rm').description('Remove a cluster; its hosts are not affected').argument('<cluster>'),
@@ -79,12 +80,29 @@ async function listClusters(session: Session): Promise<void> {
     ],
     await api.list('listClusters'),
     (cluster) => cluster.name,
-    "no clusters other than 'default' (all hosts); to create one: shoal host cluster create NAME --selector zone==a",
+    "no clusters other than 'default' (all hosts); to create one: shoal host cluster set NAME --selector zone==a",
   );
 }
 
-async function createCluster(session: Session, flags: ClusterFlags, args: readonly string[]): Promise<void> {
-  const name = parseName(positionals(args)[0], 'cluster');
+async function setCluster(session: Session, flags: ClusterFlags, args: readonly string[]): Promise<void> {
+  const cluster = parseName(positionals(args)[0], 'cluster');
+  const { addHost = [], removeHost = [], selector, allHosts, description, cpuOvercommit, team } = flags;
+  // Hosts alone do not create a cluster, because its name may be a typo.
+  const hasSettings = (selector ?? allHosts ?? description ?? cpuOvercommit ?? team) !== undefined;
+  if (hasSettings || addHost.length + removeHost.length === 0) await putCluster(session, cluster, flags);
+  const api = await session.api();
+  for (const host of addHost) {
+    const result = await api.call('addClusterHost', { params: { cluster, host } });
+    const requested = `host ${host} requested; a mesh admin approves it with: shoal host cluster set ${cluster} --add-host ${host}`;
+    session.done(result.isApproved ? `host ${host} added to cluster ${cluster}` : requested, result);
+  }
+  for (const host of removeHost) {
+    await api.call('removeClusterHost', { params: { cluster, host } });
+    session.done(`host ${host} removed from cluster ${cluster}`);
+  }
+}
+
+async function putCluster(session: Session, name: string, flags: ClusterFlags): Promise<void> {
   const { selector, allHosts, description, cpuOvercommit } = flags;
   if (allHosts === true && selector !== undefined)
     throw usageError('--all-hosts and --selector cannot be used together');
@@ -130,17 +148,4 @@ async function removeCluster(session: Session, flags: ConfirmFlags, args: readon
   const api = await session.api();
   await api.call('deleteCluster', { params: { cluster: name } });
   session.done(`cluster ${name} removed`);
-}
-
-async function addHost(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [cluster, host] = positionals(args);
-  const result = await (await session.api()).call('addClusterHost', { params: { cluster, host } });
-  const requested = `host ${host} requested; a mesh admin approves it with: shoal host cluster add-host ${cluster} ${host}`;
-  session.done(result.isApproved ? `host ${host} added to cluster ${cluster}` : requested, result);
-}
-
-async function removeHost(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [cluster, host] = positionals(args);
-  await (await session.api()).call('removeClusterHost', { params: { cluster, host } });
-  session.done(`host ${host} removed from cluster ${cluster}`);
 }

@@ -4,8 +4,10 @@ import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { usageError, withNext } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import { option, repeatable } from '../../flags/option.ts';
 import { repetitionCheck } from '../../flags/repeated-flags.ts';
-import { parsePair } from '../../parse/values.ts';
+import type { Limit } from '../../parse/values.ts';
+import { limitOrNull, parsePair, parsePrice } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { count, formatAge, formatBytes, formatCpu } from '../../view/format.ts';
 import { inventoryLines } from '../../view/host-inventory.ts';
@@ -16,17 +18,20 @@ import { addHostPool } from '../fleet/host-pool.ts';
 import { addReboot } from '../fleet/host-reboot.ts';
 import { addWhatIf } from '../fleet/host-whatif.ts';
 import { addHostDf } from '../storage/host-df.ts';
-import { addUsage } from '../tenancy/usage.ts';
 import { containerTable } from '../workloads/container.ts';
 import { addDrain } from '../workloads/drain.ts';
 import { listMembers } from './host-members.ts';
+
+interface SetFlags {
+  readonly label?: readonly string[];
+  readonly price?: Limit;
+}
 
 export const hostCommands: CommandModule = {
   add: addHost,
   listings: [
     { command: 'host ls', collections: ['hosts'], completes: ['host'] },
     { command: 'host ls --members', collections: ['members'] },
-    { command: 'host pool ls', collections: ['machine-pools'], completes: ['pool'] },
   ],
 };
 
@@ -42,10 +47,14 @@ function addHost(program: Command, handle: Handle): void {
     (session, { members }: { readonly members?: boolean }) => (members ? listMembers(session) : listHosts(session)),
   );
   handle(host.command('show').description('Show a host and its containers').argument('<host>'), showHost);
-  addUsage(host, handle, 'host');
   addHostDf(host, handle);
-  const label = host.command('label').description("Set a host's labels with KEY=VALUE, or remove one with KEY-");
-  handle(label.argument('<host>').argument('<label...>'), labelHost);
+  const set = host
+    .command('set')
+    .description("Change a host's labels and price; omitted values are unchanged")
+    .argument('<host>')
+    .addOption(repeatable('-l, --label <key=value>', 'Set a label; KEY- removes one'))
+    .addOption(option('--price <price>', "Price for an hour in the usage report, or 'none'", parsePrice));
+  handle(set, setHost);
   handle(host.command('cordon').description('Stop placing new containers on a host').argument('<host>'), cordon(true));
   handle(
     host.command('uncordon').description('Resume placing new containers on a host').argument('<host>'),
@@ -157,16 +166,15 @@ async function showHost(session: Session, _flags: object, args: readonly string[
   if (images.length > 0) session.lines(['', session.paint('dim', 'DOCKER IMAGES'), ...images]);
 }
 
-async function labelHost(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [name, ...changes] = args;
+async function setHost(session: Session, { label, price }: SetFlags, args: readonly string[]): Promise<void> {
+  if ((label ?? price) === undefined) throw usageError('specify --label or --price');
   const api = await session.api();
-  const host = await getHost(api, name ?? '');
-  const pairs = changes.map((change) => labelChange(host, change));
+  const host = await getHost(api, positionals(args)[0]);
+  const pairs = (label ?? []).map((change) => labelChange(host, change));
   const checkRepetition = repetitionCheck();
   for (const [key, value] of pairs) checkRepetition(`the label ${key}`, value);
-  const labels = Object.fromEntries(pairs);
-  const body = await api.call('changeHost', { params: { host: host.id }, body: { labels } });
-  session.done(`labels of ${host.name} updated`, body);
+  const body = { labels: label && Object.fromEntries(pairs), pricePerHour: limitOrNull(price) };
+  session.done(`host ${host.name} updated`, await api.call('changeHost', { params: { host: host.id }, body }));
 }
 
 /** Parses `KEY=VALUE` or `KEY-`. The API merges labels and removes those set to `null`. */

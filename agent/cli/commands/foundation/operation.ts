@@ -18,6 +18,7 @@ import { formatAge, printable, printableLine } from '../../view/format.ts';
 import { holdText, operationFrame, operationTitle } from '../../view/operation-frame.ts';
 import { operationError, watchOperation } from '../../watch.ts';
 
+const UPGRADE = 'mesh-upgrade';
 const PREEMPTIONS_SHOWN = 10;
 const STATES: readonly Operation['state'][] = ['running', 'succeeded', 'failed', 'cancelled'];
 
@@ -45,22 +46,25 @@ function addOperation(program: Command, handle: Handle): void {
       .option('-a, --all', 'Include finished operations'),
     listOperations,
   );
-  handle(op.command('show').description('Show an operation and its steps').argument('<operation>'), showOperation);
-  handle(
-    op.command('watch').description('Follow an operation until it finishes').argument('<operation>'),
-    async (session, _, args) => {
-      await watchOperation(session, positionals(args)[0]);
-    },
-  );
-  handle(
+  const onOperation = (name: string, description: string) =>
     op
-      .command('cancel')
-      .description('Cancel an operation, and undo its changes where possible')
-      .argument('<operation>'),
-    cancelOperation,
+      .command(name)
+      .description(description)
+      .argument('<operation>', `An ID, or '${UPGRADE}' for the latest upgrade of Shoal`);
+  handle(onOperation('show', 'Show an operation and its steps'), showOperation);
+  handle(onOperation('watch', 'Follow an operation until it finishes'), async (session, _, args) => {
+    await watchOperation(session, await idOf(session, args));
+  });
+  handle(onOperation('pause', 'Pause a rollout or a mesh upgrade; what has started finishes first'), pauseOperation);
+  handle(
+    withDetachFlag(onOperation('resume', 'Resume a rollout or a mesh upgrade; a failed host is tried again')),
+    resumeOperation,
   );
-  const retry = op.command('retry').description('Try a failed or cancelled operation again, as a new operation');
-  handle(withDetachFlag(retry.argument('<operation>')), retryOperation);
+  handle(onOperation('cancel', 'Cancel an operation, and undo its changes where possible'), cancelOperation);
+  handle(
+    withDetachFlag(onOperation('retry', 'Try a failed or cancelled operation again, as a new operation')),
+    retryOperation,
+  );
   const why = op
     .command('why')
     .description('Explain where replicas were placed, why hosts refused them, and what was displaced');
@@ -91,13 +95,45 @@ async function listOperations(session: Session, flags: ListFlags): Promise<void>
 
 const clipped = <T extends Detail>(text: T): T => ({ ...text, detail: text.detail.slice(0, 100) });
 
+/** Returns the ID of the operation that a command line names. */
+async function idOf(session: Session, [text = '']: readonly string[]): Promise<string> {
+  if (text !== UPGRADE) return text;
+  const [latest] = await (await session.api()).list('listOperations', { query: { kind: UPGRADE } });
+  if (latest !== undefined) return latest.id;
+  throw new CliError(exitCodes.notFound, 'there is no recent upgrade', { next: 'shoal mesh upgrade RELEASE' });
+}
+
+async function control(session: Session, args: readonly string[], action: 'pause' | 'resume') {
+  const api = await session.api();
+  const operation = await api.call('getOperation', { params: { operation: await idOf(session, args) } });
+  const { id: operationId, kind } = operation;
+  if (kind === UPGRADE) return api.send('controlMeshUpgrade', { params: { operationId, action } });
+  if (!isAppOperation(operation))
+    throw new CliError(exitCodes.conflict, 'only a rollout or a mesh upgrade can be paused and resumed', {
+      next: `shoal op show ${operationId}`,
+    });
+  const { stack, app, cluster } = operation;
+  return api.send('actOnRollout', { params: { stack, app, action }, body: { cluster, operationId } });
+}
+
+async function pauseOperation(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const { body } = await control(session, args, 'pause');
+  session.done(`operation ${body.id} paused`, body);
+  session.suggest(`shoal op resume ${body.id}`);
+}
+
+async function resumeOperation(session: Session, flags: DetachFlag, args: readonly string[]): Promise<void> {
+  await followOperation(session, flags, await control(session, args, 'resume'), 'operation resumed');
+}
+
 async function showOperation(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const api = await session.api();
-  const operation = await api.call('getOperation', { params: { operation: positionals(args)[0] } });
+  const operation = await api.call('getOperation', { params: { operation: await idOf(session, args) } });
   if (session.options.json === true) return session.json(operation);
   const frame = { nowMs: Date.now(), height: Number.POSITIVE_INFINITY, paint: session.paint, isUnicode: false };
   session.lines([...operationFrame(operation, frame), `state: ${operation.state}`]);
   session.lines((operation.warnings ?? []).map(({ detail }) => `warning: ${printableLine(detail)}`));
+  if (operation.kind === UPGRADE && operation.paused !== undefined) session.print(printable(operation.paused.detail));
   if (operation.state === 'running') return session.suggest(`shoal op watch ${operation.id}`);
   if (operation.state === 'succeeded') return;
   const failure = operationError(session, operation);
@@ -106,7 +142,7 @@ async function showOperation(session: Session, _flags: object, args: readonly st
 }
 
 async function cancelOperation(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [id] = positionals(args);
+  const id = await idOf(session, args);
   const api = await session.api();
   const body = await api.call('cancelOperation', { params: { operation: id } });
   session.done(`operation ${id} is being cancelled`, body);
@@ -115,7 +151,7 @@ async function cancelOperation(session: Session, _flags: object, args: readonly 
 
 async function retryOperation(session: Session, flags: DetachFlag, args: readonly string[]): Promise<void> {
   const api = await session.api();
-  const response = await api.send('retryOperation', { params: { operation: positionals(args)[0] } });
+  const response = await api.send('retryOperation', { params: { operation: await idOf(session, args) } });
   await followOperation(session, flags, response, 'nothing was left to do');
 }
 

@@ -12,6 +12,7 @@ import { PINNED_SHARE_MAX } from '../../../../protocol/schemas/images/image.ts';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import type { DanglingReference } from '../../../../protocol/schemas/tenancy/dangling-reference.ts';
 import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
+import type { NetworkCheck } from '../../../../protocol/schemas/traffic/network.ts';
 import type { Ingress, Route } from '../../../../protocol/schemas/traffic/route.ts';
 import { backupChecks } from '../../backup-checks.ts';
 import { certificateWarningsOf } from '../../certificate-warnings.ts';
@@ -326,8 +327,7 @@ async function ifPermitted<T>(response: Promise<T>, empty: NoInfer<T>): Promise<
 }
 
 /** Returns the probes of the connected host, and the problems that hosts report about themselves if no probe has named them. */
-async function networkChecks(api: Api, hosts: readonly Host[]): Promise<Check[]> {
-  const { checks } = await ifPermitted(api.call('checkNetwork'), { checks: [] });
+function networkChecks(checks: readonly NetworkCheck[], hosts: readonly Host[]): Check[] {
   const reported = hosts.flatMap(({ name, networkProblem: problem }) =>
     problem === undefined || checks.some(({ hostName, detail }) => hostName === name && detail.includes(problem.detail))
       ? []
@@ -344,6 +344,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
     const [mesh, hosts] = await Promise.all([api.call('getMesh'), api.list('listHosts')]);
     if (mesh.evicted) return [{ ok: false, what: `${mesh.hostName} was evicted`, next: nextStep('evicted') }];
     const routes = await listWithPorts(api, {});
+    const found = await ifPermitted(api.call('checkMesh'), { controllers: [], network: [], references: [] });
     return [
       ...hosts.map((host) => ({
         ok: host.status === 'alive' && host.engine.state === 'ready',
@@ -352,7 +353,7 @@ async function meshChecks(api: Api): Promise<Check[]> {
       })),
       ...hosts.flatMap(natChecks),
       ...hosts.filter((host) => isBehind(host, hosts)).map(behindCheck),
-      ...(await ifPermitted(api.call('checkControllers'), { failures: [] })).failures.map(({ hostName, detail }) => ({
+      ...found.controllers.map(({ hostName, detail }) => ({
         ok: false,
         what: detail,
         next: `on ${hostName}: journalctl -u shoal`,
@@ -362,13 +363,13 @@ async function meshChecks(api: Api): Promise<Check[]> {
       ...(await ifPermitted(api.call('getImageStorage'), { hosts: [] })).hosts.flatMap(storageChecks),
       ...(await storageProblems(api)).map((problem) => ({ ok: false, ...problem })),
       ...(await backupChecks(api)),
-      ...(await networkChecks(api, hosts)),
+      ...networkChecks(found.network, hosts),
       ...ingressChecks(await api.call('getIngress')),
       ...(await dnsChecks(api)),
       ...routeChecks(routes),
       ...certificateChecks(routes, await ifPermitted(api.list('listCertificates'), [])),
       ...(await api.list('listVolumes')).flatMap(volumeChecks),
-      ...(await ifPermitted(api.call('checkReferences'), { dangling: [] })).dangling.map(referenceCheck),
+      ...found.references.map(referenceCheck),
     ];
   } catch (error) {
     if (!(error instanceof CliError)) throw error;

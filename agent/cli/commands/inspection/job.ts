@@ -1,21 +1,42 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { isActive, runDurationMs } from '../../../../protocol/run-state.ts';
+import { upcomingTick } from '../../../../protocol/schedule.ts';
 import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
 import { CliError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
-import { followRun, paramsOf, printOutput, reportRun } from '../../follow-run.ts';
+import { followRun, paramsOf, printOutput, readRun, reportRun } from '../../follow-run.ts';
 import { parseApp, parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { untilInterrupt } from '../../until-interrupt.ts';
+import { nextTickText } from '../../view/cron.ts';
 import { formatAge, formatDuration } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
+
+const EXAMPLES = `
+Examples:
+  # Create a cron job
+  shoal deploy shop/backup --image backup:1 --schedule '0 3 * * *' --time-zone Europe/Berlin
+
+  # Run it now, and show its output
+  shoal run shop/backup
+
+  # Change its schedule, or suspend it
+  shoal app set shop/backup --schedule @hourly
+  shoal app set shop/backup --suspend
+
+  # Remove it
+  shoal app rm shop/backup
+`;
 
 export const jobCommands: CommandModule = { add: addJob };
 
 function addJob(program: Command, handle: Handle): void {
-  const job = program.command('job').description('Inspect and stop the runs of jobs, and manage cron jobs');
+  const job = program
+    .command('job')
+    .description('Inspect and stop the runs of jobs and cron jobs')
+    .addHelpText('after', EXAMPLES);
   const ofRun = (name: string, description: string, fallback = 'the latest run') =>
     job
       .command(name)
@@ -23,17 +44,26 @@ function addJob(program: Command, handle: Handle): void {
       .argument('<stack/app>')
       .argument('[run]', `Run ID (default: ${fallback})`);
   handle(
-    job.command('ls').description('List runs, newest first').argument('[stack-or-job]', 'STACK or STACK/APP'),
+    job
+      .command('ls')
+      .description('List runs, newest first')
+      .argument('[stack-or-job]', 'STACK or STACK/APP')
+      .option('--cron', 'List cron jobs instead, with their last and next run'),
     listRuns,
   );
-  handle(ofRun('show', 'Show the result of a run and its attempts'), showRun);
+  handle(
+    ofRun('show', 'Show the result of a run and its attempts').option(
+      '--wait',
+      "Wait until it ends instead, and exit as 'shoal run' would",
+    ),
+    showRun,
+  );
   handle(
     ofRun('logs', 'Show the output of a run')
       .option('-f, --follow', 'Follow the output until the run ends')
       .option('-c, --container <name>', 'Show the output of a sidecar or init container instead'),
     showLogs,
   );
-  handle(ofRun('wait', "Wait for a run to finish, and exit as 'shoal run' would"), waitForRun);
   handle(ofRun('stop', 'Stop a run, without a retry', 'all active runs'), stopRuns);
 }
 
@@ -63,23 +93,57 @@ export function runTable(session: Session, runs: readonly Run[]): void {
   );
 }
 
-async function listRuns(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+async function listRuns(session: Session, { cron }: { readonly cron?: true }, args: readonly string[]): Promise<void> {
   const [filter] = positionals(args);
   const query = filter === '' ? {} : filter.includes('/') ? parseApp(filter) : { stack: parseName(filter, 'stack') };
+  if (cron) return listCronJobs(session, query);
   runTable(session, await (await session.api()).list('listRuns', { query }));
+}
+
+async function listCronJobs(
+  session: Session,
+  query: { readonly stack?: string; readonly app?: string },
+): Promise<void> {
+  const api = await session.api();
+  const [apps, runs] = await Promise.all([
+    api.list('listApps', { query: { stack: query.stack } }),
+    api.list('listRuns', { query }),
+  ]);
+  const rows = apps.flatMap(({ cron, ...app }) => {
+    if (cron === undefined || (query.app ?? app.name) !== app.name) return [];
+    const lastRun = runs.find(({ appUid }) => appUid === app.uid);
+    return { ...app, cron, nextTickAt: upcomingTick(cron, Date.now()), lastRun };
+  });
+  session.table(
+    [
+      { title: 'CRON JOB', cell: (app) => `${app.stack}/${app.name}` },
+      { title: 'SCHEDULE', cell: ({ cron }) => cron.schedule },
+      { title: 'TIME ZONE', cell: ({ cron }) => cron.timeZone },
+      {
+        title: 'LAST RUN',
+        cell: ({ lastRun }) => lastRun && `${lastRun.state}, ${formatAge(lastRun.createdAt, Date.now())} ago`,
+      },
+      { title: 'NEXT RUN', cell: ({ cron }) => nextTickText(cron) },
+    ],
+    rows,
+    (app) => `${app.stack}/${app.name}`,
+    "no cron jobs yet; to create one: shoal deploy STACK/NAME --image IMAGE --schedule '0 3 * * *'",
+  );
 }
 
 async function findRun(api: Api, args: readonly string[]): Promise<Run> {
   const [job, id] = positionals(args);
   const name = parseApp(job);
-  if (id !== '') return api.call('getRun', { params: { ...name, run: id } });
+  if (id !== '') return readRun(api, { ...name, run: id });
   const [latest] = await api.list('listRuns', { query: name });
   if (latest === undefined) throw new CliError(exitCodes.notFound, `${job} has no runs`, { next: 'shoal job ls' });
   return latest;
 }
 
-async function showRun(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const run = await findRun(await session.api(), args);
+async function showRun(session: Session, { wait }: { readonly wait?: true }, args: readonly string[]): Promise<void> {
+  const api = await session.api();
+  const run = await findRun(api, args);
+  if (wait) return reportRun(session, isActive(run) ? await followRun(session, api, run, false) : run);
   if (session.options.json === true) return session.json(run);
   const fields = [
     ['run', run.id],
@@ -120,12 +184,6 @@ async function showLogs(
     return untilInterrupt(session, async () => void (await followRun(session, api, run, true, container)));
   for await (const entry of api.jsonLines('readRunLogs', { params: paramsOf(run), query: { container } }))
     await printOutput(session, entry);
-}
-
-async function waitForRun(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const api = await session.api();
-  const run = await findRun(api, args);
-  reportRun(session, isActive(run) ? await followRun(session, api, run, false) : run);
 }
 
 async function stopRuns(session: Session, _flags: object, args: readonly string[]): Promise<void> {

@@ -78,8 +78,8 @@ async function runJob(session: Session, flags: RunFlags, args: readonly string[]
   await startRun(session, flags, name, await requestOf(session, await session.api(), name, flags, args.slice(1)));
 }
 
-/** Starts a run and follows it. `shoal job cron run` uses it too. */
-export async function startRun(
+/** Starts a run and follows it. */
+async function startRun(
   session: Session,
   flags: Pick<RunFlags, 'detach'>,
   name: AppName,

@@ -22,7 +22,7 @@ function addShell(parent: Command, handle: Handle): void {
     ),
     attachShell,
   );
-  handle(subcommand('end', 'Close a shell and end its process').argument('<shell>'), endShell);
+  handle(subcommand('rm', 'Close a shell and end its process').argument('<shell>'), endShell);
 }
 
 async function shellsOf(api: Api, target: string): Promise<readonly ShellSession[]> {

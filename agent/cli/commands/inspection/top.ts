@@ -1,40 +1,53 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
-import type { ContainerUsage, HostUsage, Usage, UsagePoint } from '../../../../protocol/schemas/inspection/usage.ts';
+import type { ContainerUsage, HostUsage, Usage } from '../../../../protocol/schemas/inspection/usage.ts';
+import { APP_OR_CONTAINER, resolveContainerId } from '../../client/resolve-container.ts';
 import type { CommandModule, Handle } from '../../command-module.ts';
-import { parseApp } from '../../parse/values.ts';
+import { withRangeFlags } from '../../flags/range.ts';
 import type { Session } from '../../session.ts';
 import { untilInterrupt } from '../../until-interrupt.ts';
 import { formatBytes, formatCpu, printableLine } from '../../view/format.ts';
 import { LiveArea } from '../../view/live-area.ts';
 import { type Column, tableLines } from '../../view/table.ts';
+import { appIn, type HistoryFlags, rates, showHistory } from './usage-history.ts';
 
-interface TopFlags {
-  readonly once?: boolean;
-  readonly app?: string;
-  readonly host?: string;
-}
+type TopFlags = HistoryFlags & { readonly once?: boolean };
 
 /** Hosts take a sample every 5 seconds. */
 const REFRESH_MS = 2_500;
 
-export const topCommands: CommandModule = { parent: 'host', add: addTop };
+const EXAMPLES = `
+The history of a host or an app covers 30 days, and that of a container 24 hours.
 
-function addTop(parent: Command, handle: Handle): void {
-  handle(
-    parent
-      .command('top')
-      .description('Show the live resource usage of hosts and containers')
-      .option('--once', 'Print the usage once and exit')
-      .option('--app <stack/app>', 'Filter containers by app')
-      .option('--host <host>', 'Filter by host'),
-    top,
-  );
+Examples:
+  shoal top
+  shoal top shop/web --since 7d
+  shoal top --host h1 --since 1h`;
+
+export const topCommands: CommandModule = { add: addTop };
+
+function addTop(program: Command, handle: Handle): void {
+  const command = program
+    .command('top')
+    .description('Show the resource usage of hosts and containers: live, or with --since as a history')
+    .argument('[app-or-container]', APP_OR_CONTAINER)
+    .option('--host <host>', 'Show only this host')
+    .option('--once', 'Print the current usage once and exit');
+  withRangeFlags(command)
+    .option('-c, --container <name>', "History of one sidecar or init container, or of 'main' (default: their sum)")
+    .addHelpText('after', EXAMPLES);
+  handle(command, top);
 }
 
-async function top(session: Session, flags: TopFlags): Promise<void> {
+async function top(session: Session, flags: TopFlags, [target]: readonly string[]): Promise<void> {
+  if ((flags.since ?? flags.until ?? flags.step ?? flags.container) !== undefined)
+    return showHistory(session, flags, target);
   const api = await session.api();
-  const fetchUsage = async () => filterUsage(await api.call('getUsage'), flags);
+  const app = appIn(target);
+  const params =
+    target === undefined || app !== undefined ? undefined : { container: await resolveContainerId(api, target) };
+  const containerId = params && (await api.call('getContainer', { params })).id;
+  const fetchUsage = async () => filterUsage(await api.call('getUsage'), flags.host, app, containerId);
   const isLive = flags.once !== true && session.io.out.isTty && session.options.json !== true;
   if (!isLive) {
     const usage = await fetchUsage();
@@ -56,28 +69,18 @@ async function top(session: Session, flags: TopFlags): Promise<void> {
   });
 }
 
-function filterUsage(usage: Usage, flags: TopFlags): Usage {
-  const app = flags.app === undefined ? undefined : parseApp(flags.app);
+function filterUsage(usage: Usage, host?: string, app?: ReturnType<typeof appIn>, containerId?: string): Usage {
   const isHost = ({ hostId, hostName }: { readonly hostId: string; readonly hostName: string }) =>
-    flags.host === undefined || hostId === flags.host || hostName === flags.host;
-  const isApp = (container: ContainerUsage) =>
-    app === undefined || (container.stack === app.stack && container.app === app.app);
+    host === undefined || hostId === host || hostName === host;
+  const isTarget = (container: ContainerUsage) =>
+    (app === undefined || (container.stack === app.stack && container.app === app.app)) &&
+    (containerId === undefined || container.containerId === containerId);
   return {
     hosts: usage.hosts.filter(isHost),
-    containers: usage.containers.filter((container) => isHost(container) && isApp(container)),
+    containers: usage.containers.filter((container) => isHost(container) && isTarget(container)),
     missing: usage.missing.filter(isHost),
   };
 }
-
-const rate = (bytes: number): string => `${formatBytes(Math.round(bytes))}/s`;
-
-/** The network and disk columns of a usage table. */
-export const rates: Column<UsagePoint>[] = [
-  { title: 'RECEIVED', cell: ({ receivedBytesPerS }) => rate(receivedBytesPerS), isNumber: true },
-  { title: 'SENT', cell: ({ sentBytesPerS }) => rate(sentBytesPerS), isNumber: true },
-  { title: 'READ', cell: ({ readBytesPerS }) => rate(readBytesPerS), isNumber: true },
-  { title: 'WRITTEN', cell: ({ writtenBytesPerS }) => rate(writtenBytesPerS), isNumber: true },
-];
 
 function linesOf(session: Session, { hosts, containers, missing }: Usage): string[] {
   const hostColumns: Column<HostUsage>[] = [

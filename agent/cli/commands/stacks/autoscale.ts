@@ -7,6 +7,7 @@ import {
   writeAutoscale,
 } from '../../../../protocol/autoscale-settings.ts';
 import type { AutoscalePolicy, Autoscaler } from '../../../../protocol/schemas/stacks/autoscale.ts';
+import type { Api } from '../../client/api.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { repeatable } from '../../flags/option.ts';
 import { type ClusterFlag, withClusterFlag } from '../../flags/rollout.ts';
@@ -14,7 +15,6 @@ import { parseAutoscale } from '../../parse/autoscale.ts';
 import { parseApp, parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { formatAge } from '../../view/format.ts';
-import { fieldLines } from '../../view/table.ts';
 
 type SetFlags = ClusterFlag &
   Partial<Record<Exclude<AutoscaleSetting, 'schedules'>, string>> & { readonly schedule?: readonly string[] };
@@ -68,8 +68,6 @@ function addAutoscale(parent: Command, handle: Handle): void {
   handle(withClusterFlag(set), setPolicy);
   const list = autoscale.command('ls').description('List policies with their current metrics');
   handle(list.argument('[stack/app]', 'A stack or an app'), listPolicies);
-  const show = autoscale.command('show').description("Show an app's policy, its metrics and its latest decisions");
-  handle(withClusterFlag(show.argument('<stack/app>')), showPolicy);
   const remove = autoscale.command('rm').description('Stop autoscaling an app; it keeps its current replicas');
   handle(withClusterFlag(remove.argument('<stack/app>')), removePolicy);
 }
@@ -126,26 +124,28 @@ async function listPolicies(session: Session, _flags: object, [scope]: readonly 
   );
 }
 
-async function showPolicy(session: Session, { cluster }: ClusterFlag, args: readonly string[]): Promise<void> {
-  const name = parseApp(positionals(args)[0]);
-  const api = await session.api();
-  const autoscaler = await api.call('getAutoscaler', { params: { ...name, cluster } });
-  if (session.options.json === true) return session.json(autoscaler);
-  const { policy, replicas, status } = autoscaler;
-  const { schedules, scaleUpWindow, scaleDownWindow } = writeAutoscale(policy);
-  const events = await api.list('listEvents', { query: { ...name, kind: 'autoscale.scaled', limit: EVENTS_SHOWN } });
-  const fields = [
-    ['app', `${name.stack}/${name.app}`],
-    ['cluster', cluster],
-    ['replicas', `${replicas} (min ${policy.min ?? 1}, max ${policy.max})`],
-    ['targets', targetsText(autoscaler) || undefined],
-    ...schedules.map((schedule) => ['schedule', schedule] as const),
-    ['scale-up window', scaleUpWindow || '0s'],
-    ['scale-down window', scaleDownWindow || '5m'],
-    ['state', status === undefined ? 'unknown' : `${status.state}: ${status.detail}`],
+/** Describes the autoscalers of an app and their latest decisions, as fields of `shoal app show`. */
+export async function autoscaleFields(api: Api, autoscalers: readonly Autoscaler[]) {
+  const [first] = autoscalers;
+  if (first === undefined) return [];
+  const query = { stack: first.stack, app: first.app, kind: 'autoscale.scaled', limit: EVENTS_SHOWN };
+  const { items: events } = await api.call('listEvents', { query });
+  const fields = autoscalers.flatMap((autoscaler) => {
+    const { policy, cluster, status } = autoscaler;
+    const { schedules, scaleUpWindow, scaleDownWindow } = writeAutoscale(policy);
+    return [
+      ['autoscale', `${policyText(policy)} in ${cluster}`],
+      ['targets', targetsText(autoscaler) || undefined],
+      ...schedules.map((schedule) => ['schedule', schedule] as const),
+      ['scale-up window', scaleUpWindow || '0s'],
+      ['scale-down window', scaleDownWindow || '5m'],
+      ['autoscaler', status === undefined ? 'unknown' : `${status.state}: ${status.detail}`],
+    ] as const;
+  });
+  return [
+    ...fields,
     ...events.map(({ at, message }) => ['decision', `${formatAge(at, Date.now())} ago: ${message}`] as const),
-  ] as const;
-  session.lines(fieldLines(fields, session.paint));
+  ];
 }
 
 async function removePolicy(session: Session, { cluster }: ClusterFlag, args: readonly string[]): Promise<void> {

@@ -5,7 +5,6 @@ import { option } from '../../flags/option.ts';
 import { type Limit, limitOrNull, parseMemoryOrNone, parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { formatBytes } from '../../view/format.ts';
-import { fieldLines } from '../../view/table.ts';
 
 interface StackFlags {
   readonly description?: string;
@@ -31,17 +30,6 @@ export function addSettingsCommands(stack: Command, handle: Handle): void {
       ),
     );
   handle(set, setStack);
-  const defaults = stack
-    .command('defaults')
-    .description('Show or change the mesh-wide defaults for stacks that set none')
-    .addOption(
-      option(
-        '--memory-reservation <size>',
-        "Memory reservation for versions without memory settings; 'none' restores 64m",
-        parseMemoryOrNone,
-      ),
-    );
-  handle(defaults, stackDefaults);
 }
 
 const size = (bytes: number | undefined): string | undefined => (bytes === undefined ? undefined : formatBytes(bytes));
@@ -64,15 +52,4 @@ async function setStack(session: Session, flags: StackFlags, args: readonly stri
   const { status, body } = await api.send('setStack', { params: { stack: name }, body: change });
   session.done(`stack ${name} ${status === 201 ? 'created' : 'updated'}`, body);
   if (status === 201) session.suggest(`shoal deploy ${name}/APP --image IMAGE --replicas 2`);
-}
-
-async function stackDefaults(session: Session, flags: { readonly memoryReservation?: Limit }): Promise<void> {
-  const api = await session.api();
-  const memoryReservationBytes = limitOrNull(flags.memoryReservation);
-  const defaults =
-    memoryReservationBytes === undefined
-      ? await api.call('getStackDefaults')
-      : await api.call('changeStackDefaults', { body: { memoryReservationBytes } });
-  if (session.options.json === true) return session.json(defaults);
-  session.lines(fieldLines([['memory reservation', size(defaults.memoryReservationBytes)]], session.paint));
 }

@@ -3,21 +3,24 @@ import { Option } from 'commander';
 import { alertSettings, alertValuesOf, readAlertSetting } from '../../../../protocol/alert-settings.ts';
 import { countReadyReplicas } from '../../../../protocol/container-status.ts';
 import { endedOf } from '../../../../protocol/ended-replicas.ts';
+import { exitCodes } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { mainUrl, namedFirst } from '../../../../protocol/main-url.ts';
 import { formatMetricsEndpoint, parseMetricsEndpoint } from '../../../../protocol/metrics-endpoint.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
+import { upcomingTick } from '../../../../protocol/schedule.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AlertThresholds } from '../../../../protocol/schemas/health/alert.ts';
 import type { App, HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep, sleepStatusOf } from '../../../../protocol/sleep.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
-import { usageError } from '../../cli-error.ts';
+import { CliError, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import type { CommandModule, Handle } from '../../command-module.ts';
 import { positionals } from '../../command-module.ts';
 import type { ConfirmFlags } from '../../flags/confirm.ts';
 import { confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { cronSettingsOf, withCronFlags } from '../../flags/cron.ts';
 import type { DetachFlag } from '../../flags/detach.ts';
 import { followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { option, repeatable } from '../../flags/option.ts';
@@ -26,26 +29,28 @@ import { formatPolicy, policyOf, withClusterFlag, withRolloutFlags } from '../..
 import type { SelectorFlags } from '../../flags/selector.ts';
 import { sleepAfterOption } from '../../flags/sleep.ts';
 import { FIRST_COMMAND } from '../../help.ts';
+import type { CronSettings } from '../../parse/cron.ts';
 import { shortImage } from '../../parse/image.ts';
 import { parseApp, parseDuration, parseReplicas, wholeNumber } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
+import { nextTickText } from '../../view/cron.ts';
 import { skippedText } from '../../view/decision.ts';
 import { count, formatAge, printableLine } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
 import { volumeLocation, volumeName, volumeProblems } from '../../view/volumes.ts';
 import { relatedVolumes } from '../../volume-notes.ts';
 import { runTable } from '../inspection/job.ts';
-import { policyText } from '../stacks/autoscale.ts';
-import { addUsage } from '../tenancy/usage.ts';
+import { autoscaleFields } from '../stacks/autoscale.ts';
 import { appAddressFields } from '../traffic/network.ts';
 import { containerTable } from './container.ts';
 
-interface SettingFlags extends RolloutFlags {
+interface SettingFlags extends RolloutFlags, CronSettings {
   readonly description?: string;
   readonly onHostLoss?: HostLossPolicy['replace'];
   readonly after?: number;
   readonly defaultRollout?: boolean;
-  readonly history?: number;
+  readonly suspend?: true;
+  readonly resume?: true;
   readonly keepVersions?: number;
   readonly alert?: readonly string[];
   readonly metrics?: App['metrics'] | 'none';
@@ -75,7 +80,17 @@ const formatThresholds = (alerts: AlertThresholds): string =>
 
 function addApp(program: Command, handle: Handle): void {
   const app = program.command('app').description('Manage apps, their versions, autoscaling and stacks');
-  for (const parent of [program, app]) addEverydayCommands(parent, handle);
+  for (const parent of [program, app]) {
+    const list = parent.command('ls').description('List apps, with their images and URLs').argument('[stack]');
+    list.addOption(repeatable('-l, --selector <rules>', 'Filter by labels, such as tier=web'));
+    handle(list.option('--stack <name>', 'Filter by stack'), listApps);
+  }
+  const scale = program
+    .command('scale')
+    .description('Change the number of replicas')
+    .argument('<stack/app>')
+    .argument('[replicas]', 'Number of replicas; STACK/APP=REPLICAS works too');
+  handle(withDetachFlag(withClusterFlag(scale)), scaleApp);
   handle(app.command('show').description('Show an app and its containers').argument('<stack/app>'), showApp);
   const remove = app.command('rm').description('Remove an app, its containers and its versions, but keep its volumes');
   handle(withConfirmFlags(withDetachFlag(remove.argument('<stack/app>'))), removeApp);
@@ -84,7 +99,9 @@ function addApp(program: Command, handle: Handle): void {
     .description('Create an app or update its settings; omitted settings are unchanged')
     .argument('<stack/app>');
   handle(
-    withRolloutFlags(set)
+    withCronFlags(withRolloutFlags(set))
+      .addOption(new Option('--suspend', 'Cron jobs: start no more runs; active runs continue').conflicts('resume'))
+      .option('--resume', 'Cron jobs: resume the schedule from its next tick')
       .option('--default-rollout', 'Reset the rollout policy to the defaults')
       .option('--description <text>', 'Description of the app')
       .addOption(
@@ -110,13 +127,6 @@ function addApp(program: Command, handle: Handle): void {
         ),
       )
       .addOption(
-        option(
-          '--history <number>',
-          `Jobs: finished runs to keep (default: ${limits.runHistory})`,
-          wholeNumber('number of runs', 1, limits.runHistoryMax),
-        ),
-      )
-      .addOption(
         new Option(
           '--on-host-loss <policy>',
           "When to replace a lost host's containers; 'majority' requires that most members are reachable",
@@ -131,22 +141,8 @@ function addApp(program: Command, handle: Handle): void {
       ),
     setApp,
   );
-  addUsage(app, handle, 'app');
   const undeploy = app.command('undeploy').description("Stop and remove an app's containers, but keep its versions");
   handle(withConfirmFlags(withDetachFlag(withClusterFlag(undeploy.argument('<stack/app>')))), undeployApp);
-}
-
-/** Adds the commands that work both as `shoal app VERB` and as `shoal VERB`. */
-function addEverydayCommands(parent: Command, handle: Handle): void {
-  const list = parent.command('ls').description('List apps, with their images and URLs').argument('[stack]');
-  list.addOption(repeatable('-l, --selector <rules>', 'Filter by labels, such as tier=web'));
-  handle(list.option('--stack <name>', 'Filter by stack'), listApps);
-  const scale = parent
-    .command('scale')
-    .description('Change the number of replicas')
-    .argument('<stack/app>')
-    .argument('[replicas]', 'Number of replicas; STACK/APP=REPLICAS works too');
-  handle(withDetachFlag(withClusterFlag(scale)), scaleApp);
 }
 
 const readyCount = (app: App, cluster: string, containers: readonly Container[]): number =>
@@ -239,8 +235,14 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
   const problems = routes.flatMap(({ problem }) => problem ?? []);
   const { item: appAddress } = await api.find('getAppAddress', { params: name });
   const volumes = await relatedVolumes(session, name);
-  if (session.options.json === true)
-    return session.json({ ...app, urls, ...(problems.length > 0 && { problems }), appAddress, containers, volumes });
+  const isAutoscaled = app.deployments.some(({ autoscale }) => autoscale);
+  const autoscalers = isAutoscaled ? await api.list('listAutoscalers', { query: name }) : undefined;
+  const runs = isJob(app) ? await api.list('listRuns', { query: name }) : undefined;
+  if (session.options.json === true) {
+    const nextTickAt = app.cron && upcomingTick(app.cron, Date.now());
+    const related = { appAddress, containers, volumes, autoscalers, runs, nextTickAt };
+    return session.json({ ...app, urls, ...(problems.length > 0 && { problems }), ...related });
+  }
   const loss = app.onHostLoss;
   const isDegraded =
     !isAsleep(app) && app.deployments.some(({ cluster, replicas }) => readyCount(app, cluster, containers) < replicas);
@@ -254,9 +256,11 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ...problems.map(({ detail }) => ['degraded', detail] as const),
     ...urls.map((url) => ['url', url] as const),
     ['deployments', deploymentsText(app, containers) || 'none'],
-    ...app.deployments.map(
-      ({ cluster, autoscale }) => ['autoscale', autoscale && `${policyText(autoscale)} in ${cluster}`] as const,
-    ),
+    ...(await autoscaleFields(api, autoscalers ?? [])),
+    ['schedule', app.cron && `${app.cron.schedule} (${app.cron.timeZone})`],
+    ['overlap', app.cron?.overlap],
+    ['next run', app.cron && nextTickText(app.cron)],
+    ['runs kept', runs && (app.history ?? limits.runHistory)],
     ...app.deployments.flatMap(({ skipped = [] }) => skipped.map((host) => ['skipped', skippedText(host)] as const)),
     ['warning', warning && `${formatAge(warning.at, Date.now())} ago: ${warning.message}`],
     ...volumeProblems(volumes).map((problem) => ['warning', problem] as const),
@@ -274,7 +278,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ['created', app.createdAt],
   ] as const;
   session.lines([...fieldLines(fields, session.paint), '']);
-  if (isJob(app)) runTable(session, await api.list('listRuns', { query: name }));
+  if (runs !== undefined) runTable(session, runs);
   else
     containerTable(
       session,
@@ -300,9 +304,13 @@ async function setApp(session: Session, flags: SettingFlags, args: readonly stri
   const { description, onHostLoss, after, defaultRollout } = flags;
   const policy = policyOf(flags);
   const kept = defaultRollout === true ? {} : before?.rollout;
+  const cron = { ...cronSettingsOf(flags), suspended: flags.resume ? false : flags.suspend };
+  const isCronChange = (cron.schedule ?? cron.timeZone ?? cron.overlap ?? cron.suspended) !== undefined;
+  if (isCronChange && before?.cron === undefined)
+    throw new CliError(exitCodes.notFound, `${args[0]} is not a cron job`, { next: 'shoal job ls --cron' });
   const change = {
     description,
-    history: flags.history,
+    ...cron,
     keepVersions: flags.keepVersions,
     alerts: flags.alert?.reduce(applyAlertFlag, before?.alerts ?? {}),
     sleepAfterMs: flags.sleepAfter,
@@ -314,6 +322,7 @@ async function setApp(session: Session, flags: SettingFlags, args: readonly stri
   };
   const { status, body } = await api.send('putApp', { params: name, body: change, ifMatch: etag });
   session.done(`app ${name.stack}/${name.app} ${status === 201 ? 'created' : 'updated'}`, body);
+  if (isCronChange && body.cron) session.info(`next run: ${nextTickText(body.cron)}`);
 }
 
 async function scaleApp(session: Session, flags: ClusterFlag & DetachFlag, args: readonly string[]): Promise<void> {

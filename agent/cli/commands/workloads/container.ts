@@ -20,7 +20,6 @@ import { type Column, fieldLines } from '../../view/table.ts';
 import { volumeProblems } from '../../view/volumes.ts';
 import { relatedVolumes } from '../../volume-notes.ts';
 import { addCommit } from '../inspection/container-commit.ts';
-import { addUsage } from '../tenancy/usage.ts';
 import { formatAttachments } from '../traffic/network.ts';
 
 interface FilterFlags {
@@ -54,7 +53,6 @@ function addContainer(program: Command, handle: Handle): void {
     .description('Manage containers, identified by name, ID, unique ID prefix or STACK/APP/REPLICA');
   handle(withFilterFlags(container.command('ls').description('List containers')), listContainers);
   handle(container.command('show').description('Show a container').argument('<container>'), showContainer);
-  addUsage(container, handle, 'container');
   addCommit(container, handle);
   const subcommand = (name: string, description: string) =>
     container.command(name).description(description).argument('<container...>');
@@ -203,13 +201,12 @@ async function showContainer(session: Session, _flags: object, args: readonly st
   session.lines(fieldLines(fields, session.paint));
 }
 
-function lifecycleHandler(action: 'start' | 'stop' | 'restart' | 'kill') {
+function lifecycleHandler(action: 'start' | 'stop' | 'restart' | 'kill' | 'remove') {
   return (session: Session, flags: { readonly signal?: string }, names: readonly string[]) =>
     forEach(session, names, action, async (name) => {
       const api = await session.api();
-      const params = { container: await resolveContainerId(api, name) };
-      if (action !== 'kill') return api.call(`${action}Container`, { params });
-      return api.call('killContainer', { params, body: { signal: flags.signal?.toUpperCase() } });
+      const params = { container: await resolveContainerId(api, name), verb: action };
+      return api.call('actOnContainer', { params, body: { signal: flags.signal?.toUpperCase() } });
     });
 }
 
@@ -217,10 +214,7 @@ async function removeContainers(session: Session, flags: ConfirmFlags, names: re
   const [first] = positionals(names);
   const confirmation = names.length === 1 ? first : String(names.length);
   await confirm(session, flags, confirmation, `This removes ${names.join(', ')}.`);
-  await forEach(session, names, 'rm', async (name) => {
-    const api = await session.api();
-    return api.call('removeContainer', { params: { container: await resolveContainerId(api, name) } });
-  });
+  await lifecycleHandler('remove')(session, {}, names);
 }
 
 /** Applies an action to each container and continues after failures. A partial failure has exit code 8. */

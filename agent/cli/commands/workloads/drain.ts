@@ -12,7 +12,7 @@ import { volumeNames } from '../../view/volumes.ts';
 import { lostVolumesWarning, relatedVolumes } from '../../volume-notes.ts';
 import { watchOperation } from '../../watch.ts';
 import { noteLoss } from '../fleet/host-whatif.ts';
-import { evictMember, rotateKeysAdvice } from '../foundation/host-members.ts';
+import { rotateKeysAdvice } from '../foundation/host-members.ts';
 
 /** Adds `host drain`, `host rm` and `host rebalance`. */
 export function addDrain(host: Command, handle: Handle): void {
@@ -87,7 +87,6 @@ async function removeHost(
   flags: ConfirmFlags & { readonly force?: boolean; readonly reason?: string },
   args: readonly string[],
 ): Promise<void> {
-  if (flags.reason !== undefined) return evictMember(session, { ...flags, reason: flags.reason }, args);
   const api = await session.api();
   const host = await api.call('getHost', { params: { host: positionals(args)[0] } });
   const losses = (await lostVolumesWarning(session, host.id)) + (await lostNameServersWarning(api, host.id));
@@ -98,7 +97,11 @@ async function removeHost(
     `This removes ${host.name} from the mesh. To return, it must join again.${losses}`,
   );
   try {
-    await api.call('removeHost', { params: { host: host.id }, query: { force: flags.force } });
+    await api.call('removeHost', {
+      params: { host: host.id },
+      query: { force: flags.force },
+      body: { reason: flags.reason },
+    });
   } catch (error) {
     // If the request went to the host being removed, its response may be lost. The retry then finds no such host.
     if (!hasCode(error, 'not-found'))
@@ -109,7 +112,8 @@ async function removeHost(
       );
   }
   session.done(`host ${host.name} removed`, { hostId: host.id });
-  if (flags.force === true && host.worker === undefined) session.suggest(rotateKeysAdvice(host.name));
+  if ((flags.force === true || flags.reason !== undefined) && host.worker === undefined)
+    session.suggest(rotateKeysAdvice(host.name));
 }
 
 async function runRebalance(

@@ -281,7 +281,7 @@ async function setTraffic(session: Session, flags: TrafficFlags, args: readonly 
   const { cluster, rollout, version } = deploymentIn(await api.call('getApp', { params }), flags.cluster);
   const traffic = { ...(flags.reset === true ? {} : rollout?.traffic), ...given };
   const response = await api
-    .send('setRolloutTraffic', { params, body: { cluster, traffic } })
+    .send('actOnRollout', { params: { ...params, action: 'traffic' }, body: { cluster, traffic } })
     .catch((error: unknown) => {
       throw withNext(error, 'conflict', `shoal rollout show ${text}`);
     });

@@ -79,7 +79,10 @@ async function listSecrets(session: Session, _flags: object, [text]: readonly st
 
 async function showSecret(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const params = parseSecretName(positionals(args)[0]);
-  const secret = await (await session.api()).call('getSecret', { params });
+  const secrets = await (await session.api()).list('listSecrets', { query: { stack: params.stack } });
+  const secret = secrets.find(({ name }) => name === params.secret);
+  if (secret === undefined)
+    throw new CliError(exitCodes.notFound, `secret ${args[0]} not found`, { next: `shoal secret ls ${params.stack}` });
   if (session.options.json === true) return session.json(secret);
   const fields = [
     ['secret', nameOf(secret)],

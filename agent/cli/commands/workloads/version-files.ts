@@ -2,11 +2,11 @@ import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import type { VersionDiff } from '../../../../protocol/schemas/workloads/version-diff.ts';
 import { CliError, hasCode, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type Handle, positionals } from '../../command-module.ts';
-import { findVersion } from '../../flags/spec.ts';
 import { writeLocal } from '../../local-file.ts';
 import { isText } from '../../parse/config-file.ts';
 import { type AppName, parseApp, parseVersion } from '../../parse/values.ts';
@@ -17,24 +17,14 @@ import { diffLines, type FileSide, filePathOf } from '../../view/version-diff.ts
 /** Files with more changed lines than this get no line diff, because its cost is quadratic. */
 const EDITS_MAX = 5_000;
 
-interface FileFlags {
-  readonly output?: string;
-}
-
-/** Adds `files`, `file` and `diff` to `shoal app version`. */
-export function addVersionFiles(version: Command, handle: Handle): void {
-  const files = version.command('files').description("List a version's config files (default: the latest version)");
-  handle(files.argument('<stack/app>').argument('[number]'), listFiles);
-  const file = version.command('file').description('Print a config file of a version (default: the latest version)');
-  file.option('-o, --output <file>', 'Write the content to a local file');
-  handle(file.argument('<stack/app>').argument('<path>', 'Path in the container').argument('[number]'), showFile);
+/** Adds `diff` to `shoal app version`. */
+export function addVersionDiff(version: Command, handle: Handle): void {
   const diff = version.command('diff').description('Compare two versions, including their config files');
   handle(diff.argument('<stack/app>').argument('<from>').argument('<to>'), showDiff);
 }
 
-async function listFiles(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [text, number] = positionals(args);
-  const { spec } = await findVersion(await session.api(), parseApp(text), number);
+/** Lists the config files of a version. */
+export function listFiles(session: Session, { spec }: Version): void {
   session.table(
     [
       { title: 'PATH', cell: (file) => file.path },
@@ -49,21 +39,24 @@ async function listFiles(session: Session, _flags: object, args: readonly string
   );
 }
 
-async function showFile(session: Session, flags: FileFlags, args: readonly string[]): Promise<void> {
-  const [text, path, number] = positionals(args);
-  const app = parseApp(text);
-  const api = await session.api();
-  const version = await findVersion(api, app, number);
+/** Prints a config file of a version, or writes it to the local file `output`. */
+export async function showFile(session: Session, version: Version, path: string, output?: string): Promise<void> {
+  const text = `${version.stack}/${version.app}`;
   const file = fromAllContainers(version.spec, ({ files }) => files).find((each) => each.path === path);
   if (file === undefined) {
     const message = `version ${version.number} of ${text} has no file ${path}`;
-    throw new CliError(exitCodes.notFound, message, { next: `shoal app version files ${text} ${version.number}` });
+    throw new CliError(exitCodes.notFound, message, {
+      next: `shoal app version show ${text} ${version.number} --files`,
+    });
   }
-  const content = await contentOf(api, app, file.sha256);
-  if (flags.output !== undefined) return writeLocal(flags.output, content);
+  const content = await contentOf(await session.api(), version, file.sha256);
+  if (output !== undefined) return writeLocal(output, content);
   if (session.options.json === true) return session.json(describe(file, content));
   if (!isText(content))
-    throw usageError(`${path} is a binary file`, `shoal app version file ${text} ${path} --output FILE`);
+    throw usageError(
+      `${path} is a binary file`,
+      `shoal app version show ${text} ${version.number} --file ${path} --output FILE`,
+    );
   const whole = content.toString('utf8');
   // A pipe gets the exact content. A terminal gets it without control characters.
   session.io.out.write(session.io.out.isTty ? `${printable(whole).trimEnd()}\n` : whole);

@@ -1,4 +1,4 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import manifest from '../../../../package.json' with { type: 'json' };
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { usageError } from '../../cli-error.ts';
@@ -13,7 +13,13 @@ import type { Session } from '../../session.ts';
 import type { ShortHelp } from '../../short-help.ts';
 import { withShortHelp } from '../../short-help.ts';
 import { formatAge, formatMemory, printable, shortHex } from '../../view/format.ts';
-import { addVersionFiles } from './version-files.ts';
+import { addVersionDiff, listFiles, showFile } from './version-files.ts';
+
+interface ShowFlags {
+  readonly files?: true;
+  readonly file?: string;
+  readonly output?: string;
+}
 
 const CREATE_HELP: ShortHelp = {
   examples: ['shoal app version create shop/web --from latest --image nginx:1.28'],
@@ -40,13 +46,18 @@ export const shoalVersionCommands: CommandModule = {
 function addVersion(parent: Command, handle: Handle): void {
   const version = parent.command('version').description("List, compare and create an app's versions");
   handle(version.command('ls').description("List an app's versions").argument('<stack/app>'), listVersions);
-  const show = version.command('show').description("Print a version's spec as YAML (default: the latest version)");
+  const show = version
+    .command('show')
+    .description("Print a version's spec as YAML (default: the latest version)")
+    .addOption(new Option('--files', 'List its config files instead').conflicts('file'))
+    .option('--file <path>', 'Print the config file with this path in the container instead')
+    .option('-o, --output <file>', 'With --file, write the content to a local file');
   handle(show.argument('<stack/app>').argument('[number]'), showVersion);
   const create = version.command('create').description('Create a version without deploying it').argument('<stack/app>');
   handle(withSpecFlags(withShortHelp(create, CREATE_HELP).argument('[command...]')), createVersion);
   const remove = version.command('rm').description('Remove a version that is not in use');
   handle(withConfirmFlags(remove.argument('<stack/app>').argument('<number>')), removeVersion);
-  addVersionFiles(version, handle);
+  addVersionDiff(version, handle);
 }
 
 /** The versions of this CLI and of its Node.js runtime. */
@@ -95,9 +106,16 @@ async function listVersions(session: Session, _flags: object, args: readonly str
   );
 }
 
-async function showVersion(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+async function showVersion(
+  session: Session,
+  { files, file, output }: ShowFlags,
+  args: readonly string[],
+): Promise<void> {
+  if (output !== undefined && file === undefined) throw usageError('--output needs --file');
   const [name, number] = positionals(args);
   const version = await findVersion(await session.api(), parseApp(name), number);
+  if (files) return listFiles(session, version);
+  if (file !== undefined) return showFile(session, version, file, output);
   if (session.options.json === true) return session.json(version);
   const { stringify } = await import('../../yaml.ts');
   session.info(`version ${version.number} of ${name}, created ${version.createdAt} by ${version.createdBy}`);

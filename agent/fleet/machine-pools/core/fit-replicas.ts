@@ -8,7 +8,6 @@ import { defaultReserveBytes } from '../../../workloads/placement/core/capacity.
 import type { HostView } from '../../../workloads/placement/core/filter.ts';
 import { freeCapacity, type HostFreeCapacity } from '../../../workloads/placement/core/free-capacity.ts';
 import type { Requirement } from '../../../workloads/placement/core/types.ts';
-import { POOL_DEFAULTS } from './pools.ts';
 
 export interface Replica {
   readonly requirement: Requirement;
@@ -35,7 +34,7 @@ export function templateOf(
   labels: Readonly<Record<string, string>>,
   cpuOvercommit: number,
 ): HostView {
-  const { name, memoryCapacityBytes: memoryBytes, cpuMilli, arch = POOL_DEFAULTS.arch, zone = '' } = pool;
+  const { name, memoryCapacityBytes: memoryBytes, cpuMilli, arch, zone = '' } = pool;
   const reserveBytes = defaultReserveBytes(memoryBytes);
   return {
     id: name as HostId,

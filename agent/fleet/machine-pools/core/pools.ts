@@ -1,19 +1,14 @@
-import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { MachineRecord, PoolRecord } from '../../../../protocol/schemas/fleet/machine-pool.ts';
 import {
-  accept,
   type CatalogView,
   type Refused,
-  refuse,
   refuseField,
-  type Verdict,
+  timestamp,
+  type Write,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { joinLabels } from '../../../foundation/hosts/core/join-labels.ts';
 import { machineRecords, poolRecords, poolStateRecords } from '../records.ts';
-
-export const POOL_DEFAULTS = { idleMs: 600_000, joinTimeoutMs: 600_000, arch: 'amd64' } as const;
 
 export const poolsIn = (view: CatalogView): PoolRecord[] => view.list(poolRecords.prefix()).map(({ value }) => value);
 
@@ -36,24 +31,22 @@ export function refuseVariables(driver: string, names: readonly string[]): Refus
   return refuseField('invalid-request', '/credentials', msg('machine-pools.variable-refused', { name, prefix }));
 }
 
-/** Creates or replaces a pool. That also ends its backoff, because the change may be the repair. */
-export function putPool({ kind: _, ...pool }: CommandOf<'machine-pool.put'>, view: CatalogView): Verdict {
+/** Checks a new or changed pool. A put also ends its backoff, because something may have been repaired. */
+export function putPool(before: PoolRecord | undefined, pool: PoolRecord, view: CatalogView): Refused | Write[] {
   const { name, min, max, driver } = pool;
-  const before = view.get(poolRecords.key(name));
   if (min > max) return refuseField('invalid-request', '/min', msg('machine-pools.min-above-max', { min, max }));
-  if (before === undefined && poolsIn(view).length >= limits.machinePools)
-    return refuse('conflict', msg('machine-pools.too-many', { max: limits.machinePools }));
   if (before !== undefined && before.driver !== driver && machinesOf(view, name).length > 0)
     return refuseField('conflict', '/driver', msg('machine-pools.driver-in-use', { pool: name }));
   if (pool.labels?.pool !== undefined) return refuseField('invalid-request', '/labels', msg('machine-pools.own-label'));
   const checked = joinLabels(hostSettingsOf(pool), view);
   if (!checked.ok) return checked;
-  return accept({}, { key: poolRecords.key(name), value: pool }, { key: poolStateRecords.key(name), value: undefined });
+  const key = poolStateRecords.key(name);
+  return pool === before && view.get(key)?.failure === undefined ? [] : [{ key, value: undefined }];
 }
 
 /** Marks a pool for deletion. The controller drains its machines first. */
-export function deletePool({ name }: CommandOf<'machine-pool.delete'>, view: CatalogView): Verdict {
-  const pool = view.get(poolRecords.key(name));
-  if (pool === undefined) return refuse('not-found', msg('machine-pools.not-found', { pool: name }));
-  return accept({}, { key: poolRecords.key(name), value: { ...pool, min: 0, max: 0, isDeleting: true } });
+export function deletePool(pool: PoolRecord): Write[] {
+  // A put that is based on the earlier version would restore its size.
+  const updatedAt = timestamp({ nowMs: Date.parse(pool.updatedAt) + 1 });
+  return [{ key: poolRecords.key(pool), value: { ...pool, min: 0, max: 0, isDeleting: true, updatedAt } }];
 }

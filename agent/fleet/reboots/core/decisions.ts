@@ -2,17 +2,16 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { checkSchedule, nextTick } from '../../../../protocol/schedule.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { type RebootWindow, weekdays } from '../../../../protocol/schemas/fleet/reboot.ts';
+import type { Refused } from '../../../foundation/catalog/core/verdict.ts';
 import {
-  accept,
   type CatalogView,
   type DecideContext,
-  refuse,
   refuseField,
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
 import { stepNamer } from '../../releases/core/step-names.ts';
-import { lastWindowRecord, rebootWindowRecord } from '../records.ts';
+import { lastWindowRecord } from '../records.ts';
 import { LOCK, reboot } from './reboot-run.ts';
 
 export function startReboot(
@@ -41,7 +40,7 @@ export function startReboot(
   );
 }
 
-function scheduleOf({ day, time, timeZone = 'UTC' }: RebootWindow) {
+function scheduleOf({ day, time, timeZone }: RebootWindow) {
   const [hour, minute] = time.split(':').map(Number);
   return { expression: `${minute} ${hour} * * ${weekdays.indexOf(day)}`, timeZone };
 }
@@ -54,17 +53,8 @@ export function comingWindow(window: RebootWindow, nowMs: number) {
   return { opensAt: timestamp({ nowMs: opensMs }), closesAt, isOpen: opensMs <= nowMs };
 }
 
-export function setWindow(
-  { kind: _kind, ...window }: CommandOf<'reboot-window.set'>,
-  _view: CatalogView,
-  { nowMs }: DecideContext,
-): Verdict {
+/** Refuses a window whose time zone this host does not know. */
+export function refuseWindow(window: RebootWindow, nowMs: number): Refused | undefined {
   const problem = checkSchedule(scheduleOf(window), nowMs);
-  if (problem !== undefined) return refuseField('invalid-request', '/timeZone', problem.message);
-  return accept(window, { key: rebootWindowRecord.key(), value: window });
-}
-
-export function deleteWindow(_command: CommandOf<'reboot-window.delete'>, view: CatalogView): Verdict {
-  const key = rebootWindowRecord.key();
-  return view.get(key) ? accept({}, { key, value: undefined }) : refuse('not-found', msg('reboots.no-window'));
+  return problem && refuseField('invalid-request', '/timeZone', problem.message);
 }

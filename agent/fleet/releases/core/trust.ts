@@ -2,17 +2,11 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ReleaseArchive } from '../../../../protocol/schemas/fleet/release.ts';
 import { type CatalogView, refuse, type Verdict } from '../../../foundation/catalog/core/verdict.ts';
-import { archiveRecords, releaseKeyRecord } from '../records.ts';
+import { archiveRecords } from '../records.ts';
 
 /** Checks whether a host may run an archive without an admin's confirmation. */
 export const isTrusted = ({ signedBy }: ReleaseArchive, pinnedKey: string | undefined): boolean =>
   pinnedKey === undefined || signedBy === pinnedKey;
-
-export function setReleaseKey({ publicKey }: CommandOf<'release-key.set'>): Verdict {
-  const key = releaseKeyRecord.key();
-  const value = publicKey === null ? undefined : { publicKey };
-  return { ok: true, writes: [{ key, value }], body: { publicKey }, primaryKey: key };
-}
 
 /** Records the signer of archives. The member that received the signature has verified it. */
 export function recordSigner({ archives, signedBy }: CommandOf<'release.verify'>, view: CatalogView): Verdict {

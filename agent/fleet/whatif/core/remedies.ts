@@ -106,8 +106,8 @@ function allowAnotherHost(workload: Workload, scenario: Scenario): Remedy {
       .map(({ label, values: [value = ''] }) => [label, value] as const);
     const labels = { ...host.labels, ...Object.fromEntries(added) };
     if (refuseAsUnsuitable({ ...host, labels }, requirement, selector) !== undefined) continue;
-    const pairs = added.map((pair) => word(pair.join('='))).join(' ');
-    return { text: msg('whatif.label', { host: host.name }), command: `shoal host label ${host.name} ${pairs}` };
+    const pairs = added.map((pair) => `--label ${word(pair.join('='))}`).join(' ');
+    return { text: msg('whatif.label', { host: host.name }), command: `shoal host set ${host.name} ${pairs}` };
   }
   const isPinned = requirement.constraints.some(({ label }) => label === 'host' || label === 'zone');
   return isPinned ? { text: msg('whatif.unpin', { app: key }) } : addHostFor(workload, scenario);

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import { ControllerCheck } from '../../../../protocol/schemas/foundation/controller-failure.ts';
+import { Member } from '../../../../protocol/schemas/foundation/host.ts';
 import { Mesh } from '../../../../protocol/schemas/foundation/member.ts';
 import { PROTOCOL_VERSION } from '../../../../protocol/version.ts';
 import { defineRoutes } from '../../http/define-routes.ts';
@@ -8,7 +8,7 @@ import type { HostsPlatform } from '../api.ts';
 
 const status = Type.Object({ status: Type.Literal('ok') });
 
-/** Serves the mesh summary, the health checks and the OpenAPI document. */
+/** Serves the mesh summary, the members, the health checks and the OpenAPI document. */
 export const meshRoutes = defineRoutes<HostsPlatform>('mesh', (api, { platform }) => {
   api.get('/v1', {
     id: 'getMesh',
@@ -24,12 +24,12 @@ export const meshRoutes = defineRoutes<HostsPlatform>('mesh', (api, { platform }
     }),
   });
 
-  api.get('/v1/controller-checks', {
-    id: 'checkControllers',
+  api.list('/v1/members', {
+    id: 'listMembers',
     needs: ['read', 'mesh'],
-    description: 'Reports the controllers that have failed for at least a minute, on the hosts that respond.',
-    returns: Type.Object({ failures: Type.Array(ControllerCheck) }),
-    handle: async () => ({ failures: await platform.checkControllers() }),
+    item: Member,
+    handle: () => platform.members(),
+    keyOf: ({ hostId }) => hostId,
   });
 
   api.get('/livez', {

@@ -12,7 +12,7 @@ import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { eventText, HEARTBEAT_MS } from '../../../foundation/http/event-stream.ts';
 import { resolveTime } from '../../../foundation/http/resolve-time.ts';
 import type { RouteContext } from '../../../foundation/http/route-context.ts';
-import { containerParams, eventStream, type query, ref, responses } from '../../../foundation/http/schemas.ts';
+import { containerParams, eventStream, type query, ref } from '../../../foundation/http/schemas.ts';
 import { requireContainer } from '../../../workloads/runtime/require-container.ts';
 import type { LogsPlatform, LogTarget, StackLogTarget } from '../api.ts';
 import type { LogOptions } from '../log-reader.ts';
@@ -21,15 +21,13 @@ import type { TimedEntry } from '../merged-logs.ts';
 const description =
   'Returns log lines as newline-delimited JSON, oldest first. With `follow=true`, streams the server-sent events `line` and `missing` ' +
   'as new lines are written, and `end` when no more can follow. A slow client slows the stream down and loses no lines.';
-export const logResponse = responses({
-  200: {
-    description: 'The log',
-    content: {
-      'application/x-ndjson': { schema: ref(LogEntry) },
-      ...eventStream({ line: ref(LogLine), missing: ref(LogMissing), end: Type.Object({}) }).content,
-    },
+export const logResponse = {
+  description: 'The log',
+  content: {
+    'application/x-ndjson': { schema: ref(LogEntry) },
+    ...eventStream({ line: ref(LogLine), missing: ref(LogMissing), end: Type.Object({}) }).content,
   },
-});
+};
 
 export const logRoutes = defineRoutes<LogsPlatform>('logs', (api, context) => {
   const { platform } = context;
@@ -40,13 +38,7 @@ export const logRoutes = defineRoutes<LogsPlatform>('logs', (api, context) => {
     description,
     params: containerParams,
     query: logQuery,
-    returns: {
-      description: 'The log',
-      content: {
-        'application/x-ndjson': { schema: ref(LogEntry) },
-        ...eventStream({ line: ref(LogLine), missing: ref(LogMissing), end: Type.Object({}) }).content,
-      },
-    },
+    returns: logResponse,
     handle(request, reply) {
       if (request.query.previous === 'true') {
         return sendPrevious(context, reply, { container: request.params.container }, request.query);
@@ -67,13 +59,7 @@ export const logRoutes = defineRoutes<LogsPlatform>('logs', (api, context) => {
     description: `${description} The logs of all the app's containers are merged by time. Containers on unreachable hosts are reported as missing. The history of a deleted app can be read by mesh admins and the team that owned it, until another app takes its name.`,
     params: Type.Object({ stack: Name, app: AppName }),
     query: { ...logQuery, ...appLogQuery },
-    returns: {
-      description: 'The log',
-      content: {
-        'application/x-ndjson': { schema: ref(LogEntry) },
-        ...eventStream({ line: ref(LogLine), missing: ref(LogMissing), end: Type.Object({}) }).content,
-      },
-    },
+    returns: logResponse,
     handle(request, reply) {
       const { stack, app: name } = request.params;
       const { replica, containerName, ...params } = request.query;
@@ -106,13 +92,7 @@ export const logRoutes = defineRoutes<LogsPlatform>('logs', (api, context) => {
         description: 'The names of the apps, separated by commas.',
       }),
     },
-    returns: {
-      description: 'The log',
-      content: {
-        'application/x-ndjson': { schema: ref(LogEntry) },
-        ...eventStream({ line: ref(LogLine), missing: ref(LogMissing), end: Type.Object({}) }).content,
-      },
-    },
+    returns: logResponse,
     handle(request, reply) {
       const [{ stack }, { apps: names, ...params }] = [request.params, request.query];
       const apps = [...new Set(names.split(','))];

@@ -19,7 +19,6 @@ import type { TerminalApi } from '../api.ts';
 import { bridgeSocket } from '../bridge-socket.ts';
 
 const sessionParams = Type.Object({ ...containerParams.properties, session: ShellIdSchema });
-const tags = ['shells'];
 
 export const shellRoutes = defineRoutes<TerminalApi>('shells', (api, { platform }) => {
   api.get('/v1/containers/:container/shells', {
@@ -83,7 +82,7 @@ export const shellRoutes = defineRoutes<TerminalApi>('shells', (api, { platform 
         'Attaches to a session over a WebSocket, and consumes the ticket. Each binary message is one frame (protocol/shell-frames.ts). ' +
         '`offset` is the first output byte that the client has not seen. `client` is an id that the client chooses and sends again when ' +
         'it reconnects. The first `inputAck` frame then reports how much of its input has arrived.',
-      tags,
+      tags: ['shells'],
       params: sessionParams,
       querystring: query({
         ticket: Type.String({ pattern: '^[A-Za-z0-9_-]{32}$' }),

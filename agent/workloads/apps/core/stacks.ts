@@ -1,10 +1,9 @@
 import type { ForkLimit } from '../../../../protocol/fork-limits.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { DEFAULT_RESERVATION_BYTES } from '../../../../protocol/memory.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
-import type { DeployState, StackDefaults, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
+import type { DeployState, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { writeBytes } from '../../../../protocol/units.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import {
@@ -15,7 +14,7 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { stackDefaultsRecord, stackRecords } from '../records.ts';
+import { stackRecords } from '../records.ts';
 
 export const readStack = (view: CatalogView, name: string): StackRecord | undefined => view.get(stackRecords.key(name));
 
@@ -57,9 +56,6 @@ export const inheritedSettingsOf = ({
   fork: ___,
   ...settings
 }: StackRecord): StackRecord => withoutDeploys(settings);
-
-export const readStackDefaults = (view: CatalogView): StackDefaults =>
-  view.get(stackDefaultsRecord.key()) ?? { memoryReservationBytes: DEFAULT_RESERVATION_BYTES };
 
 export const noSuchStack = (name: string): Refused =>
   refuse('not-found', msg('apps.stack-not-found-create', { stack: name }), [
@@ -113,12 +109,4 @@ export function putStack(command: CommandOf<'stack.put'>, view: CatalogView, con
   );
   const value = isEdit ? markChanged(stack, 'settingsMs', context.nowMs) : stack;
   return { ok: true, writes: [{ key, value }], body: withoutDeploys(stack), primaryKey: key };
-}
-
-/** Updates the mesh-wide defaults. Settings that the command omits keep their values. */
-export function setStackDefaults(command: CommandOf<'stack-defaults.set'>, view: CatalogView): Verdict {
-  const key = stackDefaultsRecord.key();
-  const { memoryReservationBytes = readStackDefaults(view).memoryReservationBytes } = command;
-  const defaults: StackDefaults = { memoryReservationBytes: memoryReservationBytes ?? DEFAULT_RESERVATION_BYTES };
-  return { ok: true, writes: [{ key, value: defaults }], body: defaults, primaryKey: key };
 }

@@ -2,9 +2,11 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { stackDefaults } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
+import { readSetting } from '../../../foundation/catalog/core/resource-records.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -21,7 +23,7 @@ import { activeApp } from './apps.ts';
 import { storeSpec } from './extra-containers.ts';
 import { fitsAppFileLimits } from './files.ts';
 import { resolveMemory } from './memory.ts';
-import { readStack, readStackDefaults } from './stacks.ts';
+import { readStack } from './stacks.ts';
 import { quotaOfOwner, withQuotaLimits } from './team-quota.ts';
 import { validateSpec } from './validate-spec.ts';
 
@@ -93,7 +95,7 @@ export function nextVersion(
     const errors = fieldErrors.map(({ pointer, detail }) => msg('common.labelled', { label: pointer, text: detail }));
     return refuse('invalid-request', msg('apps.invalid-spec', { errors }), fieldErrors);
   }
-  const memory = resolveMemory(spec, stack, readStackDefaults(view));
+  const memory = resolveMemory(spec, stack, readSetting(view, stackDefaults));
   const content = {
     spec: kept,
     ...memory,

@@ -1,11 +1,9 @@
 import Type from 'typebox';
-import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { Deployment, DeployRequest, ScaleRequest } from '../../../../protocol/schemas/workloads/app.ts';
+import { DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
 import { DeploymentPlan } from '../../../../protocol/schemas/workloads/plan.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
@@ -17,24 +15,9 @@ import type { AppsPlatform } from '../api.ts';
 import { keepImageQuery, resolveSpec, versionToKeep } from './resolve-image.ts';
 
 const params = Type.Object({ stack: Name, app: AppName });
-const inCluster = Type.Object({ ...params.properties, cluster: Name });
 const path = '/v1/stacks/:stack/apps/:app/deployments';
 
 export const deploymentRoutes = defineRoutes<AppsPlatform>('deployments', (api, { platform }) => {
-  api.list(path, {
-    id: 'listDeployments',
-    needs: ['read', 'app'],
-    params,
-    item: Deployment,
-    handle(request) {
-      const { stack, app: name } = request.params;
-      const found = platform.app(stack, name);
-      if (found === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', { stack, app: name }));
-      return found.item.deployments;
-    },
-    keyOf: ({ cluster }) => cluster,
-  });
-
   api.post(path, {
     id: 'deploy',
     needs: ['app.deploy', 'app'],
@@ -76,27 +59,6 @@ export const deploymentRoutes = defineRoutes<AppsPlatform>('deployments', (api, 
       const command = await commandOf(platform, request, actorOf(request), signal);
       return platform.plan(command, { actor: actorOf(request), signal });
     },
-  });
-
-  api.patch(`${path}/:cluster`, {
-    id: 'scale',
-    needs: ['app.scale', 'app'],
-    summary: 'Scale an app',
-    params: inCluster,
-    body: ScaleRequest,
-    example: { replicas: 5 },
-    returns: { 202: Operation },
-    handle: (request, reply) =>
-      runOperation(platform, request, reply, { kind: 'app.scale', ...request.params, ...request.body }),
-  });
-
-  api.delete(`${path}/:cluster`, {
-    id: 'undeploy',
-    needs: ['app.undeploy', 'app'],
-    summary: 'Remove an app from a cluster',
-    params: inCluster,
-    returns: { 202: Operation },
-    handle: (request, reply) => runOperation(platform, request, reply, { kind: 'app.undeploy', ...request.params }),
   });
 });
 

@@ -3,7 +3,9 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { ContainerState, Host } from '../../../../protocol/schemas/foundation/host.ts';
+import { EvictRequest } from '../../../../protocol/schemas/foundation/member.ts';
 import { Move, Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { CapacityRequest, CapacityResponse } from '../../../../protocol/schemas/workloads/capacity.ts';
 import { DrainRequest, RebalanceRequest } from '../../../../protocol/schemas/workloads/move.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
@@ -62,15 +64,37 @@ export const drainRoutes = defineRoutes<AppsPlatform>('hosts', (api, context) =>
     id: 'removeHost',
     needs: ['host.remove', 'host'],
     description:
-      'Permanently removes a drained host from the mesh. With `force`, removes any host, and its containers are lost.',
+      'Permanently removes a drained host from the mesh. With `force`, or with a `reason` that is recorded, it evicts any host, and its containers are lost.',
     params,
     query: force,
+    body: EvictRequest,
+    example: { reason: 'The machine was stolen' },
     returns: Type.Object({ hostId: Type.String() }),
     async handle(request, reply) {
       const { id } = find(context, request.params.host);
-      const isForced = request.query.force === 'true';
-      await run(platform, request, reply, { kind: 'host.remove', hostId: id, ...(isForced ? { force: true } : {}) });
+      const { reason } = request.body;
+      const removal = { kind: 'host.remove', ...(request.query.force === 'true' && { force: true }) } as const;
+      await run(platform, request, reply, {
+        ...(reason === undefined ? removal : { kind: 'member.evict', reason }),
+        hostId: id,
+      });
       return { hostId: id };
+    },
+  });
+
+  api.get('/v1/capacity', {
+    id: 'getCapacity',
+    needs: ['read', 'app'],
+    summary: 'Estimate how many more replicas fit',
+    description:
+      'Estimates how many more replicas of a given size or app would fit, and what limits each host. Reserves nothing.',
+    query: CapacityRequest.properties,
+    returns: CapacityResponse,
+    handle(request) {
+      const { app: name, cluster } = request.query;
+      request.authorize('read', { type: 'stack', stack: name?.split('/')[0] });
+      request.authorize('read', { type: 'cluster', cluster });
+      return platform.capacity(request.query);
     },
   });
 

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { msg } from '../../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import {
@@ -6,9 +7,9 @@ import {
   RollbackRequest,
   RolloutAction,
   RolloutRequest,
-  TrafficRequest,
 } from '../../../../protocol/schemas/workloads/app.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { invalidInput } from '../../../foundation/http/validation-error.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { AppsPlatform } from '../api.ts';
 
@@ -51,33 +52,25 @@ export const rolloutRoutes = defineRoutes<AppsPlatform>('rollouts', (api, { plat
   api.post('/v1/stacks/:stack/apps/:app/rollout/:action', {
     id: 'actOnRollout',
     needs: ['app.rollout', 'app'],
-    summary: 'Continue, pause, resume or abort a rollout',
+    summary: 'Continue, pause, resume or abort a rollout, or shift its traffic',
     description:
       '`continue` proceeds after the canaries, or removes the old containers of a blue-green rollout. `pause` starts no more ' +
-      'batches until `resume`. `abort` restores the previous version.',
-    params: Type.Object({ ...params.properties, action: RolloutAction }),
+      'batches until `resume`. `abort` restores the previous version. `traffic` sets what the new version gets while the rollout waits for `continue`.',
+    params: Type.Object({
+      ...params.properties,
+      action: Type.Union([...RolloutAction.anyOf, Type.Literal('traffic')]),
+    }),
     body: RolloutRequest,
     example: { cluster: 'default' },
     returns: { 202: Operation },
     handle(request, reply) {
-      const { cluster = 'default', ...which } = request.body;
-      return runOperation(platform, request, reply, { kind: 'app.rollout', ...request.params, cluster, ...which });
-    },
-  });
-
-  api.put('/v1/stacks/:stack/apps/:app/rollout/traffic', {
-    id: 'setRolloutTraffic',
-    needs: ['app.rollout', 'app'],
-    description:
-      'Sets the traffic that the new version gets while a rollout waits for `continue`. The setting ends when the rollout ' +
-      'is continued or reverted.',
-    params,
-    body: TrafficRequest,
-    example: { traffic: { weight: 10 } },
-    returns: { 202: Operation },
-    handle(request, reply) {
-      const { cluster = 'default', ...wanted } = request.body;
-      return runOperation(platform, request, reply, { kind: 'app.traffic', ...request.params, cluster, ...wanted });
+      const [{ action, ...app }, { cluster = 'default', traffic, ...which }] = [request.params, request.body];
+      const rollout = { ...app, cluster, ...which };
+      if (action === 'traffic')
+        return runOperation(platform, request, reply, { kind: 'app.traffic', ...rollout, traffic: traffic ?? {} });
+      if (traffic !== undefined)
+        throw invalidInput('body', [{ pointer: '/traffic', detail: msg('http.field-unknown') }]);
+      return runOperation(platform, request, reply, { kind: 'app.rollout', ...rollout, action });
     },
   });
 });

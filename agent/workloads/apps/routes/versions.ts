@@ -30,7 +30,7 @@ export const versionRoutes = defineRoutes<AppsPlatform>('versions', (api, { plat
     params,
     item: Version,
     handle: (request) => versionsOf(request.params),
-    keyOf: keyOf,
+    keyOf: ({ number }) => sortableVersion(number),
     order: 'descending',
   });
 
@@ -102,8 +102,6 @@ export const versionRoutes = defineRoutes<AppsPlatform>('versions', (api, { plat
 
 const versionNotFound = ({ stack, app }: Type.Static<typeof params>, version: string): ShoalError =>
   new ShoalError('not-found', msg('apps.version-not-found', { stack, app, version }));
-
-const keyOf = (version: Version): string => sortableVersion(version.number);
 
 function numberOf(body: unknown): number {
   if (typeof body === 'object' && body !== null && 'number' in body && typeof body.number === 'number')

@@ -31,7 +31,7 @@ import { LabelsPanel } from './labels-panel.tsx';
 import { MembershipPanel } from './members.tsx';
 
 const LazyDisksPanel = lazy(async () => (await import('./disks-panel.tsx')).DisksPanel);
-const LazyPriceDialog = lazy(async () => (await import('./pool-dialog.tsx')).PriceDialog);
+const LazyPriceDialog = lazy(async () => (await import('./price-dialog.tsx')).PriceDialog);
 const LazyPathsPanel = lazy(async () => (await import('./paths-panel.tsx')).PathsPanel);
 
 /** Shows one host: its capacity, details, labels, containers, metrics and events. */

@@ -88,7 +88,7 @@ function Evict({ member: { hostId, name } }: { readonly member: Member }) {
       action={t('member.evict')}
       isDanger
       canSubmit={typed === name}
-      onSubmit={() => call('evictMember', { params: { member: hostId }, body: { reason: reason.trim() || undefined } })}
+      onSubmit={() => call('removeHost', { params: { host: hostId }, body: { reason: reason.trim() } })}
     >
       <LostVolumes host={hostId} />
       <LostNameServers host={hostId} />

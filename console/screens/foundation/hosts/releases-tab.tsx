@@ -1,18 +1,19 @@
 import { useState } from 'preact/hooks';
 import type { ReleaseArchive } from '../../../../protocol/schemas/fleet/release.ts';
+import { releaseKey } from '../../../../protocol/schemas/fleet/release.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
-import { refresh, useItem, useList } from '../../../store/resource.ts';
+import { useItem, useList } from '../../../store/resource.ts';
 import { goTo } from '../../../store/router.ts';
 import { upgradeText as text } from '../../../text/upgrade-text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
-import { Field } from '../../../ui/field.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
+import { ResourcePanel } from '../resources/resource-panel.tsx';
 
 interface Pinned {
   readonly pinned: string | null;
@@ -22,8 +23,10 @@ const keyOf = ({ sha256 }: ReleaseArchive) => sha256;
 
 /** Lists the uploaded releases of Shoal, and lets an admin upgrade the mesh to one. */
 export function ReleasesTab() {
-  const key = useItem('getReleaseKey', { topics: ['members'] });
-  return <ResourceView of={key}>{({ publicKey }) => <Releases pinned={publicKey} />}</ResourceView>;
+  const settings = useItem('getSettings', { topics: ['hosts'] });
+  return (
+    <ResourceView of={settings}>{(all) => <Releases pinned={all['release-key']?.publicKey ?? null} />}</ResourceView>
+  );
 }
 
 function Releases({ pinned }: Pinned) {
@@ -67,42 +70,8 @@ function Releases({ pinned }: Pinned) {
           }
         </ResourceView>
       </Panel>
-      <Panel
-        title={text('key')}
-        actions={
-          <IfAllowed permission="release-key.set">
-            <button type="button" onClick={() => openDialog(() => <KeyDialog pinned={pinned} />)}>
-              {text('changeKey')}
-            </button>
-          </IfAllowed>
-        }
-      >
-        <p class="wrap">{pinned === null ? text('noKey') : <code>{pinned}</code>}</p>
-      </Panel>
+      <ResourcePanel kind={releaseKey} />
     </div>
-  );
-}
-
-function KeyDialog({ pinned }: Pinned) {
-  const [key, setKey] = useState(pinned ?? '');
-  const isValid = /^(RW[Q-T][A-Za-z0-9+/]{53})?$/.test(key.trim());
-  const save = async () => {
-    await call('setReleaseKey', { body: { publicKey: key.trim() || null } });
-    refresh('getReleaseKey');
-  };
-  return (
-    <ActionDialog title={text('changeKey')} action={text('save')} canSubmit={isValid} onSubmit={save}>
-      <Field label={text('key')} hint={text('keyHint')} error={isValid ? undefined : text('invalidKey')} isWide>
-        {(props) => (
-          <input
-            {...props}
-            value={key}
-            spellcheck={false}
-            onInput={({ currentTarget }) => setKey(currentTarget.value)}
-          />
-        )}
-      </Field>
-    </ActionDialog>
   );
 }
 

@@ -21,7 +21,7 @@ export function FleetActions({ operation: { id, kind, state, paused } }: { reado
     <ActionDialog
       title={text(action)}
       action={text(action)}
-      onSubmit={() => call(`${action}MeshUpgrade`, { params: { operation: id } })}
+      onSubmit={() => call('controlMeshUpgrade', { params: { operationId: id, action } })}
     >
       <p>{text(`${action}Description`)}</p>
     </ActionDialog>

@@ -34,7 +34,9 @@ export function TrafficDialog({ stack, app, cluster, operationId, rollout }: Rol
       title={t('traffic.title', { to: rollout.to })}
       action={t('action.save')}
       canSubmit={isValid}
-      onSubmit={() => call('setRolloutTraffic', { params: { stack, app }, body: { cluster, operationId, traffic } })}
+      onSubmit={() =>
+        call('actOnRollout', { params: { stack, app, action: 'traffic' }, body: { cluster, operationId, traffic } })
+      }
     >
       <TextField
         label={t('traffic.weight')}

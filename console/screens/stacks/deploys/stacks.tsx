@@ -1,4 +1,5 @@
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { stackDefaults } from '../../../../protocol/schemas/workloads/stack.ts';
 import { SectionHead } from '../../../shell/section-head.tsx';
 import { linkTo } from '../../../store/link.ts';
 import { useStacks } from '../../../store/lists.ts';
@@ -13,13 +14,13 @@ import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { SearchField } from '../../../ui/search-field.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
+import { ResourcePanel } from '../../foundation/resources/resource-panel.tsx';
 import { MainUrl, StackSource, StackStatus } from '../../health/overview/workload-card.tsx';
 import { matches, stackSeverity, stackWorkload, urlsOfStack } from '../../health/overview/workloads.ts';
 import { DialogButton } from '../builds/dialog-button.tsx';
 import { formatExpiry, pushLink } from './display.ts';
 import { EditStackDialog } from './edit-stack-dialog.tsx';
 import { PushStatus } from './git/push-status.tsx';
-import { StackDefaultsPanel } from './stack-defaults-panel.tsx';
 import '../../../style/stacks.css';
 
 const familyOf = ({ name, preview }: Stack): string => preview?.parent ?? name;
@@ -121,7 +122,7 @@ export function StacksScreen() {
                 <Table caption={t('nav.stacks')} columns={columns} items={found} keyOf={({ name }) => name} />
               )}
             </Panel>
-            <StackDefaultsPanel />
+            <ResourcePanel kind={stackDefaults} />
           </div>
         )}
       </ResourceView>

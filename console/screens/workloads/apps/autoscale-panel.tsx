@@ -33,7 +33,8 @@ export function AutoscalePanel({
   readonly policy: AutoscalePolicy;
 }) {
   const { stack, app, cluster } = params;
-  const status = useItem('getAutoscaler', { params, topics: ['apps'], pollMs: POLL_MS }).value?.status;
+  const status = useItem('listAutoscalers', { query: { stack, app, cluster }, topics: ['apps'], pollMs: POLL_MS }).value
+    ?.items[0]?.status;
   const { value: events = [] } = useEvents({ stack, app, kind: 'autoscale.scaled', limit: DECISIONS_SHOWN });
   const { schedules, scaleUpWindow, scaleDownWindow } = writeAutoscale(policy);
   const targets = targetsOf(policy).map(({ metric, target }) => {

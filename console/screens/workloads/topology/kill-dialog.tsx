@@ -19,7 +19,7 @@ export function KillDialog({ container: { id, name } }: { readonly container: Co
       action={t('container.kill')}
       isDanger
       canSubmit={isSignal}
-      onSubmit={() => call('killContainer', { params: { container: id }, body: { signal: wanted } })}
+      onSubmit={() => call('actOnContainer', { params: { container: id, verb: 'kill' }, body: { signal: wanted } })}
     >
       <p>{t('container.killDescription')}</p>
       <TextField

@@ -73,7 +73,7 @@ export function containerMenu(container: Container): readonly MenuItem[] {
         <ActionDialog
           title={t(`container.${action}Title`, { name })}
           action={t(`container.${action}`)}
-          onSubmit={() => call(`${action}Container`, { params: { container: id } })}
+          onSubmit={() => call('actOnContainer', { params: { container: id, verb: action } })}
         >
           <p>{t(`container.${action}Description`)}</p>
         </ActionDialog>
@@ -113,7 +113,7 @@ export function containerMenu(container: Container): readonly MenuItem[] {
             title={t('container.removeTitle', { name })}
             action={t('container.remove')}
             isDanger
-            onSubmit={() => call('removeContainer', { params: { container: id } })}
+            onSubmit={() => call('actOnContainer', { params: { container: id, verb: 'remove' } })}
           >
             <p>{t('container.removeDescription')}</p>
           </ActionDialog>

@@ -14,7 +14,7 @@ export const alerts: Record<keyof typeof english, string> = {
   'alerts.inodes-filling':
     '{host} 上 {path} 所在的磁盘将在约 {hours} 小时后耗尽 inode。请找出创建大量文件的应用。查看详情：shoal host df {host}',
   'alerts.host-memory':
-    '主机 {host} 已使用 {percent}% 的内存，内核可能终止进程。请迁移或限制占用最多的应用。查找：shoal host top',
+    '主机 {host} 已使用 {percent}% 的内存，内核可能终止进程。请迁移或限制占用最多的应用。查找：shoal top',
   'alerts.crash-loop': '应用 {app} 在 {host} 上反复崩溃：10 分钟内 {count} 次（{reason}）。查看日志：shoal logs {app}',
   'alerts.sidecar-exited': '边车容器已退出',
   'alerts.unhealthy': '健康检查失败',

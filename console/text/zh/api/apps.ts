@@ -31,7 +31,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.mode-fixed':
     '应用 {stack}/{app} 的模式是 {mode}，不能改为 {wanted}。请换一个名称，或先删除该应用：shoal app rm {stack}/{app}',
   'apps.cron-job-has-no-replicas':
-    '{stack}/{app} 是定时任务，没有副本和滚动发布。启动一次运行：shoal job cron run {stack}/{app}。删除定时任务：shoal app rm {stack}/{app}',
+    '{stack}/{app} 是定时任务，没有副本和滚动发布。启动一次运行：shoal run {stack}/{app}。删除定时任务：shoal app rm {stack}/{app}',
   'apps.job-has-no-replicas':
     '{stack}/{app} 是任务，没有副本和滚动发布。启动一次运行：shoal run {stack}/{app}。删除任务：shoal app rm {stack}/{app}',
   'apps.not-a-job-settings':
@@ -157,7 +157,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.containers-moved': '{total} 个容器中已迁移 {count} 个',
 
   // Events
-  'apps.event-stack-defaults-set': '已更改堆栈的全局默认值',
   'apps.event-stack-set': '已保存堆栈 {stack}',
   'apps.event-cluster-deleted': '已删除集群 {cluster}',
   'apps.event-app-set': '已保存应用 {app}',

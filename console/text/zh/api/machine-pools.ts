@@ -1,10 +1,6 @@
 export const machinePools = {
-  'machine-pools.set': '机器池 {pool} 已设为 {min} 到 {max} 台机器',
-  'machine-pools.deleting': '正在删除机器池 {pool}',
   'machine-pools.created': '已创建机器 {name}',
   'machine-pools.deleted': '已删除机器 {name}',
-  'machine-pools.not-found': '机器池“{pool}”不存在。请用 `shoal host pool ls` 列出机器池。',
-  'machine-pools.too-many': '一个网格最多有 {max} 个机器池。请先删除一个。',
   'machine-pools.min-above-max': '最小值 {min} 大于最大值 {max}。',
   'machine-pools.own-label': '标签“pool”由 Shoal 设为机器池的名称。请使用其他标签。',
   'machine-pools.driver-in-use': '机器池 {pool} 仍有机器，不能更换驱动。请创建另一个机器池。',

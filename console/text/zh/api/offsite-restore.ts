@@ -35,7 +35,7 @@ export const offsiteRestore: Record<keyof typeof english, string> = {
   'offsite-restore.needs-worker': '它只在工作主机上运行。请用 "shoal host add --worker" 添加一台。',
   'offsite-restore.no-ingress-host': '没有主机符合入口的选择器，因此不会提供任何路由。请查看 "shoal ingress --help"。',
   'offsite-restore.needs-paths':
-    '它需要原主机上 {paths} 中的文件。请将其放到某台主机上，然后运行 "shoal host label HOST {label}=true"。',
+    '它需要原主机上 {paths} 中的文件。请将其放到某台主机上，然后运行 "shoal host set HOST --label {label}=true"。',
   'offsite-restore.starting': '正在启动',
   'offsite-restore.copying': '正在复制到 {host}',
   'offsite-restore.failing': '某个副本持续失败。请检查其日志。',

@@ -11,7 +11,8 @@ export const releases: Record<keyof typeof english, string> = {
   'releases.no-platform': '发行版缺少 {host} 所需的 {platform} 归档。请添加该归档。',
   'releases.lacks-features':
     '发行版缺少 {host} 已有的特性：{features}。使用这些特性的应用将不再受管理。如仍要继续，请使用 shoal mesh upgrade --force。',
-  'releases.in-progress': '到 {release} 的升级尚未结束。请等待，或使用 shoal mesh resume 或 shoal mesh cancel。',
+  'releases.in-progress':
+    '到 {release} 的升级尚未结束。请等待，或使用 shoal op resume mesh-upgrade 或 shoal op cancel mesh-upgrade。',
   'releases.not-running': '操作 {id} 不是正在进行的网格升级。',
   'releases.paused-by': '升级已由 {actor} 暂停。',
   'releases.host-failed': '{host} 升级失败，升级已暂停：{reason}',
@@ -24,15 +25,13 @@ export const releases: Record<keyof typeof english, string> = {
   'releases.unverified':
     '{release} 的 {platform} 归档未经固定的密钥签名。请连同 SHA256SUMS.minisig 一起上传，或使用 shoal mesh upgrade --allow-unverified 确认。',
   'releases.other-signer':
-    '该发行版的签名密钥与固定的密钥不同。如果发布者更换了密钥，请使用 shoal mesh release key set 固定新密钥。',
+    '该发行版的签名密钥与固定的密钥不同。如果发布者更换了密钥，请使用 shoal setting set release-key 固定新密钥。',
   'releases.invalid-signature': 'SHA256SUMS 与其签名不符，发行版已损坏或被篡改。请重新下载。',
   'releases.nothing-signed': 'SHA256SUMS 中没有已上传的归档。请先上传归档。',
-  'releases.no-key': '此网格未固定发行密钥，无法验证发行版的来源。请使用 shoal mesh release key set 固定密钥。',
+  'releases.no-key': '此网格未固定发行密钥，无法验证发行版的来源。请使用 shoal setting set release-key 固定密钥。',
   'releases.downgrade':
     '版本 {version} 低于 {host} 正在运行的 {installed}，可能缺少安全修复。如需继续，请使用 shoal mesh upgrade --allow-downgrade。',
   'releases.event-verified': '已使用密钥 {key} 验证发行版',
-  'releases.event-key-set': '已固定发行密钥 {key}',
-  'releases.event-key-removed': '已移除发行密钥',
   'releases.event-started-unverified': '已开始将网格升级到 {release}，该发行版未经固定的密钥签名',
   'releases.event-added': '已上传发行版 {release}（{platform}）',
   'releases.event-started': '已开始将网格升级到 {release}',

@@ -29,10 +29,10 @@ export const teams: Record<keyof typeof english, string> = {
   'teams.domain-required': '{name} 不属于团队 {team}。请让网格管理员运行：shoal team transfer domain {name} {team}',
   'teams.cluster-public': '集群 {cluster} 是公共集群，其主机由选择器决定。',
   'teams.cluster-private': '集群 {cluster} 是团队 {team} 的私有集群，而堆栈 {stack} 不属于该团队。',
-  'teams.cluster-has-hosts': '集群 {cluster} 仍有主机。请先移除：shoal host cluster rm-host {cluster} {host}',
-  'teams.private-selector': '私有集群不能设置选择器。请逐台申请主机：shoal host cluster add-host {cluster} HOST',
+  'teams.cluster-has-hosts': '集群 {cluster} 仍有主机。请先移除：shoal host cluster set {cluster} --remove-host {host}',
+  'teams.private-selector': '私有集群不能设置选择器。请逐台申请主机：shoal host cluster set {cluster} --add-host HOST',
   'teams.private-label':
-    '标签 private-cluster 由 Shoal 管理。请使用 shoal host cluster add-host 或 shoal host cluster rm-host。',
+    '标签 private-cluster 由 Shoal 管理。请使用 shoal host cluster set 或 --add-host shoal host cluster set --remove-host。',
   'teams.host-reserved': '该主机已保留给其他私有集群。请选择其他主机。',
   'teams.host-private': '已保留给私有集群',
   'teams.host-in-use': '该主机上仍有 {names} 的容器或卷。请先排空主机或将其移除。',

@@ -102,6 +102,6 @@ it('creates a machine for a deploy, and deletes it once the rest can hold its re
   await cluster.script('off', 'h2');
   expect(await on('h1', 'shoal host ls')).not.toContain(name);
   expect(await on('h1', "curl -sf -m 3 'shop.localhost/cgi-bin/version?[1-20]' | sort -u | wc -l")).toBe('2');
-  await on('h1', 'shoal host pool rm lab --yes --wait');
+  await on('h1', 'shoal host pool rm lab --yes && shoal host pool wait lab');
   expect(await on('h1', 'journalctl -u shoal; shoal event ls')).not.toContain('hunter2');
 });

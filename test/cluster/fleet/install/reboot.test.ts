@@ -96,7 +96,7 @@ shoal --context h1 host reboot h1 --yes 2>&1`,
 it('reboots a host that needs it in the window', { timeout: 300_000 }, async () => {
   const before = await onAll(BOOT_ID);
   await on('h2', 'touch /run/reboot-required');
-  await on('h1', 'shoal host reboot-window set $(TZ=UTC date "+--day %a --time %H:%M" | tr A-Z a-z)');
+  await on('h1', 'shoal setting set reboot-window $(TZ=UTC date "+--day %a --time %H:%M" | tr A-Z a-z)');
   await eventually('h1', 'shoal op ls --json').toContain('reboot-window');
   const runs: { id: string; actor: string; kind: string }[] = JSON.parse(await on('h1', 'shoal op ls --json'));
   await on(

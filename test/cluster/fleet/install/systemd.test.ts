@@ -133,7 +133,7 @@ it("confines a team's container and build, and stops the container with its gran
   await asTeam('deploy red/nightly --image web:1 --schedule @yearly --cpu-shares 4096');
   await on('h1', 'shoal team revoke red kernel-tuning --stop');
   expect(await on('h1', 'shoal app show red/nightly --json')).toContain('revokedGrants');
-  await expect(asTeam('job cron resume red/nightly')).rejects.toThrow('needs the grant kernel-tuning');
+  await expect(asTeam('app set red/nightly --resume')).rejects.toThrow('needs the grant kernel-tuning');
   await eventually('h1', 'docker ps -qf label=shoal.stack=red').toBe('');
 });
 
@@ -143,7 +143,7 @@ it('keeps sending messages to the systemd watchdog', async () => {
 });
 
 it('has pinned the key of its release, and refuses a tampered or unsigned one', async () => {
-  expect(await on('h2', 'shoal mesh release key show')).toBe(await on('h2', 'tail -n 1 /mnt/minisign.pub'));
+  expect(await on('h2', 'shoal setting show release-key')).toContain(await on('h2', 'tail -n 1 /mnt/minisign.pub'));
   await on('h2', `cp -r /mnt/${NEW} forged; cd forged; truncate -s +1 *.tar.gz; sha256sum *.tar.gz >SHA256SUMS`);
   await expect(on('h2', 'shoal mesh upgrade forged --allow-unverified')).rejects.toThrow('tampered');
   await expect(on('h2', 'rm forged/*.minisig; shoal mesh upgrade forged')).rejects.toThrow('has no SHA256SUMS.minisig');

@@ -59,7 +59,7 @@ it('pulls a private upstream image without its login', async () => {
 
 it('builds with a secret, and runs the image on both hosts', async () => {
   const step = 'head -c 20000000 /dev/urandom >/bulk; wc -c </run/secrets/key >/www/size';
-  await on('h1', 'shoal host label h1 builds=off; printf hunter2 | shoal secret set shop/key');
+  await on('h1', 'shoal host set h1 --label builds=off; printf hunter2 | shoal secret set shop/key');
   await on('h1', `mkdir src; printf 'FROM web:1\\nRUN --mount=type=secret,id=key ${step}' >src/Dockerfile`);
   const log = await on('h1', 'shoal build src --tag shop/app:1 --secret key --disk 1000g --allow-workers 2>&1');
   expect(log).toMatch(/Building on edge.*Pushed shop\/app:1/s);
@@ -71,7 +71,7 @@ it('builds with a secret, and runs the image on both hosts', async () => {
 it('upgrades the worker without restarting a container', async () => {
   const before = await on('h2', STARTS);
   await on('h1', `shoal mesh upgrade /mnt/${NEW}`);
-  const { steps } = JSON.parse(await on('h1', 'shoal mesh status --json'));
+  const { steps } = JSON.parse(await on('h1', 'shoal op show mesh-upgrade --json'));
   expect(steps.at(-1)).toMatchObject({ name: 'upgrade-host edge', state: 'done' });
   expect(await on('h2', 'shoal --version')).toContain(NEW);
   expect(await on('h2', STARTS)).toBe(before);

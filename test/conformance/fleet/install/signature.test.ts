@@ -16,7 +16,7 @@ const FORGE = `${EDIT}; cp other.pub shoal/release.pub; ${PACK}; ${SUM}; ${sign(
 const KEY = '--release-key own.pub';
 
 /** Runs the step that installs a version. The mesh of a member has pinned own.pub. */
-const STEP = `local_shoal() { tail -n 1 own.pub; }; place_version() { :; }
+const STEP = `local_shoal() { printf '{"publicKey": "%s"}' "$(tail -n 1 own.pub)"; }; place_version() { :; }
   SOURCE=$PWD/shoal TARGET=1-a PLATFORM=linux-x64; check_release_key; install_version`;
 
 it.each([

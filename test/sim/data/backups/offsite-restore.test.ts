@@ -252,7 +252,7 @@ describe('the restore of a mesh', () => {
         expect(await blockers(mesh)).toEqual({
           'volume team/cache': expect.stringContaining('shoal volume reset team/cache'),
           'app team/cache': expect.stringContaining('shoal volume reset team/cache'),
-          'app team/files': expect.stringContaining('shoal host label HOST restored.team.files=true'),
+          'app team/files': expect.stringContaining('shoal host set HOST --label restored.team.files=true'),
         });
         expect([...empty, ...onEngines(mesh, 'files')]).toEqual([]);
         expect(mesh.host(1).services.catalog.keys(subnetRecords.prefix())).toEqual([

@@ -83,7 +83,7 @@ networks: { proxy: { name: proxy } }`),
   await pushImage('live/web', 'second');
   await cli('deploy live/web --from latest --memory 200M');
   await cli('route policy set live.test --allow 10.0.0.0/8');
-  await cli('job cron suspend live/report');
+  await cli('app set live/report --suspend');
   expect(await cli('stack fork live same --lift url')).toContain('https://web-same.apps.test');
   expect(version('same').resolvedImage).toContain(digest);
   expect(version('same').spec.volumes).toEqual(version('live').spec.volumes);

@@ -1,10 +1,13 @@
 import { hash } from 'node:crypto';
 import { afterAll, expect } from 'vitest';
+import { poolsIn } from '../../../../agent/fleet/machine-pools/core/pools.ts';
 import type { FakeMachine } from '../../../../agent/fleet/machine-pools/pool-driver-fake.ts';
 import { STEWARD_KEY } from '../../../../agent/fleet/machine-pools/records.ts';
 import { memberRecords, tokenRecords } from '../../../../agent/foundation/hosts/records.ts';
-import type { MachinePoolRequest } from '../../../../protocol/schemas/fleet/machine-pool.ts';
+import type { TypeOf } from '../../../../protocol/resources/resource.ts';
+import { machinePools } from '../../../../protocol/schemas/fleet/machine-pool.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { putCommand } from '../../../framework/put-command.ts';
 
 export const MiB = 1024 ** 2;
 export const MINUTE_MS = 60_000;
@@ -29,7 +32,10 @@ export async function startCloud(machineCount: number) {
     Object.assign(installation, { archive: async () => ({ sha256: '0'.repeat(64), sizeBytes: 1 }) });
   }
   const numbers = new Map<string, number>();
-  const pool = () => platform.machinePools.list()[0];
+  const pool = () =>
+    platform.withPoolStatus(
+      poolsIn(platform.resources.view).map(({ encrypted: _, ...each }) => ({ ...each, secrets: [] })),
+    )[0];
   const admit = ({ userData, name }: FakeMachine, number: number) => {
     const secretHash = hash('sha256', Buffer.from(/echo ([\w-]+)\|/.exec(userData)?.[1] ?? '', 'base64url'));
     const tokenId = services.catalog.list(tokenRecords.prefix()).find(({ value }) => value.secretHash === secretHash)
@@ -62,9 +68,10 @@ export async function startCloud(machineCount: number) {
       pool()
         ?.problems.map(({ detail }) => detail)
         .join('\n') ?? '',
-    put(change: Partial<MachinePoolRequest>) {
+    put(change: Partial<TypeOf<typeof machinePools, 'values'>>) {
       const base = { driver: 'aws', settings: {}, memoryCapacityBytes: 1280 * MiB, cpuMilli: 8_000, idleMs: 30_000 };
-      return mesh.run(self, platform.machinePools.putCommand('cloud', { ...base, min: 0, max: 2, ...change }));
+      const values = { ...base, arch: 'amd64', joinTimeoutMs: 10 * MINUTE_MS, min: 0, max: 2, ...change } as const;
+      return mesh.run(self, putCommand(platform, machinePools, { name: 'cloud' }, values));
     },
     /** Lets the next new machines join. */
     async boot(count: number) {

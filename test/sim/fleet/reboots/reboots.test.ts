@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { RebootRequest } from '../../../../protocol/schemas/fleet/reboot.ts';
+import { rebootDefaults, rebootWindow } from '../../../../protocol/schemas/fleet/reboot.ts';
 import type { SequentialOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { putCommand } from '../../../framework/put-command.ts';
 import { begin, deployed, deployOf, onEngines, onMesh, seeds, settledAt } from '../../framework/agent-scenario.ts';
 import { atEveryStep } from '../../framework/every-step.ts';
 import { onHost, reached, runOf } from '../../inspection/jobs/job-scenario.ts';
@@ -225,9 +227,11 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
     onMesh(hosts(3), async (mesh) => {
       mesh.host(2).maintainer.needsReboot = true;
       // The simulation begins on a Tuesday at 00:00 UTC.
-      const window = { kind: 'reboot-window.set', day: 'mon', time: '19:01', durationMs: 60 * MINUTE_MS } as const;
-      await expect(mesh.run(1, { ...window, timeZone: 'Mars' })).rejects.toMatchObject({ code: 'invalid-request' });
-      await mesh.run(1, { ...window, timeZone: 'America/New_York' });
+      const window = { ...rebootDefaults, day: 'mon', time: '19:01', durationMs: 60 * MINUTE_MS } as const;
+      const set = (timeZone: string) =>
+        mesh.run(1, putCommand(mesh.host(1).platform, rebootWindow, {}, { ...window, timeZone }));
+      await expect(set('Mars')).rejects.toMatchObject({ code: 'invalid-request' });
+      await set('America/New_York');
       const run = await play(mesh);
       expect([run.state, run.createdAt.slice(0, 16), boots(mesh)]).toEqual([
         'succeeded',
@@ -235,7 +239,7 @@ describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
         [0, 1, 0],
       ]);
       mesh.host(2).maintainer.needsReboot = true;
-      await mesh.run(1, { ...window, timeZone: 'America/New_York' });
+      await set('America/New_York');
       await mesh.advance(10_000);
       expect(latest(mesh)?.id).toBe(run.id);
     }),

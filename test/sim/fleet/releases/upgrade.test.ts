@@ -199,7 +199,7 @@ const [publisher, stranger] = [releaseSigner('publisher'), releaseSigner('strang
 const FORGED = { ...NEW, features: ['one', 'backdoor'] };
 const sumsOf = (manifest: ReleaseManifest) =>
   `${createHash('sha256').update(JSON.stringify(manifest)).digest('hex')}  shoal.tar.gz\n`;
-const pin = (mesh: MemoryMesh, publicKey: string | null) => mesh.run(1, { kind: 'release-key.set', publicKey });
+const pin = (mesh: MemoryMesh, publicKey: string) => mesh.run(1, { kind: 'release-key.put', publicKey });
 const verify = async (mesh: MemoryMesh, manifest: ReleaseManifest, signature = publisher.sign(sumsOf(NEW))) =>
   mesh.run(1, mesh.host(1).platform.releases.verify({ checksums: sumsOf(manifest), signature }));
 

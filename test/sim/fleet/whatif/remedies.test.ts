@@ -46,11 +46,11 @@ it('clears the findings of a policy and of a single replica', async () => {
 });
 
 it('clears the findings of a constraint and of a cordon', async () => {
-  await cli('host label h1 disk=ssd');
+  await cli('host set h1 --label disk=ssd');
   await cli('deploy pin/web --image test:1 --constraint disk==ssd');
   const [{ command = '', detail = '' } = {}] = await findingsOf('pin');
   expect(detail).toMatch(/stops until the host returns: the replicas would not fit \(h\d: .*disk/);
-  const [, other] = /^shoal host label (h[23]) disk=ssd$/.exec(command) ?? [];
+  const [, other] = /^shoal host set (h[23]) --label disk=ssd$/.exec(command) ?? [];
   await cli(command.replace('shoal ', ''));
   await cli(`host cordon ${other}`);
   expect(brief(await remedy('pin', 'h1', `host uncordon ${other}`))).toEqual(['app-stops pin/web warning replaced']);
@@ -88,7 +88,8 @@ it('follows a volume to the apps and names that need it, and reports its newest 
 });
 
 it('knows that a host without a majority stops the writer of a volume with automatic failover', async () => {
-  for (const { name } of mesh.hosts) await cli(`host label ${name} zone=${name === hostOf('shop', 'db') ? 'a' : 'b'}`);
+  for (const { name } of mesh.hosts)
+    await cli(`host set ${name} --label zone=${name === hostOf('shop', 'db') ? 'a' : 'b'}`);
   expect((await findingsOf('shop', 'zone=b'))[0]?.detail).toMatch(/shop\/db stops .* its host survives, but stops/);
 });
 

@@ -64,7 +64,9 @@ function requestsOf(container: string): (readonly ['GET' | 'POST' | 'DELETE', st
     'usage',
   ];
   const reads = [
-    ...[...lists, 'disk-usage', 'controller-checks', 'usage-report', 'alerts', 'builds'].map((path) => `/v1/${path}`),
+    ...[...lists, 'disk-usage', 'checks?only=controllers', 'usage-report', 'alerts', 'builds'].map(
+      (path) => `/v1/${path}`,
+    ),
     ...['', '/logs?tail=3', '/logs?since=1h&tail=3', '/logs?previous=true&tail=3', '/metrics'].map(
       (path) => app + path,
     ),

@@ -107,6 +107,8 @@ export async function createThings(
     member: platform.hostId,
     kind: 'stack',
     action: 'pause',
+    verb: 'restart',
+    operationId: operation,
     number: '1',
     from: '1',
     to: '2',

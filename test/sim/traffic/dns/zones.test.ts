@@ -38,7 +38,8 @@ it('is recommended for names that would go dark', async () => {
 });
 
 it('spreads the name servers over zones, prints the records, and becomes the domain', async () => {
-  for (const [host, zone] of ['a', 'a', 'b', 'b', 'c'].entries()) await cli(`host label h${host + 1} zone=${zone}`);
+  for (const [host, zone] of ['a', 'a', 'b', 'b', 'c'].entries())
+    await cli(`host set h${host + 1} --label zone=${zone}`);
   await cli('route add shop/web 80');
   const output = await cli('dns serve Apps.example.com.');
   expect(output).toMatch(/^apps\.example\.com\. +NS +ns2\.apps\.example\.com\.$/m);
@@ -73,7 +74,7 @@ it('covers its names and their aliases in predictions, unless the name servers a
   mesh.dns.set(`web-shop.${ZONE}`, addresses(1, 2, 3, 4, 5));
   mesh.dnsClient.records = [...zoneOn(1).records, { name: 'www.example.com', type: 'CNAME', value: ZONE }];
   expect((await nameFindings('h2')).map(({ subject }) => subject)).toEqual(['example.com']);
-  for (const host of ['h3', 'h5']) await cli(`host label ${host} zone=a`);
+  for (const host of ['h3', 'h5']) await cli(`host set ${host} --label zone=a`);
   expect((await nameFindings('zone=a')).map(({ detail }) => detail)).toContain(
     `www.example.com goes dark, because no name server of ${ZONE} is left`,
   );

@@ -15,7 +15,7 @@ describe('a container without a memory limit', () => {
   it('reserves the default of its stack or of the mesh, also after its agent restarts', async () => {
     await onMesh({ hosts: 1 }, async (mesh) => {
       await deployed(mesh, 1, bare('a'));
-      await mesh.run(1, { kind: 'stack-defaults.set', memoryReservationBytes: 100 * MiB });
+      await mesh.run(1, { kind: 'stack-defaults.put', memoryReservationBytes: 100 * MiB });
       await deployed(mesh, 1, bare('b'));
       await mesh.run(1, { kind: 'stack.put', stack: 'team', defaultMemoryReservationBytes: 32 * MiB });
       await deployed(mesh, 1, bare('c'));

@@ -11,7 +11,6 @@ import { hostCosts } from '../../../../agent/tenancy/quotas/core/host-costs.ts';
 import { reportRows } from '../../../../agent/tenancy/quotas/core/report.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { parseCredentials } from '../../../../protocol/pool-credentials.ts';
 import type { MachineRecord } from '../../../../protocol/schemas/fleet/machine-pool.ts';
 import type { Capacity } from '../../../../protocol/schemas/foundation/host.ts';
 
@@ -100,11 +99,6 @@ it.each<[string, Demand, Demand[], [number, number, number], string]>([
 });
 
 it('accepts only the variables of a driver', () => {
-  expect(parseCredentials('# keys\nexport OS_PASSWORD="a=b"\n\nOS_USER=c\n')).toEqual({
-    OS_PASSWORD: 'a=b',
-    OS_USER: 'c',
-  });
-  expect(parseCredentials('A=b\nhunter2')).toBe(2);
   expect(refuseVariables('openstack', ['OS_PASSWORD'])).toBeUndefined();
   for (const name of ['NODE_OPTIONS', 'LD_PRELOAD', 'AWS_CONFIG_FILE'])
     expect(refuseVariables('aws', [name])?.detail).toContain(name);

@@ -113,9 +113,7 @@ describe('deployments', () => {
     const path = '/v1/stacks/web/apps/shop';
     const scaled = await ask({ method: 'PATCH', url: `${path}/deployments/default`, payload: { replicas: 5 } });
     expect(scaled.json()).toMatchObject({ kind: 'scale', replicas: 5 });
-    expect((await ask({ url: `${path}/deployments` })).json().items).toMatchObject([
-      { cluster: 'default', replicas: 5 },
-    ]);
+    expect((await ask({ url: path })).json().deployments).toMatchObject([{ cluster: 'default', replicas: 5 }]);
     const cancelled = await ask({ method: 'POST', url: `/v1/operations/${scaled.json().id}/cancel` });
     expect(cancelled.statusCode).toBe(202);
     expect(cancelled.json()).toMatchObject({ cancelRequested: true });
@@ -163,7 +161,7 @@ describe('containers', () => {
     expect((await ask({ url: `/v1/containers/${container.name}` })).json()).toMatchObject({ id: containerId });
     await ask({ method: 'POST', url: `/v1/containers/${containerId}/kill`, payload: { signal: 'HUP' } });
     await ask({ method: 'POST', url: `/v1/containers/${containerId}/stop` });
-    await ask({ method: 'DELETE', url: `/v1/containers/${containerId}` });
+    await ask({ method: 'POST', url: `/v1/containers/${containerId}/remove` });
     const power = { kind: 'container.power', stack: 'web', app: 'shop', containerId };
     expect(platform.commands.map(({ command }) => command)).toEqual([
       { ...power, action: 'kill', signal: 'HUP' },
@@ -194,12 +192,13 @@ describe('clusters, hosts, members and tokens', () => {
     expect(platform.commands[0]?.command).toEqual({ kind: 'host.set', hostId: hostB, ...payload });
   });
 
-  it('a member is evicted with or without a reason', async () => {
+  it('a host is evicted with a reason', async () => {
     const { ask, platform } = await openApi();
-    const response = await ask({ method: 'DELETE', url: `/v1/members/${hostB}`, payload: { reason: 'stolen' } });
-    expect(response.statusCode).toBe(204);
+    platform.allHosts.push({ id: hostB, name: 'b' } as Host);
+    const response = await ask({ method: 'DELETE', url: `/v1/hosts/${hostB}`, payload: { reason: 'stolen' } });
+    expect(response.statusCode).toBe(200);
     expect(platform.world.get(`evictions/${hostB}`)).toMatchObject({ reason: 'stolen', by: 'tk_admin' });
-    expect((await ask({ method: 'DELETE', url: `/v1/members/${hostB}` })).statusCode).toBe(409);
+    expect((await ask({ method: 'DELETE', url: `/v1/hosts/${hostB}` })).statusCode).toBe(409);
   });
 
   it('a join token is returned once, and the hash of its secret never', async () => {

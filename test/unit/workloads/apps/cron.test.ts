@@ -154,7 +154,7 @@ describe('the vote on a tick', () => {
   });
 });
 
-it.each(['app.restart', 'app.rollback'] as const)('%s of a cron job suggests shoal job cron run', (kind) => {
+it.each(['app.restart', 'app.rollback'] as const)('%s of a cron job suggests shoal run', (kind) => {
   const { world } = cronJob({ schedule: '@hourly' });
   const verdict = world.ask({ kind, ...names, cluster: 'default' });
   expect(JSON.stringify(verdict)).toContain('apps.cron-job-has-no-replicas');
