@@ -27,7 +27,11 @@ const unitNotations: Readonly<Record<string, Notation>> = {
 };
 const UNIT = /(BytesPerS|Bytes|Milli|Ms)$/;
 
-const number = quantity('number', (text) => (/^\s*-?\d+(\.\d+)?\s*$/.test(text) ? Number(text) : undefined), String);
+const number = quantity(
+  'number',
+  (text) => (/^\s*-?\d+(\.\d+)?(e-\d+)?\s*$/.test(text) ? Number(text) : undefined),
+  String,
+);
 
 const typeNotations: Readonly<Record<string, Notation>> = {
   number,

@@ -91,6 +91,8 @@ interface Declaration<F extends Fields, D extends TProperties, C, S extends TPro
   readonly fields: F;
   /** Returns values that follow from others, such as a port from a protocol. A value that the user gives wins. */
   infer?(given: Partial<Values<NoInfer<F>>>): Partial<Values<NoInfer<F>>>;
+  /** Returns what a change destroys, as a sentence that the CLI asks the user to confirm. */
+  lossOf?(before: Summary<NoInfer<F>, NoInfer<D>, NoInfer<C>>, change: Change<NoInfer<F>>): string | undefined;
   /** What the module adds when an item is saved. It is stored and returned, but not exported. */
   readonly derived?: D;
   /** What the module adds when an item is read. */
@@ -110,6 +112,7 @@ export interface ResourceKind<T extends ResourceTypes = ResourceTypes> extends B
   readonly collection?: Collection;
   readonly fields: Fields;
   infer?(given: AnyValues): AnyValues;
+  lossOf?(before: AnyValues, change: AnyValues): string | undefined;
   readonly derived?: TProperties;
   readonly computed?: Readonly<Record<string, Column>>;
   readonly columns?: readonly string[];

@@ -9,7 +9,7 @@ import { ask, canAsk } from '../ask.ts';
 import { ApiError } from '../cli-error.ts';
 import type { Handle } from '../command-module.ts';
 import type { ConfirmFlags } from '../flags/confirm.ts';
-import { confirm } from '../flags/confirm.ts';
+import { confirm, withConfirmFlags } from '../flags/confirm.ts';
 import type { Session } from '../session.ts';
 import { printableLine } from '../view/format.ts';
 import { addFieldFlags, readFieldFlags } from './field-flags.ts';
@@ -40,6 +40,19 @@ export const commandLineOf = (kind: ResourceKind, verb: string, { name, team }: 
     ? `shoal setting ${verb} ${kind.name}`
     : `shoal ${kind.collection.command} ${verb} ${name}${team === undefined ? '' : ` --team ${team}`}`;
 
+async function confirmLoss(
+  session: Session,
+  kind: ResourceKind,
+  id: ResourceId,
+  change: AnyValues,
+  flags: ConfirmFlags,
+) {
+  if (kind.lossOf === undefined) return;
+  const before = (await (await resourcesOf(session)).list(kind)).find((item) => pathOf(item) === pathOf(id));
+  const loss = before && kind.lossOf(before, change);
+  if (loss !== undefined) await confirm(session, flags, id.name ?? kind.name, loss);
+}
+
 /** Saves a change. On a terminal, it asks for the secrets that the agent misses. */
 async function save(session: Session, kind: ResourceKind, id: ResourceId, change: AnyValues) {
   const resources = await resourcesOf(session);
@@ -63,11 +76,14 @@ async function save(session: Session, kind: ResourceKind, id: ResourceId, change
 export function addSet(command: Command, kind: ResourceKind, handle: Handle): void {
   const examples = kind.examples ? ['', 'Examples:', ...kind.examples.map((line) => `  ${line}`)] : [];
   command.addHelpText('after', ['', kind.purpose, 'Values that you omit stay as they are.', ...examples].join('\n'));
-  handle<Flags>(addFieldFlags(command, kind.fields, true), async (session, flags, args) => {
+  addFieldFlags(command, kind.fields, true);
+  handle<Flags & ConfirmFlags>(kind.lossOf ? withConfirmFlags(command) : command, async (session, flags, args) => {
     const id = idOf(kind, flags, args);
     const stored = async () =>
       (await (await resourcesOf(session)).list(kind)).find((item) => pathOf(item) === pathOf(id));
-    const saved = await save(session, kind, id, await readFieldFlags(session, kind.fields, flags, stored));
+    const change = await readFieldFlags(session, kind.fields, flags, stored);
+    await confirmLoss(session, kind, id, change, flags);
+    const saved = await save(session, kind, id, change);
     const columns = allColumnsOf(kind);
     const changes = saved.changed.map((name) => {
       const column = columns[name];

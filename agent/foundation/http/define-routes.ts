@@ -31,6 +31,7 @@ interface Route<P extends TSchema, Q extends TProperties, B extends TSchema> ext
   readonly params?: P;
   /** Other query parameters are refused. */
   readonly query?: Q;
+  readonly headers?: TObject;
   readonly body?: B;
   /** A body for the API reference. Values in capitals are for the user to replace. */
   readonly example?: NoInfer<Static<B>>;
