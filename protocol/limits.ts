@@ -99,7 +99,8 @@ export const limits = {
   joinTokens: 1_000,
   machinePools: 32,
   machinesPerPool: 300,
-  credentials: 1_000,
+  /** Robots with a mesh role, apart from root's token on each host. */
+  meshRobots: 1_000,
   users: 10_000,
   passwordLengthMin: 10,
   sessionMs: 7 * 86_400_000,

@@ -109,7 +109,7 @@ const NEXT_STEPS: Partial<Record<ErrorCode, string>> = {
   'not-replicated': 'shoal host ls   (a second member must be reachable), then check the result before you try again',
   'not-stored': 'free disk space on that host, or use another member with --api URL',
   'quota-exceeded':
-    'shoal team quota ls   (for a shared limit: shoal team quota shared-limits; for an image namespace: shoal image namespace ls)',
+    'shoal team ls --quotas   (for a shared limit: shoal team shared-limits; for an image namespace: shoal image namespace ls)',
   'catalog-full':
     'shoal image ls   (then remove images, or set a retention rule: shoal image set REPOSITORY --keep-last N)',
   'upstream-denied': 'shoal image upstream set HOST --username USER --password-file FILE',

@@ -5,12 +5,12 @@ import { FEATURES } from '../../protocol/features.ts';
 import type { HostId, MeshId } from '../../protocol/ids.ts';
 import { limits } from '../../protocol/limits.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import type { CredentialRecord } from '../../protocol/schemas/foundation/credential.ts';
 import type { MemberRecord } from '../../protocol/schemas/foundation/member.ts';
 import { parseJoinToken } from '../../protocol/token.ts';
 import { PROTOCOL_VERSION } from '../../protocol/version.ts';
 import { releaseKeyRecord } from '../fleet/releases/records.ts';
-import { credentialRecords } from '../foundation/access/records.ts';
+import { rootTokenOf } from '../foundation/access/core/root-tokens.ts';
+import { accessTokenRecords } from '../foundation/access/records.ts';
 import { MESH_KEY_BYTES } from '../foundation/catalog/secret-cipher.ts';
 import { memberRecords, networkSettingsRecord } from '../foundation/hosts/records.ts';
 import { makePrivateDirectory } from '../foundation/lib/local-files.ts';
@@ -41,19 +41,17 @@ export async function initMesh(config: AgentConfig): Promise<MeshId> {
   const { hostId } = await loadIdentity(dataFiles.identity(config.dataDir));
   const meshId = randomBytes(10).toString('hex') as MeshId;
   const member = firstMember(config, hostId);
-  const admin: CredentialRecord = {
-    id: 'admin',
-    role: 'admin',
+  const admin = rootTokenOf('admin', {
     ...(config.isAdminTokenShared ? {} : { hostId }),
     createdAt: member.joinedAt,
     ...(await writeAdminToken(config.dataDir)),
-  };
+  });
   const stamps = { createdAt: member.joinedAt, updatedAt: member.joinedAt, updatedBy: admin.id };
   const drafted = draft(
     newCatalog(),
     [
       { key: memberRecords.key(hostId), value: JSON.stringify(member) },
-      { key: credentialRecords.key(admin.id), value: JSON.stringify(admin) },
+      { key: accessTokenRecords.key(admin.id), value: JSON.stringify(admin) },
       { key: networkSettingsRecord.key(), value: JSON.stringify({ range }) },
       ...(config.releaseKey === undefined
         ? []

@@ -6,8 +6,6 @@ export const enAudit = {
   anyResult: 'Any result',
   checked: 'Entries: {entries}. Copies: {copies}.',
   damaged: 'The audit log was changed or damaged',
-  days: 'Days to keep entries',
-  daysHint: 'Older entries are permanently deleted on all hosts.',
   denied: 'Denied',
   entries: 'Entries',
   export: 'Export',

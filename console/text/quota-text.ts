@@ -47,11 +47,6 @@ const texts = {
   },
   download: { en: 'Download CSV', zh: '下载 CSV' },
   setPrices: { en: 'Set prices', zh: '设置价格' },
-  pricesHint: { en: 'Prices also apply to past months.', zh: '价格也适用于过去的月份。' },
-  currency: { en: 'Currency', zh: '货币' },
-  memoryGibHour: { en: 'Memory, per GiB-hour', zh: '内存，每 GiB·小时' },
-  cpuHour: { en: 'CPU, per core-hour', zh: 'CPU，每核·小时' },
-  storageGibDay: { en: 'Images, per GiB-day', zh: '镜像，每 GiB·天' },
 };
 
 export type QuotaTextKey = keyof typeof texts;

@@ -5,6 +5,7 @@ interface Schemas {
   AccessLogEntry: Static<typeof import('../schemas/inspection/access-log.ts').AccessLogEntry>;
   AccessLogLine: Static<typeof import('../schemas/inspection/access-log.ts').AccessLogLine>;
   AccessLogNotice: Static<typeof import('../schemas/inspection/access-log.ts').AccessLogNotice>;
+  AccessTokenRequest: Static<typeof import('../schemas/foundation/user.ts').AccessTokenRequest>;
   AcmeChange: Static<typeof import('../schemas/traffic/certificate.ts').AcmeChange>;
   AcmeSettings: Static<typeof import('../schemas/traffic/certificate.ts').AcmeSettings>;
   Alert: Static<typeof import('../schemas/health/alert.ts').Alert>;
@@ -13,9 +14,9 @@ interface Schemas {
   AppAddressRequest: Static<typeof import('../schemas/traffic/floating.ts').AppAddressRequest>;
   AppChange: Static<typeof import('../schemas/workloads/app.ts').AppChange>;
   AppUsageHistory: Static<typeof import('../schemas/inspection/usage.ts').AppUsageHistory>;
+  Audit: Static<typeof import('../schemas/foundation/audit.ts').auditSettings.item>;
+  AuditChange: Static<typeof import('../schemas/foundation/audit.ts').auditSettings.change>;
   AuditEntry: Static<typeof import('../schemas/foundation/audit.ts').AuditEntry>;
-  AuditSettings: Static<typeof import('../schemas/foundation/audit.ts').AuditSettings>;
-  AuditSettingsRequest: Static<typeof import('../schemas/foundation/audit.ts').AuditSettingsRequest>;
   AuditVerification: Static<typeof import('../schemas/foundation/audit.ts').AuditVerification>;
   AutoscalePolicy: Static<typeof import('../schemas/stacks/autoscale.ts').AutoscalePolicy>;
   Autoscaler: Static<typeof import('../schemas/stacks/autoscale.ts').Autoscaler>;
@@ -39,7 +40,6 @@ interface Schemas {
   Certificate: Static<typeof import('../schemas/traffic/certificate.ts').Certificate>;
   CertificateUpload: Static<typeof import('../schemas/traffic/certificate.ts').CertificateUpload>;
   CheckedBackupTarget: Static<typeof import('../schemas/data/offsite-backup.ts').CheckedBackupTarget>;
-  ClaimRequest: Static<typeof import('../schemas/tenancy/team-requests.ts').ClaimRequest>;
   Cluster: Static<typeof import('../schemas/foundation/cluster.ts').Cluster>;
   ClusterChange: Static<typeof import('../schemas/foundation/cluster.ts').ClusterChange>;
   CodeRequest: Static<typeof import('../schemas/foundation/second-factor.ts').CodeRequest>;
@@ -51,11 +51,8 @@ interface Schemas {
   Container: Static<typeof import('../schemas/foundation/host.ts').Container>;
   CopyResult: Static<typeof import('../schemas/inspection/container-files.ts').CopyResult>;
   CreatedAccessToken: Static<typeof import('../schemas/foundation/user.ts').CreatedAccessToken>;
-  CreatedCredential: Static<typeof import('../schemas/foundation/credential.ts').CreatedCredential>;
   CreatedInvitation: Static<typeof import('../schemas/foundation/user.ts').CreatedInvitation>;
   CreatedToken: Static<typeof import('../schemas/foundation/join-token.ts').CreatedToken>;
-  Credential: Static<typeof import('../schemas/foundation/credential.ts').Credential>;
-  CredentialRequest: Static<typeof import('../schemas/foundation/credential.ts').CredentialRequest>;
   Database: Static<typeof import('../schemas/data/database.ts').Database>;
   DatabaseConnection: Static<typeof import('../schemas/data/database.ts').DatabaseConnection>;
   DatabaseLink: Static<typeof import('../schemas/data/database-link.ts').DatabaseLink>;
@@ -104,6 +101,7 @@ interface Schemas {
   IngressChange: Static<typeof import('../schemas/traffic/route.ts').IngressChange>;
   Invitation: Static<typeof import('../schemas/foundation/user.ts').Invitation>;
   InvitationAcceptance: Static<typeof import('../schemas/foundation/user.ts').InvitationAcceptance>;
+  InvitationAnswer: Static<typeof import('../schemas/tenancy/team-requests.ts').InvitationAnswer>;
   InvitationRequest: Static<typeof import('../schemas/foundation/user.ts').InvitationRequest>;
   JoinCommand: Static<typeof import('../schemas/foundation/join-token.ts').JoinCommand>;
   KillRequest: Static<typeof import('../schemas/workloads/app.ts').KillRequest>;
@@ -137,10 +135,10 @@ interface Schemas {
   NoRequest: Static<typeof import('../schemas/foundation/request.ts').NoRequest>;
   NotificationChannel: Static<typeof import('../schemas/health/notification.ts').notificationChannels.item>;
   NotificationChannelChange: Static<typeof import('../schemas/health/notification.ts').notificationChannels.change>;
+  Oidc: Static<typeof import('../schemas/foundation/sign-in-settings.ts').oidcProvider.item>;
   OidcCallback: Static<typeof import('../schemas/foundation/user.ts').OidcCallback>;
+  OidcChange: Static<typeof import('../schemas/foundation/sign-in-settings.ts').oidcProvider.change>;
   OidcRedirect: Static<typeof import('../schemas/foundation/user.ts').OidcRedirect>;
-  OidcRequest: Static<typeof import('../schemas/foundation/user.ts').OidcRequest>;
-  OidcSettings: Static<typeof import('../schemas/foundation/user.ts').OidcSettings>;
   OidcStart: Static<typeof import('../schemas/foundation/user.ts').OidcStart>;
   OldCopyConversion: Static<typeof import('../schemas/storage/standby.ts').OldCopyConversion>;
   Operation: Static<typeof import('../schemas/foundation/operation.ts').Operation>;
@@ -148,13 +146,12 @@ interface Schemas {
   OwnerChange: Static<typeof import('../schemas/tenancy/team-requests.ts').OwnerChange>;
   Ownership: Static<typeof import('../schemas/tenancy/team.ts').Ownership>;
   PasswordChange: Static<typeof import('../schemas/foundation/user.ts').PasswordChange>;
-  PersonalTokenRequest: Static<typeof import('../schemas/foundation/user.ts').PersonalTokenRequest>;
   PreheatRequest: Static<typeof import('../schemas/images/image-requests.ts').PreheatRequest>;
   PreviewApproval: Static<typeof import('../schemas/data/preview.ts').PreviewApproval>;
   Previews: Static<typeof import('../schemas/data/preview.ts').Previews>;
   PreviewsChange: Static<typeof import('../schemas/data/preview.ts').PreviewsChange>;
-  Prices: Static<typeof import('../schemas/tenancy/quota.ts').Prices>;
-  PricesChange: Static<typeof import('../schemas/tenancy/quota.ts').PricesChange>;
+  Prices: Static<typeof import('../schemas/tenancy/quota.ts').usagePrices.item>;
+  PricesChange: Static<typeof import('../schemas/tenancy/quota.ts').usagePrices.change>;
   Problem: Static<typeof import('../schemas/foundation/common.ts').Problem>;
   Quota: Static<typeof import('../schemas/tenancy/quota.ts').Quota>;
   QuotaChange: Static<typeof import('../schemas/tenancy/quota.ts').QuotaChange>;
@@ -177,7 +174,6 @@ interface Schemas {
   RestoreRequest: Static<typeof import('../schemas/storage/snapshot.ts').RestoreRequest>;
   RestoreStatus: Static<typeof import('../schemas/data/backup.ts').RestoreStatus>;
   RevisionDiff: Static<typeof import('../schemas/stacks/stack-review.ts').RevisionDiff>;
-  RobotRequest: Static<typeof import('../schemas/foundation/user.ts').RobotRequest>;
   RollbackRequest: Static<typeof import('../schemas/workloads/app.ts').RollbackRequest>;
   RolloutRequest: Static<typeof import('../schemas/workloads/app.ts').RolloutRequest>;
   Route: Static<typeof import('../schemas/traffic/route.ts').Route>;
@@ -191,7 +187,6 @@ interface Schemas {
   ScaleRequest: Static<typeof import('../schemas/workloads/app.ts').ScaleRequest>;
   ScannedHostKey: Static<typeof import('../schemas/data/offsite-backup.ts').ScannedHostKey>;
   SecondFactorRequest: Static<typeof import('../schemas/foundation/second-factor.ts').SecondFactorRequest>;
-  SecondFactorStatus: Static<typeof import('../schemas/foundation/second-factor.ts').SecondFactorStatus>;
   Secret: Static<typeof import('../schemas/workloads/secret.ts').Secret>;
   SecretChange: Static<typeof import('../schemas/workloads/secret.ts').SecretChange>;
   SecretUpdate: Static<typeof import('../schemas/workloads/secret.ts').SecretUpdate>;
@@ -201,8 +196,8 @@ interface Schemas {
   ShellRequest: Static<typeof import('../schemas/inspection/shell.ts').ShellRequest>;
   ShellSession: Static<typeof import('../schemas/inspection/shell.ts').ShellSession>;
   ShellTicket: Static<typeof import('../schemas/inspection/shell.ts').ShellTicket>;
-  SignInPolicy: Static<typeof import('../schemas/foundation/second-factor.ts').SignInPolicy>;
-  SignInPolicyUpdate: Static<typeof import('../schemas/foundation/second-factor.ts').SignInPolicyUpdate>;
+  SignInPolicy: Static<typeof import('../schemas/foundation/sign-in-settings.ts').signInPolicy.item>;
+  SignInPolicyChange: Static<typeof import('../schemas/foundation/sign-in-settings.ts').signInPolicy.change>;
   Silence: Static<typeof import('../schemas/health/silence.ts').Silence>;
   Smtp: Static<typeof import('../schemas/health/notification-settings.ts').smtp.item>;
   SmtpChange: Static<typeof import('../schemas/health/notification-settings.ts').smtp.change>;
@@ -364,10 +359,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body?: never };
     response: Schemas['DomainCheck'];
   };
-  claimName: {
-    request: { params: { team: string | number }; query?: never; body: Schemas['ClaimRequest'] };
-    response: Schemas['Ownership'];
-  };
   closeShell: {
     request: { params: { container: string | number; session: string | number }; query?: never; body?: never };
     response: Schemas['ShellSession'];
@@ -401,12 +392,8 @@ export interface RouteTypes {
     response: undefined;
   };
   createAccessToken: {
-    request: { params?: never; query?: never; body: Schemas['PersonalTokenRequest'] };
+    request: { params?: never; query?: never; body: Schemas['AccessTokenRequest'] };
     response: Schemas['CreatedAccessToken'];
-  };
-  createCredential: {
-    request: { params?: never; query?: never; body: Schemas['CredentialRequest'] };
-    response: Schemas['CreatedCredential'];
   };
   createDatabase: {
     request: { params: { stack: string | number }; query?: never; body: Schemas['DatabaseRequest'] };
@@ -423,10 +410,6 @@ export interface RouteTypes {
   createNetwork: {
     request: { params?: never; query?: never; body: Schemas['NetworkRequest'] };
     response: Schemas['Network'];
-  };
-  createRobot: {
-    request: { params: { team: string | number }; query?: never; body: Schemas['RobotRequest'] };
-    response: Schemas['CreatedAccessToken'];
   };
   createSession: {
     request: { params?: never; query?: never; body: Schemas['SessionRequest'] };
@@ -463,10 +446,6 @@ export interface RouteTypes {
   createVolume: {
     request: { params: { stack: string | number }; query?: never; body: Schemas['VolumeRequest'] };
     response: Schemas['Volume'];
-  };
-  declineTeamInvitation: {
-    request: { params: { team: string | number }; query?: never; body?: never };
-    response: undefined;
   };
   deleteApp: {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
@@ -534,10 +513,6 @@ export interface RouteTypes {
   };
   deleteNotificationChannel: {
     request: { params: { name: string | number }; query?: { team?: string }; body?: never };
-    response: undefined;
-  };
-  deleteOidc: {
-    request: { params?: never; query?: never; body?: never };
     response: undefined;
   };
   deleteOldCopy: {
@@ -694,9 +669,6 @@ export interface RouteTypes {
   };
   exportSupportBundle: {
     request: { params?: never; query?: never; body?: never };
-  };
-  exportUsageReport: {
-    request: { params?: never; query?: { month?: string; team?: string; by?: 'team' | 'app' | 'day' }; body?: never };
   };
   failOverVolume: {
     request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -892,10 +864,6 @@ export interface RouteTypes {
     request: { params: { name: string | number }; query?: { team?: string }; body?: never };
     response: Schemas['NotificationChannel'];
   };
-  getOidc: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['OidcSettings'];
-  };
   getOpenApi: {
     request: { params?: never; query?: never; body?: never };
     response: unknown;
@@ -907,10 +875,6 @@ export interface RouteTypes {
   getPreviews: {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['Previews'];
-  };
-  getPrices: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['Prices'];
   };
   getPushPlan: {
     request: { params: { stack: string | number; push: string | number }; query?: never; body?: never };
@@ -956,10 +920,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: { hasOidc: boolean };
   };
-  getSignInPolicy: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['SignInPolicy'];
-  };
   getSshHostKey: {
     request: { params?: never; query?: never; body?: never };
     response: Schemas['SshHostKey'];
@@ -1001,7 +961,7 @@ export interface RouteTypes {
     response: Schemas['Usage'];
   };
   getUsageReport: {
-    request: { params?: never; query?: { month?: string; team?: string; by?: 'team' | 'app' | 'day' }; body?: never };
+    request: { params?: never; query?: { month?: string; team?: string; by?: 'team' | 'app' | 'day'; format?: 'json' | 'csv' }; body?: never };
     response: Schemas['UsageReport'];
   };
   getVersion: {
@@ -1105,11 +1065,6 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Container']>; nextCursor?: string; revision?: string; removed?: Array<string>; stale?: boolean };
     item: Schemas['Container'];
   };
-  listCredentials: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['Credential']>; nextCursor?: string };
-    item: Schemas['Credential'];
-  };
   listDatabaseLinks: {
     request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
     response: { items: Array<Schemas['DatabaseLink']>; nextCursor?: string };
@@ -1191,7 +1146,7 @@ export interface RouteTypes {
     item: Schemas['Operation'];
   };
   listQuotas: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; team?: string }; body?: never };
     response: { items: Array<Schemas['QuotaStatus']>; nextCursor?: string };
     item: Schemas['QuotaStatus'];
   };
@@ -1366,6 +1321,10 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['AppChange'] };
     response: Schemas['App'];
   };
+  putAudit: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['AuditChange'] };
+    response: Schemas['Audit'] & { isNew: boolean; changed: Array<string> };
+  };
   putAutoscaler: {
     request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['AutoscalePolicy'] };
     response: Schemas['Autoscaler'];
@@ -1422,9 +1381,13 @@ export interface RouteTypes {
     request: { params: { name: string | number }; query?: { team?: string; dryRun?: boolean }; body?: Schemas['NotificationChannelChange'] };
     response: Schemas['NotificationChannel'] & { isNew: boolean; changed: Array<string> };
   };
+  putOidc: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['OidcChange'] };
+    response: Schemas['Oidc'] & { isNew: boolean; changed: Array<string> };
+  };
   putPrices: {
-    request: { params?: never; query?: never; body?: Schemas['PricesChange'] };
-    response: Schemas['Prices'];
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['PricesChange'] };
+    response: Schemas['Prices'] & { isNew: boolean; changed: Array<string> };
   };
   putQuota: {
     request: { params: { team: string | number }; query?: never; body?: Schemas['QuotaChange'] };
@@ -1571,10 +1534,6 @@ export interface RouteTypes {
     request: { params: { accessToken: string | number }; query?: never; body?: never };
     response: undefined;
   };
-  revokeCredential: {
-    request: { params: { credential: string | number }; query?: never; body?: never };
-    response: undefined;
-  };
   revokeInvitation: {
     request: { params: { invitation: string | number }; query?: never; body?: never };
     response: undefined;
@@ -1631,10 +1590,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['AcmeChange'] };
     response: Schemas['AcmeSettings'];
   };
-  setAuditSettings: {
-    request: { params?: never; query?: never; body: Schemas['AuditSettingsRequest'] };
-    response: Schemas['AuditSettings'];
-  };
   setBuildWebhook: {
     request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
     response: Schemas['BuildWebhook'];
@@ -1666,10 +1621,6 @@ export interface RouteTypes {
   setNetworkExceptions: {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['NetworkExceptions'] };
     response: Schemas['NetworkExceptions'];
-  };
-  setOidc: {
-    request: { params?: never; query?: never; body: Schemas['OidcRequest'] };
-    response: Schemas['OidcSettings'];
   };
   setOwner: {
     request: { params: { kind: 'stack' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body: Schemas['OwnerChange'] };
@@ -1763,10 +1714,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; database: string | number }; query?: never; body: Schemas['UnlinkRequest'] };
     response: Schemas['LinkResult'];
   };
-  updateSignInPolicy: {
-    request: { params?: never; query?: never; body?: Schemas['SignInPolicyUpdate'] };
-    response: Schemas['SignInPolicy'];
-  };
   updateUser: {
     request: { params: { user: string | number }; query?: never; body: Schemas['UserUpdate'] };
     response: Schemas['User'];
@@ -1849,7 +1796,6 @@ export const routes = {
   checkDnsZone: { method: 'GET', path: '/v1/ingress/dns/{zone}/check' },
   checkMesh: { method: 'GET', path: '/v1/checks' },
   checkRouteDns: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/dns' },
-  claimName: { method: 'POST', path: '/v1/teams/{team}/claims', hasBody: true, hasIdempotencyKey: true },
   closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
   collectImages: { method: 'POST', path: '/v1/images/collect', hasBody: true, hasIdempotencyKey: true },
   commitContainer: { method: 'POST', path: '/v1/containers/{container}/commit', hasBody: true },
@@ -1859,12 +1805,10 @@ export const routes = {
   controlMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operationId}/{action}', hasBody: true, hasIdempotencyKey: true },
   convertOldCopy: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}/convert', hasBody: true, hasIdempotencyKey: true },
   createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
-  createCredential: { method: 'POST', path: '/v1/credentials', hasBody: true, hasIdempotencyKey: true },
   createDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases', hasBody: true, hasIdempotencyKey: true },
   createInvitation: { method: 'POST', path: '/v1/invitations', hasBody: true },
   createJoinCommand: { method: 'POST', path: '/v1/join/commands', hasBody: true, hasIdempotencyKey: true },
   createNetwork: { method: 'POST', path: '/v1/networks', hasBody: true, hasIdempotencyKey: true },
-  createRobot: { method: 'POST', path: '/v1/teams/{team}/robots', hasBody: true },
   createSession: { method: 'POST', path: '/v1/sessions', hasBody: true },
   createShellTicket: { method: 'POST', path: '/v1/containers/{container}/shells/{session}/tickets', hasBody: true },
   createSilence: { method: 'POST', path: '/v1/silences', hasBody: true, hasIdempotencyKey: true },
@@ -1874,7 +1818,6 @@ export const routes = {
   createTotpSecret: { method: 'POST', path: '/v1/me/second-factor/secret', hasBody: true },
   createVersion: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
   createVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes', hasBody: true, hasIdempotencyKey: true },
-  declineTeamInvitation: { method: 'DELETE', path: '/v1/me/team-invitations/{team}' },
   deleteApp: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}' },
   deleteAutoscaler: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler' },
   deleteBackupSchedule: { method: 'DELETE', path: '/v1/backup-schedule' },
@@ -1892,7 +1835,6 @@ export const routes = {
   deleteMachinePool: { method: 'DELETE', path: '/v1/machine-pools/{name}' },
   deleteNetwork: { method: 'DELETE', path: '/v1/networks/{network}' },
   deleteNotificationChannel: { method: 'DELETE', path: '/v1/notification-channels/{name}' },
-  deleteOidc: { method: 'DELETE', path: '/v1/oidc' },
   deleteOldCopy: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
   deleteRebootWindow: { method: 'DELETE', path: '/v1/reboot-window' },
@@ -1933,7 +1875,6 @@ export const routes = {
   exportBackup: { method: 'GET', path: '/v1/backup' },
   exportSnapshot: { method: 'GET', path: '/v1/stacks/{stack}/volume-snapshots/{snapshot}/archive' },
   exportSupportBundle: { method: 'GET', path: '/v1/support-bundle' },
-  exportUsageReport: { method: 'GET', path: '/v1/usage-report/csv' },
   failOverVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/failover', hasBody: true, hasIdempotencyKey: true },
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
   finishRestore: { method: 'POST', path: '/v1/restore/finish', hasIdempotencyKey: true },
@@ -1984,11 +1925,9 @@ export const routes = {
   getMetricsTargets: { method: 'GET', path: '/v1/metrics/targets' },
   getNetwork: { method: 'GET', path: '/v1/networks/{network}' },
   getNotificationChannel: { method: 'GET', path: '/v1/notification-channels/{name}' },
-  getOidc: { method: 'GET', path: '/v1/oidc' },
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getPreviews: { method: 'GET', path: '/v1/stacks/{stack}/previews' },
-  getPrices: { method: 'GET', path: '/v1/prices' },
   getPushPlan: { method: 'GET', path: '/v1/stacks/{stack}/git/pushes/{push}/plan' },
   getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
   getRecentTraffic: { method: 'GET', path: '/v1/traffic' },
@@ -2000,7 +1939,6 @@ export const routes = {
   getSettings: { method: 'GET', path: '/v1/settings' },
   getSharedLimits: { method: 'GET', path: '/v1/shared-limits' },
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
-  getSignInPolicy: { method: 'GET', path: '/v1/sign-in-policy' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
   getStack: { method: 'GET', path: '/v1/stacks/{stack}' },
   getStackForge: { method: 'GET', path: '/v1/stacks/{stack}/forge' },
@@ -2034,7 +1972,6 @@ export const routes = {
   listCertificates: { method: 'GET', path: '/v1/certificates' },
   listClusters: { method: 'GET', path: '/v1/clusters' },
   listContainers: { method: 'GET', path: '/v1/containers' },
-  listCredentials: { method: 'GET', path: '/v1/credentials' },
   listDatabaseLinks: { method: 'GET', path: '/v1/database-links' },
   listDatabases: { method: 'GET', path: '/v1/databases' },
   listDecisions: { method: 'GET', path: '/v1/operations/{operation}/decisions' },
@@ -2089,6 +2026,7 @@ export const routes = {
   planStackRollback: { method: 'POST', path: '/v1/stacks/{stack}/rollback/plan', hasBody: true },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
   putApp: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}', hasBody: true },
+  putAudit: { method: 'PUT', path: '/v1/settings/audit', hasBody: true },
   putAutoscaler: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },
   putBackupSchedule: { method: 'PUT', path: '/v1/backup-schedule', hasBody: true },
   putBackupTarget: { method: 'PUT', path: '/v1/backup-targets/{target}', hasBody: true },
@@ -2103,7 +2041,8 @@ export const routes = {
   putMachinePool: { method: 'PUT', path: '/v1/machine-pools/{name}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
   putNotificationChannel: { method: 'PUT', path: '/v1/notification-channels/{name}', hasBody: true },
-  putPrices: { method: 'PUT', path: '/v1/prices', hasBody: true },
+  putOidc: { method: 'PUT', path: '/v1/settings/oidc', hasBody: true },
+  putPrices: { method: 'PUT', path: '/v1/settings/prices', hasBody: true },
   putQuota: { method: 'PUT', path: '/v1/teams/{team}/quota', hasBody: true },
   putSmtp: { method: 'PUT', path: '/v1/settings/smtp', hasBody: true },
   putStackDefaults: { method: 'PUT', path: '/v1/settings/stack-defaults', hasBody: true },
@@ -2139,7 +2078,6 @@ export const routes = {
   resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasIdempotencyKey: true },
   retryOperation: { method: 'POST', path: '/v1/operations/{operation}/retry', hasBody: true, hasIdempotencyKey: true },
   revokeAccessToken: { method: 'DELETE', path: '/v1/access-tokens/{accessToken}' },
-  revokeCredential: { method: 'DELETE', path: '/v1/credentials/{credential}' },
   revokeInvitation: { method: 'DELETE', path: '/v1/invitations/{invitation}' },
   revokeSshKey: { method: 'DELETE', path: '/v1/ssh-keys/{sshKey}' },
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
@@ -2154,7 +2092,6 @@ export const routes = {
   selectApps: { method: 'GET', path: '/v1/app-selection' },
   serveDnsZone: { method: 'PUT', path: '/v1/ingress/dns/{zone}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
-  setAuditSettings: { method: 'PUT', path: '/v1/audit/settings', hasBody: true },
   setBuildWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
   setFloatingRange: { method: 'PUT', path: '/v1/ingress/floating-range', hasBody: true },
@@ -2163,7 +2100,6 @@ export const routes = {
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
   setNetworkEgress: { method: 'PUT', path: '/v1/networks/{network}/egress', hasBody: true },
   setNetworkExceptions: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/network-exceptions', hasBody: true },
-  setOidc: { method: 'PUT', path: '/v1/oidc', hasBody: true },
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
   setPreviews: { method: 'PUT', path: '/v1/stacks/{stack}/previews', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/stacks/{stack}/secrets/{secret}', hasBody: true },
@@ -2187,7 +2123,6 @@ export const routes = {
   testSmtp: { method: 'POST', path: '/v1/settings/smtp/test', hasBody: true },
   undeploy: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}' },
   unlinkDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/unlink', hasBody: true },
-  updateSignInPolicy: { method: 'PATCH', path: '/v1/sign-in-policy', hasBody: true },
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/stacks/{stack}/volumes/{volume}', hasBody: true },
   upgradeDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/upgrade', hasBody: true, hasIdempotencyKey: true },

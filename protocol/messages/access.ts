@@ -1,15 +1,6 @@
 /** English templates for the messages of `agent/foundation/access`. */
 export const access = {
-  'access.credential-created': 'API token "{credential}" was created with the role {role}',
-  'access.credential-revoked': 'API token "{credential}" was revoked',
-  'access.token-already-shown':
-    'Credential "{credential}" was created by an earlier attempt, and its token cannot be shown again. Revoke it and create it again.',
   'access.admin-required': 'The action {action} requires the role admin, but "{actor}" is a read-only guest.',
-  'access.credential-exists': 'Credential "{id}" already exists. Choose another name, or revoke it first.',
-  'access.name-taken': 'is already in use',
-  'access.too-many-credentials': 'The mesh has reached its limit of {max} credentials. Revoke one first.',
-  'access.credential-not-found': 'Credential "{id}" does not exist.',
-  'access.last-admin': 'Cannot revoke "{id}" because it is the last admin. Create another admin credential first.',
   'access.registry-only':
     'This token is only valid for the registry. Create a token without that scope to use the API.',
   'access.restricted': 'A coding agent may not do this ({what}). Ask a user to do it.',

@@ -9,5 +9,4 @@ export const audit = {
   'audit.copies-full': 'This host has reached its size limit for copies of audit logs.',
   'audit.incomplete':
     'The export would be incomplete, because {hosts} did not respond. Try again, or choose a shorter time range.',
-  'audit.retention-set': 'audit entries are now kept for {days} {days|day|days}',
 } as const;

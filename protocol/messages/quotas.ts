@@ -25,5 +25,4 @@ export const quotas = {
   'quotas.cpu-limit-required':
     'Team {team} has a CPU quota, so it cannot add containers without a CPU limit. Deploy a version with a limit first.',
   'quotas.event-set': 'Set the quotas of team {team}',
-  'quotas.event-prices-set': 'Set the prices of usage',
 } as const;

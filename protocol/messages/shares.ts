@@ -1,7 +1,7 @@
 /** English templates for the messages of `agent/tenancy/quotas/shares`. */
 export const shares = {
   'shares.exceeded':
-    '{holder} needs {amount} more of the shared limit "{limit}", but already uses {used} of its share of {share}. Others use {others} of {capacity}. {advice} To see who uses the limit, run `shoal team quota shared-limits`.',
+    '{holder} needs {amount} more of the shared limit "{limit}", but already uses {used} of its share of {share}. Others use {others} of {capacity}. {advice} To see who uses the limit, run `shoal team shared-limits`.',
   'shares.team': 'Team {name}',
   'shares.user': 'User {name}',
   'shares.delete-versions': 'Delete unused apps, secrets, or versions with large configuration files.',

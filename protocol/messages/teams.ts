@@ -48,10 +48,10 @@ export const teams = {
   'teams.host-in-use': 'The host still has containers or volumes of {names}. Drain the host or remove them first.',
   'teams.host-not-in-cluster': 'Cluster {cluster} does not have this host and has not requested it.',
   'teams.too-many-invitations':
-    'Team {team} has {max} pending invitations. Withdraw one first: shoal team rm-member {team} USER',
+    'Team {team} has {max} pending invitations. Withdraw one first: shoal team member rm {team} USER',
   'teams.no-invitation': 'You have no pending invitation to team {team}. Ask one of its admins for a new one.',
   'teams.owner-not-a-member':
-    '{user} must join team {team} before becoming its owner. Invite them first: shoal team add-member {team} {user}',
+    '{user} must join team {team} before becoming its owner. Invite them first: shoal team member set {team} {user}',
   'teams.event-accepted': '{user} accepted the invitation to team {team}',
   'teams.event-declined': '{user} declined the invitation to team {team}',
   'teams.event-set': 'team {team} was created or updated',

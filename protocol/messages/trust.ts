@@ -9,7 +9,7 @@ export const trust = {
   'trust.console-name-set': "The console's name was set to {name}",
   'trust.console-name-removed': "The console's name was removed",
   'trust.ca-replaced': "The mesh's CA was replaced. Clients must trust the new one",
-  'trust.key-missing': 'This host has not received the new mesh key yet. Try again, or check "shoal mesh key status".',
+  'trust.key-missing': 'This host has not received the new mesh key yet. Try again, or check "shoal mesh key show".',
   'trust.key-not-shared': 'No other member could store the new mesh key. Check "shoal host ls", then try again.',
   'trust.key-rotated': 'The mesh key was rotated',
   'trust.key-rotated-again':

@@ -9,9 +9,13 @@ export const users = {
   'users.invitation-revoked': 'Invitation {id} was revoked',
   'users.token-created': 'Personal token "{name}" was created',
   'users.robot-created': 'Robot {team}/{name} was created with the role {role}',
+  'users.mesh-robot-created': 'Robot {name} was created with the mesh role {role}',
+  'users.robot-role-required':
+    'A robot needs either a team and a role in it, or a mesh role. Give only one of the two.',
+  'users.mesh-role-for-robots': 'Only a robot has a mesh role. A personal token has that of its user.',
+  'users.last-admin-robot':
+    'Cannot revoke "{name}" because it is the last admin token that never expires. Create another first: shoal token create NAME --mesh-role admin',
   'users.token-revoked': 'Token or session {id} was revoked',
-  'users.oidc-set': 'The OpenID Connect provider was set to {issuer}',
-  'users.oidc-deleted': 'OpenID Connect was turned off',
   'users.name-taken': 'The name "{name}" is already in use. Choose another name.',
   'users.not-found': 'User "{name}" does not exist.',
   'users.token-not-found': 'Token {id} does not exist.',
@@ -32,7 +36,6 @@ export const users = {
   'users.factor-disabled': '{user} turned off their second factor',
   'users.factor-reset': 'The second factor of {user} was reset',
   'users.codes-renewed': '{user} replaced their recovery codes',
-  'users.policy-set': 'The sign-in policy was changed',
   'users.code-required': 'Enter the code from your authenticator app, or a recovery code.',
   'users.wrong-code': "The code is incorrect. Check your device's clock, and enter the current code.",
   'users.code-used': 'This code was already used. Wait for the next one, or enter an unused recovery code.',
@@ -42,8 +45,7 @@ export const users = {
   'users.no-factor': '"{name}" has no second factor.',
   'users.factor-changed': 'Your second factor has just changed. Try again.',
   'users.factor-at-provider': 'You sign in through OpenID Connect. Set up a second factor at the provider.',
-  'users.setup-required':
-    'This mesh requires a second factor. Set one up in the console, or with shoal user totp enable.',
+  'users.setup-required': 'This mesh requires a second factor. Set one up in the console, or with shoal user totp add.',
   'users.token-required':
     'This account needs a second factor, so the registry does not accept its password. Use a personal token as the password: shoal token create NAME --registry-only',
   'users.sso-expired':

@@ -11,9 +11,7 @@ import { previewCommands } from './data/preview.ts';
 import { stackBackupCommands } from './data/stack-backup.ts';
 import { rebootCommands } from './fleet/reboot.ts';
 import { meshReleaseCommands } from './fleet/release.ts';
-import { auditCommands } from './foundation/audit.ts';
 import { clusterCommands } from './foundation/cluster.ts';
-import { credentialCommands } from './foundation/credential.ts';
 import { hostCommands } from './foundation/host.ts';
 import { joinTokenCommands } from './foundation/join-token.ts';
 import { memberCommands } from './foundation/member.ts';
@@ -52,6 +50,9 @@ import { stackRecordCommands } from './workloads/stack.ts';
 import { machinePools } from './fleet/machine-pool.ts';
 import { rebootWindow } from './fleet/reboot.ts';
 import { releaseKey } from './fleet/release.ts';
+import { auditSettings } from './foundation/audit.ts';
+import { oidcProvider } from './foundation/sign-in-settings.ts';
+import { signInPolicy } from './foundation/sign-in-settings.ts';
 import { notificationChannels } from './health/notification.ts';
 import { heartbeat, smtp } from './health/notification-settings.ts';
 import { imageBucket, imageLimits } from './images/image-settings.ts';
@@ -59,6 +60,7 @@ import { upstreams } from './images/upstream.ts';
 import { logForwards } from './inspection/log-forward.ts';
 import { volumePlugins } from './storage/volume-plugin.ts';
 import { stackDefaults } from './workloads/stack.ts';
+import { usagePrices } from './tenancy/quota.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
 export const Command = Type.Union([
@@ -73,9 +75,7 @@ export const Command = Type.Union([
   ...stackBackupCommands,
   ...rebootCommands,
   ...meshReleaseCommands,
-  ...auditCommands,
   ...clusterCommands,
-  ...credentialCommands,
   ...hostCommands,
   ...joinTokenCommands,
   ...memberCommands,
@@ -114,6 +114,9 @@ export const Command = Type.Union([
   ...machinePools.commands,
   ...rebootWindow.commands,
   ...releaseKey.commands,
+  ...auditSettings.commands,
+  ...oidcProvider.commands,
+  ...signInPolicy.commands,
   ...notificationChannels.commands,
   ...smtp.commands,
   ...heartbeat.commands,
@@ -123,6 +126,7 @@ export const Command = Type.Union([
   ...logForwards.commands,
   ...volumePlugins.commands,
   ...stackDefaults.commands,
+  ...usagePrices.commands,
 ]);
 export type Command = Type.Static<typeof Command>;
 export type CommandKind = Command['kind'];

@@ -3,6 +3,9 @@ import type { ResourceKind } from '../resources/resource.ts';
 import { machinePools } from './fleet/machine-pool.ts';
 import { rebootWindow } from './fleet/reboot.ts';
 import { releaseKey } from './fleet/release.ts';
+import { auditSettings } from './foundation/audit.ts';
+import { oidcProvider } from './foundation/sign-in-settings.ts';
+import { signInPolicy } from './foundation/sign-in-settings.ts';
 import { notificationChannels } from './health/notification.ts';
 import { heartbeat, smtp } from './health/notification-settings.ts';
 import { imageBucket, imageLimits } from './images/image-settings.ts';
@@ -10,12 +13,16 @@ import { upstreams } from './images/upstream.ts';
 import { logForwards } from './inspection/log-forward.ts';
 import { volumePlugins } from './storage/volume-plugin.ts';
 import { stackDefaults } from './workloads/stack.ts';
+import { usagePrices } from './tenancy/quota.ts';
 
 /** Every kind of resource. */
 export const resourceKinds: readonly ResourceKind[] = [
   machinePools,
   rebootWindow,
   releaseKey,
+  auditSettings,
+  oidcProvider,
+  signInPolicy,
   notificationChannels,
   smtp,
   heartbeat,
@@ -25,6 +32,7 @@ export const resourceKinds: readonly ResourceKind[] = [
   logForwards,
   volumePlugins,
   stackDefaults,
+  usagePrices,
 ];
 
 /** The kinds of which a team can have its own items. */

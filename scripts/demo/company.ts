@@ -92,9 +92,9 @@ async function addPeople(demo: Demo): Promise<void> {
   await join('priya', { role: 'member', team: 'storefront', teamRole: 'developer' });
   await join('wei', { role: 'member', team: 'marketing', teamRole: 'admin' });
   await call('createInvitation', { body: { user: 'sofia', role: 'member', team: 'marketing', teamRole: 'developer' } });
-  await call('createRobot', { params: { team: 'storefront' }, body: { name: 'ci', role: 'developer' } });
+  await call('createAccessToken', { body: { type: 'robot', team: 'storefront', name: 'ci', role: 'developer' } });
   await call('createAccessToken', { body: { name: 'laptop' } });
-  await call('createCredential', { body: { id: 'grafana', role: 'guest', description: 'Dashboards' } });
+  await call('createAccessToken', { body: { name: 'grafana', meshRole: 'guest', description: 'Dashboards' } });
   await call('putQuota', {
     params: { team: 'storefront' },
     body: { memoryBytes: 16_384 * MiB, containers: 40, volumes: 10, defaultMemoryBytes: 256 * MiB },

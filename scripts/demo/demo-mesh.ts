@@ -56,10 +56,11 @@ export async function serveDemo({ hasIncidents = true } = {}) {
   for (const [index, image] of images.entries()) publish(mesh, image, (index + 2) * 23_400_000);
   simulateLoad(mesh);
   const api = await createApi({ platform: mesh.host(1).platform, log: silentLog, console: await readConsoleFiles() });
-  const created = await mesh.run(1, { kind: 'credential.create', credential: 'admin', role: 'admin' });
+  const { token, secretHash } = mesh.host(1).platform.users.newSecret();
+  await mesh.run(1, { kind: 'robot.create', name: 'admin', meshRole: 'admin', secretHash });
   const demo: Demo = {
     mesh,
-    token: (created.body as { token: string }).token,
+    token,
     async call<N extends CallRoute>(name: N, request: ApiRequest<N>): Promise<ApiResponse<N>> {
       const { method, path, body } = buildRequest(name, request as UntypedRequest);
       const headers = { authorization: `Bearer ${demo.token}`, ...(body && { 'content-type': 'application/json' }) };

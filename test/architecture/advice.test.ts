@@ -83,8 +83,10 @@ describe('advice', () => {
       100,
     );
     const faults = sentences.flatMap(({ file, text, shownBy: reaching }) => {
-      // A coding agent is refused before any prompt.
-      const shownBy = reaching.filter((command) => file !== 'agent/cli/flags/confirm.ts' || command.name() !== 'mcp');
+      // A coding agent is refused before any prompt. The `set` of a resource asks only if it has the flags to answer.
+      const canAsk = (command: Command) =>
+        (command.name() !== 'mcp' && !/ set\b/.test(pathOf(command))) || hasFlag(command, '--yes');
+      const shownBy = reaching.filter((command) => file !== 'agent/cli/flags/confirm.ts' || canAsk(command));
       // A complaint about a flag is shown only by the commands that accept it.
       const subject = text.includes('required') ? undefined : /^--?[a-z-]+/.exec(text)?.[0];
       const accepting = shownBy.filter((command) => subject !== undefined && hasFlag(command, subject));

@@ -78,7 +78,7 @@ export const notShared = {
     channel.channelsPerTeam channel.teamMailsPerHour`,
   'only mesh admins and hosts use it': `offsiteRestore.detailLength offsiteRestore.meshIds offsiteRestore.notes
     workerConnections workerCalls workerStreams workerCallBytes
-    nonMemberConnections members addresses quarantine joinTokens machinePools machinesPerPool credentials team.teams
+    nonMemberConnections members addresses quarantine joinTokens machinePools machinesPerPool meshRobots team.teams
     certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives
     dns.zones dnsSync.problems dnsSync.challenges dnsSync.detailLength
     backup.targets backup.hostPaths backup.listed backup.page

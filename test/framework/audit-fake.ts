@@ -24,6 +24,5 @@ export function fakeAudit(hostId: HostId, hostName: string): AuditApi['audit'] {
       hosts: [{ hostId, hostName, entries: entries.length, copies: 1, problems: [] }],
       missing: [],
     }),
-    settings: () => ({ retentionDays: 90 }),
   };
 }

@@ -1,7 +1,6 @@
 import { commandTable, type Platform } from '../../agent/daemon/modules.ts';
 import { AccessControl } from '../../agent/foundation/access/access-control.ts';
-import { credentialView } from '../../agent/foundation/access/core/credentials.ts';
-import { credentialRecords } from '../../agent/foundation/access/records.ts';
+import { findMeshRobot } from '../../agent/foundation/access/core/token-actor.ts';
 import type { CommandContext, CommandResult } from '../../agent/foundation/catalog/api.ts';
 import type { Actor } from '../../agent/foundation/catalog/core/permission.ts';
 import type { Topic } from '../../agent/foundation/catalog/core/topics.ts';
@@ -33,7 +32,6 @@ import { msg, toDetail, verbatim } from '../../protocol/messages/message.ts';
 import { operationName } from '../../protocol/operation-messages.ts';
 import type { Command, CommandOf } from '../../protocol/schemas/commands.ts';
 import type { Cluster } from '../../protocol/schemas/foundation/cluster.ts';
-import type { CredentialRecord } from '../../protocol/schemas/foundation/credential.ts';
 import type { Event } from '../../protocol/schemas/foundation/event.ts';
 import type { Container, Host } from '../../protocol/schemas/foundation/host.ts';
 import type { TokenRecord } from '../../protocol/schemas/foundation/join-token.ts';
@@ -64,6 +62,7 @@ import type { StackRecord } from '../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../protocol/schemas/workloads/version.ts';
 import { fakeAudit } from './audit-fake.ts';
 import { FakeImages, fakeImageBucket, fakeReplications } from './images-fake.ts';
+import { meshRobot } from './mesh-robot.ts';
 import { hostA, newWorld, type World } from './model-world.ts';
 import { fakeTemplates } from './templates-fake.ts';
 
@@ -101,7 +100,7 @@ export class FakePlatform implements Platform {
   readonly hostName: string = 'h1';
   readonly meshId = 'mesh-1' as MeshId;
   readonly agentVersion = '0.0.0-test';
-  readonly world: World = worldWithCredentials();
+  readonly world: World = worldWithRobots();
   readonly access = new AccessControl(this.world);
   readonly resources: Platform['resources'] = {
     view: this.world,
@@ -384,7 +383,7 @@ export class FakePlatform implements Platform {
   }
 
   isRevoked(actor: Actor): boolean {
-    return !this.credentials().some(({ id }) => id === actor.id);
+    return findMeshRobot(this.world, actor.id) === undefined;
   }
 
   async run(command: Command, context: CommandContext): Promise<CommandResult> {
@@ -572,7 +571,6 @@ export class FakePlatform implements Platform {
       status: 'alive' as const,
     }));
   tokens = () => this.#list<TokenRecord>('tokens/').map(({ item }) => tokenView(item));
-  credentials = () => this.#list<CredentialRecord>('credentials/').map(({ item }) => credentialView(item));
 
   watch(onChange: (topics: ReadonlySet<Topic>) => void): () => void {
     this.#watchers.add(onChange);
@@ -596,19 +594,15 @@ export class FakePlatform implements Platform {
   }
 }
 
-/** Creates a world with the credentials of the admin and guest tokens. */
-function worldWithCredentials(): World {
+/** Creates a world with the robots of the admin and guest tokens. */
+function worldWithRobots(): World {
   const world = newWorld();
-  const about = { secretHash: '', createdAt: '2030-01-01T00:00:00.000Z' };
-  world.apply([
-    { key: credentialRecords.key('admin'), value: { id: 'admin', role: 'admin', ...about } },
-    { key: credentialRecords.key('grafana'), value: { id: 'grafana', role: 'guest', ...about } },
-  ]);
+  world.do(meshRobot('admin', 'admin').command);
+  world.do(meshRobot('grafana', 'guest').command);
   return world;
 }
 
 /** Adds the token to the response of a command that creates one, as the real services do. */
 function bodyOf({ kind }: Command, body: object): object {
-  if (kind === 'token.create') return { ...body, token: 'shoal-join-secret' };
-  return kind === 'credential.create' ? { ...body, token: 'shoal_new' } : body;
+  return kind === 'token.create' ? { ...body, token: 'shoal-join-secret' } : body;
 }

@@ -2,6 +2,7 @@ import { createApi } from '../../agent/daemon/api.ts';
 import { silentLog } from '../../agent/foundation/lib/log.ts';
 import { pullBuiltImages } from '../sim/stacks/deploys/git-scenario.ts';
 import { MemoryMesh, type MemoryMeshOptions } from './memory-mesh.ts';
+import { createMeshRobot } from './mesh-robot.ts';
 
 const TICK_MS = 20;
 
@@ -18,9 +19,7 @@ export async function serveMesh({
   const mesh = await MemoryMesh.start({ hosts, registry, localImages, hasPublicAddresses, memoryBytes: 2 ** 34 });
   cleanup.defer(() => mesh.stop());
   pullBuiltImages(mesh, registry);
-  const tokenOf = async (role: 'admin' | 'guest') =>
-    ((await mesh.run(1, { kind: 'credential.create', credential: `test-${role}`, role })).body as { token: string })
-      .token;
+  const tokenOf = (role: 'admin' | 'guest') => createMeshRobot(mesh, `test-${role}`, role);
   const tokens = { admin: await tokenOf('admin'), guest: await tokenOf('guest') };
   const ticks = setInterval(() => void mesh.clock.advance(TICK_MS), TICK_MS);
   cleanup.defer(() => clearInterval(ticks));

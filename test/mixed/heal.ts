@@ -48,7 +48,7 @@ async function removeObstacles(run: Run): Promise<void> {
   for (const { team, containers, volumes } of await admin.list('listQuotas'))
     if (teams.some((name) => name === team) && (containers ?? volumes) !== undefined) {
       const request = { params: { team }, body: { containers: null, volumes: null } };
-      await adminDoes(run, `team quota set ${team} --containers none --volumes none`, 'putQuota', request);
+      await adminDoes(run, `team set ${team} --containers none --volumes none`, 'putQuota', request);
     }
   for (const { id: container, name, wanted } of await admin.list('listContainers'))
     if (wanted === 'stopped')

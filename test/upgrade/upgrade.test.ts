@@ -153,7 +153,7 @@ it(`installs ${OLDER_VERSION} on three hosts`, async () => {
 
 it('gives two teams a stack with a database, routes, a secret, a cron job and a build definition', async () => {
   for (const [team, domain] of Object.entries({ shop: SHOP, blog: 'blog.localhost' })) {
-    await on('h1', `shoal team create ${team}; shoal team transfer domain ${domain} ${team}`);
+    await on('h1', `shoal team set ${team}; shoal team transfer domain ${domain} ${team}`);
     const token = await on('h1', `shoal token create ci --type robot --team ${team}`);
     await writeFile(join(cluster.sharedFolder, `${team}.token`), token, { mode: 0o600 });
   }

@@ -190,6 +190,6 @@ function parseBody(text: string): unknown {
 
 const notShoal = (message: string, cause?: unknown): CliError =>
   new CliError(exitCodes.failed, message, {
-    next: 'check that the address is a Shoal API: --api URL, SHOAL_API or shoal context add',
+    next: 'check that the address is a Shoal API: --api URL, SHOAL_API or shoal context set',
     cause,
   });

@@ -43,7 +43,7 @@ export async function readContexts(env: Env): Promise<Contexts> {
     return validate(parse(text, { maxAliasCount: 0 }));
   } catch (error) {
     const reason = error instanceof Error ? (error.message.split('\n')[0] ?? '') : 'unreadable';
-    throw usageError(`${path}: ${reason}`, 'fix the file, or remove it and run shoal context add');
+    throw usageError(`${path}: ${reason}`, 'fix the file, or remove it and run shoal context set');
   }
 }
 

@@ -105,6 +105,6 @@ export function readToken(path: string, { isDefault = false } = {}): string | un
   }
   throw usageError(
     `${path} does not contain a valid token`,
-    'pass an API token with --token-file FILE   (an admin can create one: shoal token create NAME --type mesh -o FILE)',
+    'pass an API token with --token-file FILE   (an admin can create one: shoal token create NAME --mesh-role guest -o FILE)',
   );
 }

@@ -14,7 +14,6 @@ import { keyCommands } from './foundation/key.ts';
 import { loginCommands } from './foundation/login.ts';
 import { mcpCommands } from './foundation/mcp.ts';
 import { meshCommands } from './foundation/mesh.ts';
-import { oidcCommands } from './foundation/oidc.ts';
 import { operationCommands } from './foundation/operation.ts';
 import { resourceCommands } from './foundation/resources.ts';
 import { tokenCommands } from './foundation/token.ts';
@@ -37,7 +36,6 @@ import { autoscaleCommands } from './stacks/autoscale.ts';
 import { buildCommands } from './stacks/build.ts';
 import { stackCommands } from './stacks/stack.ts';
 import { volumeCommands } from './storage/volume.ts';
-import { quotaCommands } from './tenancy/quota.ts';
 import { teamCommands } from './tenancy/team.ts';
 import { certificateCommands } from './traffic/certificate.ts';
 import { dnsCommands } from './traffic/dns.ts';
@@ -92,13 +90,11 @@ export const commandModules: readonly CommandModule[] = [
   namespaceCommands,
   hostCommands,
   capacityCommands,
-  quotaCommands,
   clusterCommands,
   teamCommands,
   meshCommands,
   tokenCommands,
   userCommands,
-  oidcCommands,
   contextCommands,
   loginCommands,
   agentCommands,

@@ -1,21 +1,16 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import { CredentialRecord } from '../../../protocol/schemas/foundation/credential.ts';
 import { MemberRecord } from '../../../protocol/schemas/foundation/member.ts';
-import { LastSignIn, SecondFactorRecord, SignInPolicy } from '../../../protocol/schemas/foundation/second-factor.ts';
+import { LastSignIn, SecondFactorRecord } from '../../../protocol/schemas/foundation/second-factor.ts';
+import { signInPolicy } from '../../../protocol/schemas/foundation/sign-in-settings.ts';
 import { AccessTokenRecord, User, UserRemoval } from '../../../protocol/schemas/foundation/user.ts';
 import { SshKeyRecord } from '../../../protocol/schemas/inspection/ssh.ts';
 import { Membership, type OwnedKind, Ownership, TeamRecord } from '../../../protocol/schemas/tenancy/team.ts';
 import { AllowListRecord } from '../../../protocol/schemas/traffic/egress.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
+import { resourceRecords } from '../catalog/core/resource-records.ts';
 
-/** API tokens. Only the hash of a token is stored. */
-export const credentialRecords = defineRecordKind({
-  name: 'credentials',
-  schema: CredentialRecord,
-  path: (id: string) => id,
-  idOf: (credential) => [credential.id] as const,
-  topics: ['members'],
-});
+/** One steward decides all users and tokens, so that names are unique, a link works once, and one admin remains. */
+export const ACCOUNTS_STEWARD_KEY = 'credentials/all';
 
 export const teamRecords = defineRecordKind({
   name: 'teams',
@@ -70,7 +65,7 @@ export const userRemovalRecords = defineRecordKind({
   retention: { isEssential: true },
 });
 
-/** Sessions, personal tokens and robots. They are essential because an admin must be able to sign in to a full catalog. */
+/** The hashes of sessions, personal tokens and robots. They are essential because an admin must be able to sign in to a full catalog. */
 export const accessTokenRecords = defineRecordKind({
   name: 'accesstokens',
   schema: AccessTokenRecord,
@@ -97,11 +92,7 @@ export const lastSignInRecords = defineRecordKind({
   retention: { isEssential: true },
 });
 
-export const signInPolicyRecord = defineRecordKind({
-  name: 'settings/sign-in',
-  schema: SignInPolicy,
-  topics: ['members'],
-});
+export const signInPolicyRecord = resourceRecords(signInPolicy);
 
 /** The fingerprints of SSH public keys. The id is the first half of the key's SHA-256. */
 export const sshKeyRecords = defineRecordKind({

@@ -1,4 +1,4 @@
-import type { AuditEntry, AuditSettings, AuditVerification } from '../../../protocol/schemas/foundation/audit.ts';
+import type { AuditEntry, AuditVerification } from '../../../protocol/schemas/foundation/audit.ts';
 import type { Search } from '../../../protocol/schemas/foundation/audit-calls.ts';
 import type { Actor } from '../catalog/core/permission.ts';
 import type { MissingHost } from '../hosts/query-all-hosts.ts';
@@ -14,6 +14,5 @@ export interface AuditApi {
       actor: Actor,
     ): Promise<{ readonly items: readonly AuditEntry[]; readonly missing: readonly MissingHost[] }>;
     verify(host: string | undefined, signal: AbortSignal): Promise<AuditVerification>;
-    settings(): AuditSettings;
   };
 }

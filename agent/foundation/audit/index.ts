@@ -1,9 +1,11 @@
 import { errors } from '../../../protocol/errors.ts';
+import { auditSettings } from '../../../protocol/schemas/foundation/audit.ts';
 import type { Search } from '../../../protocol/schemas/foundation/audit-calls.ts';
 import type { AccessServices } from '../access/index.ts';
 import { teamRecords } from '../access/records.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
 import type { Actor } from '../catalog/core/permission.ts';
+import { readSetting } from '../catalog/core/resource-records.ts';
 import type { CatalogServices } from '../catalog/index.ts';
 import type { HostsServices } from '../hosts/index.ts';
 import { membersOf, queryAllHosts } from '../hosts/query-all-hosts.ts';
@@ -11,27 +13,24 @@ import type { OpenFolder } from '../lib/folder.ts';
 import { Limiter } from '../lib/limiter.ts';
 import { counter } from '../lib/module.ts';
 import { SharedLimit } from '../lib/shared-limit.ts';
+import { serveResource } from '../resources/serve-resource.ts';
 import type { AuditApi } from './api.ts';
 import { filesCall, inspectCall, searchCall } from './audit-calls.ts';
 import { AuditLog } from './audit-log.ts';
 import type { ChainWriterDeps } from './chain-writer.ts';
-import { auditCommands } from './commands.ts';
 import { newest } from './core/search.ts';
 import { tenantOfAttempt } from './core/tenant-of-attempt.ts';
 import { recordRequests } from './record-requests.ts';
-import { auditSettingsRecord } from './records.ts';
 import { auditRoutes } from './routes.ts';
 import { SegmentReplicator } from './segment-replicator.ts';
 import { SegmentStore } from './segment-store.ts';
 import { Verifier } from './verifier.ts';
 
-const DEFAULT_RETENTION_DAYS = 90;
 const SEARCHES_MAX = 2;
 const WAITING_SEARCHES_MAX = 32;
 
 export const auditModule = {
-  records: [auditSettingsRecord],
-  commands: auditCommands,
+  resources: [serveResource(auditSettings)],
   routes: [recordRequests, auditRoutes],
 };
 
@@ -43,9 +42,12 @@ export type AuditModuleDeps = CatalogServices &
 /** Creates this host's audit log, and the services that copy, search and verify the logs of all hosts. */
 export function createAuditModule(base: AuditModuleDeps) {
   const { catalog, calls, hostChanges, view, log } = base;
-  const settings = () => catalog.get(auditSettingsRecord.key())?.value ?? { retentionDays: DEFAULT_RETENTION_DAYS };
   const segments = new SegmentStore(base.openFolder('audit'));
-  const deps = { ...base, segments, retentionDays: () => settings().retentionDays };
+  const deps = {
+    ...base,
+    segments,
+    retentionDays: () => readSetting(catalogViewOf(catalog), auditSettings).retentionDays,
+  };
   const replicator = new SegmentReplicator(deps);
   const audit = new AuditLog({
     ...deps,
@@ -93,7 +95,6 @@ export function createAuditModule(base: AuditModuleDeps) {
         };
       },
       verify: (host, signal) => verifier.verify(host, signal),
-      settings,
     },
   };
 

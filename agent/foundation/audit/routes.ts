@@ -5,15 +5,12 @@ import { msg } from '../../../protocol/messages/message.ts';
 import {
   AuditEntry,
   AuditMissingHosts,
-  AuditSettings,
-  AuditSettingsRequest,
   AuditVerification,
   auditFilters,
 } from '../../../protocol/schemas/foundation/audit.ts';
 import { Cursor, type Search } from '../../../protocol/schemas/foundation/audit-calls.ts';
-import type { CatalogApi } from '../catalog/api.ts';
 import type { Actor } from '../catalog/core/permission.ts';
-import { actorOf, run } from '../http/command.ts';
+import { actorOf } from '../http/command.ts';
 import { defineRoutes } from '../http/define-routes.ts';
 import { resolveTime } from '../http/resolve-time.ts';
 import { pageOf, pageQuery } from '../http/schemas.ts';
@@ -30,7 +27,7 @@ const time = (which: string) =>
   );
 const filters = { ...auditFilters, since: time('at or after'), until: time('before') };
 
-export const auditRoutes = defineRoutes<AuditApi & CatalogApi>('audit', (api, { platform, streams }) => {
+export const auditRoutes = defineRoutes<AuditApi>('audit', (api, { platform, streams }) => {
   api.get('/v1/audit', {
     id: 'listAudit',
     needs: ['audit.read', 'team'],
@@ -83,25 +80,6 @@ export const auditRoutes = defineRoutes<AuditApi & CatalogApi>('audit', (api, { 
     query: { host: auditFilters.host },
     returns: AuditVerification,
     handle: (request) => platform.audit.verify(request.query.host, request.signal),
-  });
-
-  api.get('/v1/audit/settings', {
-    id: 'getAuditSettings',
-    needs: ['audit.read', 'team'],
-    description: 'Returns how long audit entries are kept.',
-    returns: AuditSettings,
-    handle: () => platform.audit.settings(),
-  });
-
-  api.put('/v1/audit/settings', {
-    id: 'setAuditSettings',
-    needs: ['audit.set', 'mesh'],
-    description: 'Sets how long audit entries are kept. Every host deletes older entries within an hour.',
-    body: AuditSettingsRequest,
-    example: { retentionDays: 365 },
-    returns: AuditSettings,
-    handle: async (request, reply) =>
-      (await run(platform, request, reply, { kind: 'audit.set', ...request.body })).body,
   });
 });
 

@@ -13,9 +13,8 @@ import type { CatalogApi } from '../catalog/api.ts';
 import { defineRoutes } from '../http/define-routes.ts';
 import type { EventStream } from '../http/event-stream.ts';
 import type { Page } from '../http/pages.ts';
-import { requires } from '../http/permission.ts';
 import { resolveTime } from '../http/resolve-time.ts';
-import { eventStream, pageOf, pageQuery, query, ref, responses } from '../http/schemas.ts';
+import { eventStream, pageOf, pageQuery, ref } from '../http/schemas.ts';
 import type { EventsApi } from './api.ts';
 import { matchesEvent } from './event-filter.ts';
 import { eventSeverity } from './event-severity.ts';
@@ -43,7 +42,6 @@ const filters = {
     Type.String({ minLength: 1, maxLength: 256, description: 'A case-insensitive substring of the English message.' }),
   ),
 };
-const tags = ['events'];
 type Filter = Parameters<EventsApi['events']>[0];
 
 export const eventRoutes = defineRoutes<EventsApi & CatalogApi>('events', (api, { platform, streams }) => {
@@ -77,26 +75,20 @@ export const eventRoutes = defineRoutes<EventsApi & CatalogApi>('events', (api, 
     },
   });
 
-  api.app.get(
-    '/v1/events/stream',
-    {
-      config: requires('read', 'app'),
-      schema: {
-        operationId: 'watchEvents',
-        description:
-          'Streams new events as server-sent events named `event`. To resume, pass an event id as `after` or `Last-Event-ID`.',
-        tags,
-        querystring: query({ ...filters, after: Type.Optional(EventIdSchema) }),
-        headers: Type.Object({ 'last-event-id': Type.Optional(EventIdSchema) }),
-        response: responses({ 200: eventStream({ event: ref(Event) }) }),
-      },
-    },
-    (request, reply) => {
+  api.get('/v1/events/stream', {
+    id: 'watchEvents',
+    needs: ['read', 'app'],
+    description:
+      'Streams new events as server-sent events named `event`. To resume, pass an event id as `after` or `Last-Event-ID`.',
+    query: { ...filters, after: Type.Optional(EventIdSchema) },
+    headers: Type.Object({ 'last-event-id': Type.Optional(EventIdSchema) }),
+    returns: eventStream({ event: ref(Event) }),
+    handle(request, reply) {
       const { after, ...filterQuery } = request.query;
-      const from = request.headers['last-event-id'] ?? after;
+      const from = request.headers['last-event-id']?.toString() ?? after;
       return streams.sendEvents(reply, (stream) => follow(platform, filterOf(request, filterQuery), from, stream));
     },
-  );
+  });
 });
 
 const withSeverity = (event: Event): Event => ({ ...event, severity: eventSeverity(event) });

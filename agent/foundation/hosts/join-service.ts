@@ -6,8 +6,10 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { AdmitCommand } from '../../../protocol/schemas/foundation/admission.ts';
 import type { MemberRecord } from '../../../protocol/schemas/foundation/member.ts';
 import { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from '../../../protocol/version.ts';
-import { credentialRecords } from '../access/records.ts';
+import { listMeshRobots } from '../access/core/token-actor.ts';
+import { accessTokenRecords } from '../access/records.ts';
 import type { Catalog } from '../catalog/catalog.ts';
+import { catalogViewOf } from '../catalog/catalog.ts';
 import type { CommandService } from '../catalog/command-service.ts';
 import type { CommandTable } from '../catalog/core/command.ts';
 import type { EventRecorder } from '../events/event-recorder.ts';
@@ -124,17 +126,16 @@ export class JoinService {
 
   /**
    * Returns the records that a new member needs first, in order of importance: the network's range, its own member record, the other
-   * members and how to reach them, credentials, host settings and evictions. Records that do not fit in the response arrive with the first sync.
+   * members and how to reach them, robots with a mesh role, host settings and evictions. Records that do not fit in the response arrive with the first sync.
    */
   #initialRecords(joiner: HostId): CatalogRecord[] {
     const { catalog, view } = this.#deps;
     const members = new Set(
       [joiner, ...view.memberIds()].flatMap((id) => [memberRecords.key(id), reachabilityRecords.key(id)]),
     );
-    const others = [credentialRecords.prefix(), hostIntentRecords.prefix(), evictionRecords.prefix()].flatMap(
-      (prefix) => catalog.list(prefix),
-    );
-    const records = [networkSettingsRecord.key(), ...members, ...others.map(({ key }) => key)].flatMap(
+    const robots = listMeshRobots(catalogViewOf(catalog)).map(({ id }) => accessTokenRecords.key(id));
+    const others = [hostIntentRecords.prefix(), evictionRecords.prefix()].flatMap((prefix) => catalog.list(prefix));
+    const records = [networkSettingsRecord.key(), ...members, ...robots, ...others.map(({ key }) => key)].flatMap(
       (key) => catalog.record(key) ?? [],
     );
     let leftBytes = limits.joinBodyBytes / 2;

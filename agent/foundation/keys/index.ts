@@ -1,9 +1,13 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { MeshKeyStatus } from '../../../protocol/schemas/foundation/mesh-key.ts';
+import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource } from '../catalog/core/permission.ts';
 import { commandHandler } from '../catalog/extension-points.ts';
 import { watchRecords } from '../catalog/watch-records.ts';
 import type { HostsServices } from '../hosts/index.ts';
+import { defineRoutes } from '../http/define-routes.ts';
 import { watch } from '../lib/controllers/controller.ts';
 import type { Implementations } from '../lib/extensions.ts';
 import { operationKind } from '../operations/extension-points.ts';
@@ -14,9 +18,28 @@ import { KeyRing } from './key-ring.ts';
 import { KeyRotation, type KeyRotationDeps, STEWARD_KEY } from './key-rotation.ts';
 import { meshKeyRecords } from './records.ts';
 import { rotateAfterPartitions, rotateKey } from './rotate-key.ts';
-import { keyRoutes } from './routes.ts';
+
+const keyRoutes = defineRoutes<KeysApi>('members', (api, { platform }) => {
+  api.get('/v1/key', {
+    id: 'getMeshKey',
+    needs: ['read', 'mesh'],
+    description: 'Reports whether the mesh key should be rotated, and the progress of the last rotation.',
+    returns: MeshKeyStatus,
+    handle: () => platform.meshKeyStatus(),
+  });
+});
 
 const rotateCommand = defineCommand('key.rotate', {
+  route: {
+    id: 'rotateMeshKey',
+    at: 'POST /v1/key/rotations',
+    on: 'mesh',
+    tag: 'members',
+    description:
+      'Replaces the mesh key with one that evicted hosts never receive, and re-encrypts the records. No container restarts.',
+    body: NoRequest,
+    returns: { 202: Operation },
+  },
   resource: meshResource,
   stewardKey: () => STEWARD_KEY,
   references: () => [],

@@ -1,5 +1,4 @@
 import type { Message } from '../../../protocol/messages/message.ts';
-import type { SignInPolicy } from '../../../protocol/schemas/foundation/second-factor.ts';
 import type {
   CreatedInvitation,
   Invitation,
@@ -9,9 +8,8 @@ import type {
 import { newAccessToken } from '../access/api-token.ts';
 import { findUser, listUsers } from '../access/core/users.ts';
 import type { Actor } from '../catalog/core/permission.ts';
-import { sessionOf, tokensManagedBy } from './core/access-tokens.ts';
+import { sessionOf, tokensVisibleTo } from './core/access-tokens.ts';
 import { invitationsManagedBy } from './core/invitations.ts';
-import { signInPolicyOf } from './core/sign-in-policy.ts';
 import { Oidc, type OidcDeps } from './oidc.ts';
 import { SecondFactors } from './second-factors.ts';
 import { SignIn, type SignInDeps } from './sign-in.ts';
@@ -22,11 +20,10 @@ export interface UsersApi {
     readonly signIn: SignIn;
     readonly oidc: Oidc;
     readonly secondFactors: SecondFactors;
-    signInPolicy(): SignInPolicy;
     list(): readonly User[];
     /** Returns the session that authenticated an actor, if it was one, and how its user signs in. */
     sessionOf(actor: Actor): { readonly id: string; readonly method: 'password' | 'oidc' } | undefined;
-    tokensManagedBy(actor: Actor): readonly ListedAccessToken[];
+    tokensVisibleTo(actor: Actor): readonly ListedAccessToken[];
     invitationsManagedBy(actor: Actor): readonly Invitation[];
     newSecret(): ReturnType<typeof newAccessToken>;
   };
@@ -49,14 +46,13 @@ export function createUsersApi(deps: OidcDeps & Omit<SignInDeps, 'oidc' | 'secon
   return {
     oidc,
     secondFactors,
-    signInPolicy: () => signInPolicyOf(records),
     signIn: new SignIn({ ...deps, oidc, secondFactors }),
     list: () => listUsers(records),
     sessionOf(actor) {
       const session = sessionOf(records, actor);
       return session && { id: session.id, method: findUser(records, actor.id)?.oidc ? 'oidc' : 'password' };
     },
-    tokensManagedBy: (actor) => tokensManagedBy(records, actor, clock.nowMs()),
+    tokensVisibleTo: (actor) => tokensVisibleTo(records, actor, clock.nowMs()),
     invitationsManagedBy: (actor) => invitationsManagedBy(records, actor, clock.nowMs()),
     newSecret: () => newAccessToken(clock.nowMs()),
   };

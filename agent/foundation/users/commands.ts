@@ -1,31 +1,23 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { User, UserUpdate } from '../../../protocol/schemas/foundation/user.ts';
 import {
+  ACCOUNTS_STEWARD_KEY,
   accessTokenRecords,
-  credentialRecords,
   secondFactorRecords,
-  signInPolicyRecord,
   teamRecords,
   userRecords,
 } from '../access/records.ts';
 import { defineCommand } from '../catalog/core/command.ts';
 import { meshResource, type Resource } from '../catalog/core/permission.ts';
 import { accept } from '../catalog/core/verdict.ts';
-import { createPersonalToken, createRobot } from './core/access-tokens.ts';
+import { createPersonalToken, createRobot, revokeToken } from './core/access-tokens.ts';
 import { acceptInvitation, createInvitation, invitationResource, resetPassword } from './core/invitations.ts';
 import { disableFactor, enableFactor, renewCodes, resetFactor, spendCode } from './core/second-factors.ts';
 import { changePassword, createOidcSession, createSession } from './core/sessions.ts';
-import { setSignInPolicy } from './core/sign-in-policy.ts';
 import { deleteUser, updateUser } from './core/users.ts';
-import {
-  codeAttemptRecords,
-  invitationRecords,
-  oidcRecord,
-  passwordRecords,
-  usedRecoveryCodeRecords,
-} from './records.ts';
+import { codeAttemptRecords, invitationRecords, passwordRecords, usedRecoveryCodeRecords } from './records.ts';
 
-/** One steward decides all of these and the credentials, so that names are unique, a link works once, and one admin remains. */
-const stewardKey = () => credentialRecords.key('all');
+const stewardKey = () => ACCOUNTS_STEWARD_KEY;
 const self = (): Resource => ({ type: 'self' });
 const teamKeys = ({ team }: { readonly team?: string }) => (team === undefined ? [] : [teamRecords.key(team)]);
 const onUser = {
@@ -38,7 +30,6 @@ const onFactor = {
   stewardKey,
   references: ({ userId }: { readonly userId: string }) => [secondFactorRecords.key(userId)],
 };
-const onOidc = { resource: meshResource, stewardKey, references: () => [oidcRecord.key()] };
 /** `SignIn` submits these commands itself, after it has verified a password, a link or an ID token. */
 const signIn = {
   ...onUser,
@@ -62,11 +53,29 @@ export const usersCommands = [
   }),
   defineCommand('user.update', {
     ...onUser,
+    route: {
+      id: 'updateUser',
+      at: 'PATCH /v1/users/:user',
+      on: 'mesh',
+      tag: 'users',
+      description: "Changes a user's mesh-wide role. The last admin cannot be demoted.",
+      body: UserUpdate,
+      example: { role: 'admin' },
+      returns: User,
+    },
     decide: updateUser,
     event: ({ user, role }) => ({ kind: 'user.updated', message: msg('users.updated', { user, role }) }),
   }),
   defineCommand('user.delete', {
     ...onUser,
+    route: {
+      id: 'deleteUser',
+      at: 'DELETE /v1/users/:user',
+      on: 'mesh',
+      tag: 'users',
+      description:
+        'Removes a user with all memberships and tokens. The last admin and the owner of a team cannot be removed.',
+    },
     decide: deleteUser,
     event: ({ user }) => ({ kind: 'user.removed', message: msg('users.removed', { user }) }),
   }),
@@ -107,20 +116,22 @@ export const usersCommands = [
     event: ({ name }) => ({ kind: 'access-token.created', message: msg('users.token-created', { name }) }),
   }),
   defineCommand('robot.create', {
-    resource: ({ team }) => ({ type: 'team', team }),
+    resource: ({ team, meshRole }) => (meshRole === undefined ? { type: 'team', team } : { type: 'mesh' }),
     stewardKey,
     references: teamKeys,
     decide: createRobot,
-    event: ({ team, name, role }) => ({
+    event: ({ name, team = '', role = '', meshRole }) => ({
       kind: 'access-token.created',
-      message: msg('users.robot-created', { team, name, role }),
+      message: meshRole
+        ? msg('users.mesh-robot-created', { name, role: meshRole })
+        : msg('users.robot-created', { team, name, role }),
     }),
   }),
   defineCommand('access-token.revoke', {
     resource: self,
     stewardKey,
     references: ({ accessToken }) => [accessTokenRecords.key(accessToken)],
-    decide: ({ accessToken }) => accept({}, { key: accessTokenRecords.key(accessToken), value: undefined }),
+    decide: revokeToken,
     event: ({ accessToken: id }) => ({ kind: 'access-token.revoked', message: msg('users.token-revoked', { id }) }),
   }),
   defineCommand('second-factor.enable', {
@@ -153,22 +164,5 @@ export const usersCommands = [
     resource: meshResource,
     decide: resetFactor,
     event: ({ user }) => ({ kind: 'user.second-factor-reset', message: msg('users.factor-reset', { user }) }),
-  }),
-  defineCommand('sign-in-policy.set', {
-    resource: meshResource,
-    stewardKey,
-    references: () => [signInPolicyRecord.key()],
-    decide: setSignInPolicy,
-    event: () => ({ kind: 'sign-in-policy.set', message: msg('users.policy-set') }),
-  }),
-  defineCommand('oidc.set', {
-    ...onOidc,
-    decide: ({ kind: _kind, ...value }) => accept({}, { key: oidcRecord.key(), value }),
-    event: ({ issuer }) => ({ kind: 'oidc.set', message: msg('users.oidc-set', { issuer }) }),
-  }),
-  defineCommand('oidc.delete', {
-    ...onOidc,
-    decide: () => accept({}, { key: oidcRecord.key(), value: undefined }),
-    event: () => ({ kind: 'oidc.deleted', message: msg('users.oidc-deleted') }),
   }),
 ];

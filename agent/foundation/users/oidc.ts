@@ -1,22 +1,24 @@
 import type { Configuration, CustomFetch } from 'openid-client';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { TypeOf } from '../../../protocol/resources/resource.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { OidcRecord, OidcRequest } from '../../../protocol/schemas/foundation/user.ts';
+import { oidcProvider } from '../../../protocol/schemas/foundation/sign-in-settings.ts';
 import { anyAddress, failureCodeOf, sendOnce } from '../access/http-client.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
 import type { SecretCipher } from '../catalog/secret-cipher.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Limiter } from '../lib/limiter.ts';
+import { findRecord } from '../resources/core/items.ts';
+import { decryptSecrets } from '../resources/secrets.ts';
 import { isAdmitted, proposedName } from './core/oidc-claims.ts';
-import { oidcRecord } from './records.ts';
 
-const SECRET_PURPOSE = 'oidc-client-secret';
 const FLOW_MS = 10 * 60_000;
 const TIMEOUT_S = 10;
 const RESPONSE_BYTES_MAX = 1024 ** 2;
 const loopbackNames = ['localhost', '127.0.0.1', '[::1]'];
 
+type Provider = TypeOf<typeof oidcProvider, 'values'>;
 type Library = typeof import('openid-client');
 
 /** The state of one sign-in. The browser keeps it, encrypted, so that no member stores anything for an anonymous client. */
@@ -45,16 +47,13 @@ export class Oidc {
     this.#deps = deps;
   }
 
-  /** Returns the provider's settings without the client secret, or undefined if none is configured. */
-  provider(): Omit<OidcRecord, 'encryptedSecret'> | undefined {
-    const record = this.#deps.records.get(oidcRecord.key());
-    return record && { issuer: record.issuer, clientId: record.clientId, domains: record.domains };
+  isConfigured(): boolean {
+    return findRecord(this.#deps.records, oidcProvider) !== undefined;
   }
 
-  /** Checks that the provider responds, and returns the command that saves it. @throws ShoalError invalid-request */
-  async setCommand({ clientSecret, ...provider }: OidcRequest): Promise<CommandOf<'oidc.set'>> {
-    const settings = { ...provider, encryptedSecret: this.#deps.cipher.encrypt(clientSecret, SECRET_PURPOSE) };
-    return this.#withProvider(settings, async () => ({ kind: 'oidc.set', ...settings }));
+  /** Checks that a provider responds. @throws ShoalError invalid-request */
+  check(provider: Provider): Promise<void> {
+    return this.#withProvider(provider, async () => undefined);
   }
 
   /** Returns the provider's sign-in URL, and the state to pass to `finish`. */
@@ -100,13 +99,13 @@ export class Oidc {
     return { user: proposedName(claims), oidc: { issuer: claims.iss, subject: claims.sub } };
   }
 
-  #settings(): OidcRecord {
-    const settings = this.#deps.records.get(oidcRecord.key());
-    if (settings === undefined) throw new ShoalError('not-found', msg('users.oidc-off'));
-    return settings;
+  #settings(): Provider {
+    const record = findRecord(this.#deps.records, oidcProvider);
+    if (record === undefined) throw new ShoalError('not-found', msg('users.oidc-off'));
+    return { ...record, ...decryptSecrets(this.#deps.cipher, oidcProvider, record) };
   }
 
-  #readFlow(encrypted: string, settings: OidcRecord): Flow {
+  #readFlow(encrypted: string, settings: Provider): Flow {
     const { cipher, clock } = this.#deps;
     try {
       const flow: Flow = JSON.parse(cipher.decrypt(encrypted, flowPurpose(settings)));
@@ -117,15 +116,14 @@ export class Oidc {
     throw new ShoalError('forbidden', msg('users.oidc-expired'));
   }
 
-  #withProvider<T>(settings: OidcRecord, use: (client: Library, config: Configuration) => Promise<T>): Promise<T> {
-    const { issuer, clientId, encryptedSecret } = settings;
+  #withProvider<T>(settings: Provider, use: (client: Library, config: Configuration) => Promise<T>): Promise<T> {
+    const { issuer, clientId, clientSecret } = settings;
     return this.#limiter.run(async () => {
       const client = await import('openid-client');
-      const secret = this.#deps.cipher.decrypt(encryptedSecret, SECRET_PURPOSE);
       // Basic is the default of OpenID Connect, but a provider may offer only the other method.
       const authenticate: ReturnType<Library['None']> = (server, ...rest) => {
         const hasBasic = server.token_endpoint_auth_methods_supported?.includes('client_secret_basic') ?? true;
-        return (hasBasic ? client.ClientSecretBasic : client.ClientSecretPost)(secret)(server, ...rest);
+        return (hasBasic ? client.ClientSecretBasic : client.ClientSecretPost)(clientSecret)(server, ...rest);
       };
       try {
         const url = new URL(issuer);
@@ -141,7 +139,7 @@ export class Oidc {
   }
 }
 
-const flowPurpose = ({ issuer }: OidcRecord): string => `oidc-flow ${issuer}`;
+const flowPurpose = ({ issuer }: Provider): string => `oidc-flow ${issuer}`;
 
 const limitedFetch: CustomFetch = async (url, { method, headers, body, signal = new AbortController().signal }) => {
   const limits = { timeoutMs: TIMEOUT_S * 1_000, maxBytes: RESPONSE_BYTES_MAX };

@@ -1,12 +1,7 @@
 import Type from 'typebox';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { CodeAttempts, UsedRecoveryCode } from '../../../protocol/schemas/foundation/second-factor.ts';
-import {
-  InvitationRecord,
-  OidcRecord,
-  PasswordRecord,
-  SessionOrigin,
-} from '../../../protocol/schemas/foundation/user.ts';
+import { InvitationRecord, PasswordRecord, SessionOrigin } from '../../../protocol/schemas/foundation/user.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 
 /** Passwords are stored apart from users, so that a concurrent password change cannot undo a demotion. */
@@ -50,8 +45,6 @@ export const invitationRecords = defineRecordKind({
   topics: ['members'],
   isDroppedByRestore: true,
 });
-
-export const oidcRecord = defineRecordKind({ name: 'settings/oidc', schema: OidcRecord, topics: ['members'] });
 
 /** The team whose invitation created a user. A user without a team still counts towards that team's shares. */
 export const invitedUserRecords = defineRecordKind({

@@ -3,11 +3,8 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import {
-  RECOVERY_CODE_COUNT,
-  type SecondFactorStatus,
-  type TotpSecret,
-} from '../../../protocol/schemas/foundation/second-factor.ts';
+import type { SecondFactorStatus } from '../../../protocol/schemas/foundation/credential.ts';
+import { RECOVERY_CODE_COUNT, type TotpSecret } from '../../../protocol/schemas/foundation/second-factor.ts';
 import { hashOf } from '../access/api-token.ts';
 import { findUser } from '../access/core/users.ts';
 import { secondFactorRecords } from '../access/records.ts';

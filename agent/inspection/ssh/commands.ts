@@ -1,5 +1,5 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { credentialRecords, sshKeyRecords } from '../../foundation/access/records.ts';
+import { ACCOUNTS_STEWARD_KEY, sshKeyRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource, type Resource } from '../../foundation/catalog/core/permission.ts';
 import { accept } from '../../foundation/catalog/core/verdict.ts';
@@ -8,8 +8,8 @@ import { hostKeyRecord } from './records.ts';
 
 const onKey = {
   resource: (): Resource => ({ type: 'self' }),
-  // The steward of users and credentials knows every owner.
-  stewardKey: () => credentialRecords.key('all'),
+  // The steward of users and robots knows every owner.
+  stewardKey: () => ACCOUNTS_STEWARD_KEY,
   references: ({ id }: { readonly id: string }) => [sshKeyRecords.key(id)],
 };
 

@@ -2,7 +2,6 @@ import type { HostId } from '../../../protocol/ids.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import {
   accessTokenRecords,
-  credentialRecords,
   membershipRecords,
   ownerRecords,
   secondFactorRecords,
@@ -24,7 +23,6 @@ import { ShellCalls } from './shell-calls.ts';
 import { Shells } from './shells.ts';
 
 const permissionKinds = [
-  credentialRecords,
   accessTokenRecords,
   sshKeyRecords,
   secondFactorRecords,

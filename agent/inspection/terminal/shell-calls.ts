@@ -26,7 +26,7 @@ const WAITING_MAX = 2 * limits.shells;
 const holder = {
   tenant: Type.Optional(Tenant),
   actor: Type.String({ maxLength: 128 }),
-  /** The revision of the actor's credential. */
+  /** Identifies the token or SSH key that authenticated the actor. */
   revision: Type.Optional(Type.String({ maxLength: 128 })),
 };
 const Open = Type.Object({

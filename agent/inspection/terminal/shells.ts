@@ -48,7 +48,7 @@ export interface ShellsDeps {
 export interface OpenShell extends ShellRequest {
   readonly containerId: string;
   readonly actor: string;
-  /** The revision of the actor's credential. */
+  /** Identifies the token or SSH key that authenticated the actor. */
   readonly revision?: string | undefined;
   readonly tenant?: Tenant;
 }

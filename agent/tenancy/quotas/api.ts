@@ -1,6 +1,5 @@
 import type { Prices, QuotaStatus } from '../../../protocol/schemas/tenancy/quota.ts';
 import type { SharedLimitStatus } from '../../../protocol/schemas/tenancy/shared-limit.ts';
-import type { CatalogApi } from '../../foundation/catalog/api.ts';
 import type { DailyUsage } from './core/report.ts';
 
 export interface QuotasApi {
@@ -17,5 +16,3 @@ export interface QuotasApi {
     usageOn(day: string, teams?: readonly string[]): DailyUsage[];
   };
 }
-
-export type QuotasPlatform = QuotasApi & CatalogApi;

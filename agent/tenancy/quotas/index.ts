@@ -1,10 +1,13 @@
+import { usagePrices } from '../../../protocol/schemas/tenancy/quota.ts';
 import { teamRecords } from '../../foundation/access/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { readSetting } from '../../foundation/catalog/core/resource-records.ts';
 import { canKeepDeleted, extraWrites, shareGuard, writeGuard } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { eventShares } from '../../foundation/events/extension-points.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { serveResource } from '../../foundation/resources/serve-resource.ts';
 import { quotaRecords } from '../../workloads/apps/records.ts';
 import { volumeQuota } from '../../workloads/runtime/extension-points.ts';
 import type { QuotasApi } from './api.ts';
@@ -17,17 +20,23 @@ import { quotaDeletions } from './core/settings.ts';
 import { allShards, dayOf, pricedShardOf, readUsage, STORAGE_AND_BUILDS_SHARD, shardOf } from './core/usage-days.ts';
 import { createImageStorage, type ImageStorage } from './image-storage.ts';
 import { QuotaGuard, type QuotaGuardDeps } from './quota-guard.ts';
-import { pricesRecord, usageRecords } from './records.ts';
-import { quotaRoutes, usageReportRoutes } from './routes.ts';
+import { usageRecords } from './records.ts';
+import { quotaRoutes } from './routes.ts';
 import type { HistoryTrimmerDeps } from './shares/history-trimmer.ts';
 import { sharedLimitRoutes } from './shares/routes.ts';
 import { Shares } from './shares/shares.ts';
 import { UsageRecorder, type UsageRecorderDeps } from './usage-recorder.ts';
 
 export const quotasModule = {
-  records: [quotaRecords, pricesRecord, usageRecords],
+  resources: [
+    serveResource(usagePrices, {
+      topics: ['members'],
+      prepare: (prices) => ({ ...prices, ...(prices.currency && { currency: prices.currency.toUpperCase() }) }),
+    }),
+  ],
+  records: [quotaRecords, usageRecords],
   commands: quotaCommands,
-  routes: [quotaRoutes, usageReportRoutes, sharedLimitRoutes],
+  routes: [quotaRoutes, sharedLimitRoutes],
   adds: {
     deleteQuotas: extraWrites,
     writeGuard,
@@ -84,7 +93,10 @@ function createApi(
       return statuses;
     },
     sharedLimits: () => shares.status(),
-    prices: () => view.get(pricesRecord.key()) ?? {},
+    prices() {
+      const { createdAt: _created, updatedAt: _updated, updatedBy: _by, ...prices } = readSetting(view, usagePrices);
+      return prices;
+    },
     today: () => dayOf(clock.nowMs()),
     usageOn: (day, teams) =>
       [...new Set(teams?.map(shardOf) ?? allShards)]

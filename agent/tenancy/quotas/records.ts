@@ -1,7 +1,5 @@
-import { Prices, UsageDay } from '../../../protocol/schemas/tenancy/quota.ts';
+import { UsageDay } from '../../../protocol/schemas/tenancy/quota.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
-
-export const pricesRecord = defineRecordKind({ name: 'settings/prices', schema: Prices, topics: ['members'] });
 
 /** Usage by day. Teams are spread over a fixed number of shards, so more teams need no more records. */
 export const usageRecords = defineRecordKind({

@@ -1,75 +1,53 @@
 import { setImmediate } from 'node:timers/promises';
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
-import { ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
-import {
-  Month,
-  Prices,
-  PricesChange,
-  Quota,
-  QuotaChange,
-  QuotaStatus,
-  UsageDetail,
-  UsageReport,
-} from '../../../protocol/schemas/tenancy/quota.ts';
-import { run } from '../../foundation/http/command.ts';
+import { Month, QuotaStatus, UsageDetail, UsageReport } from '../../../protocol/schemas/tenancy/quota.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { pageOfItems } from '../../foundation/http/pages.ts';
-import { pageOf, pageQuery, query } from '../../foundation/http/schemas.ts';
-import type { QuotasPlatform } from './api.ts';
+import { pageOf, pageQuery, ref } from '../../foundation/http/schemas.ts';
+import type { QuotasApi } from './api.ts';
 import { reportCsv, reportRows } from './core/report.ts';
 
-const params = Type.Object({ team: Name });
-
-const visibleTeams = ({ quotas }: QuotasPlatform, request: Pick<FastifyRequest, 'may'>) =>
+const visibleTeams = ({ quotas }: QuotasApi, request: Pick<FastifyRequest, 'may'>) =>
   quotas.teams().filter((team) => request.may('read', { type: 'team', team }));
 
-export const quotaRoutes = defineRoutes<QuotasPlatform>('quotas', (api, { platform }) => {
+const reportQuery = { month: Type.Optional(Month), team: Type.Optional(Name), by: Type.Optional(UsageDetail) };
+
+export const quotaRoutes = defineRoutes<QuotasApi>('quotas', (api, { platform }) => {
   api.get('/v1/quotas', {
     id: 'listQuotas',
     needs: ['read', 'team'],
     description: 'Lists your teams with their quotas and what they use now. Teams without a quota are included.',
-    query: pageQuery,
+    query: { ...pageQuery, team: Type.Optional(Name) },
     returns: pageOf(QuotaStatus),
     async handle(request) {
-      const page = pageOfItems(visibleTeams(platform, request), (team) => team, request.query);
+      const teams = visibleTeams(platform, request).filter((team) => team === (request.query.team ?? team));
+      const page = pageOfItems(teams, (team) => team, request.query);
       return { ...page, items: await platform.quotas.statusOf(page.items) };
     },
   });
 
-  api.get('/v1/teams/:team/quota', {
-    id: 'getQuota',
+  api.get('/v1/usage-report', {
+    id: 'getUsageReport',
     needs: ['read', 'team'],
-    description: "Returns a team's quotas and what it uses now.",
-    params,
-    returns: QuotaStatus,
-    async handle({ params: { team } }) {
-      if (!platform.quotas.teams().includes(team))
-        throw new ShoalError('not-found', msg('quotas.team-not-found', { team }));
-      return (await platform.quotas.statusOf([team]))[0];
+    description:
+      'Returns what your teams used in one month, up to 5 minutes ago. Image storage is in the row without an app.',
+    query: { ...reportQuery, format: Type.Optional(Type.Enum(['json', 'csv'])) },
+    returns: {
+      description: 'The report, as JSON (the default) or CSV',
+      content: { 'application/json': { schema: ref(UsageReport) }, 'text/csv': { schema: Type.String() } },
     },
-  });
-
-  api.put('/v1/teams/:team/quota', {
-    id: 'putQuota',
-    needs: ['quota.set', 'mesh'],
-    description: "Changes a team's quotas. A quota below the current use stops nothing, but prevents growth.",
-    params,
-    body: QuotaChange,
-    example: { memoryBytes: 16 * 1024 ** 3, containers: 50 },
-    returns: Quota,
-    handle: async (request, reply) =>
-      (await run(platform, request, reply, { kind: 'quota.set', ...request.body, ...request.params })).body,
+    async handle(request, reply) {
+      const report = await reportFor(platform, request);
+      return request.query.format === 'csv' ? reply.type('text/csv; charset=utf-8').send(reportCsv(report)) : report;
+    },
   });
 });
 
-const reportQuery = query({ month: Type.Optional(Month), team: Type.Optional(Name), by: Type.Optional(UsageDetail) });
-
 async function reportFor(
-  platform: QuotasPlatform,
-  request: Pick<FastifyRequest, 'may'> & { readonly query: Type.Static<typeof reportQuery> },
+  platform: QuotasApi,
+  request: Pick<FastifyRequest, 'may'> & { readonly query: Type.Static<Type.TObject<typeof reportQuery>> },
 ): Promise<UsageReport> {
   const { quotas } = platform;
   const { month = quotas.today().slice(0, 7), team, by = 'day' } = request.query;
@@ -84,46 +62,3 @@ async function reportFor(
   const prices = quotas.prices();
   return { month, prices, rows: reportRows(days.flat(), by, prices) };
 }
-
-export const usageReportRoutes = defineRoutes<QuotasPlatform>('quotas', (api, { platform }) => {
-  api.get('/v1/usage-report', {
-    id: 'getUsageReport',
-    needs: ['read', 'team'],
-    description:
-      'Returns what your teams used in one month, up to 5 minutes ago. Image storage is in the row without an app.',
-    query: { month: Type.Optional(Month), team: Type.Optional(Name), by: Type.Optional(UsageDetail) },
-    returns: UsageReport,
-    handle: (request) => reportFor(platform, request),
-  });
-
-  api.get('/v1/usage-report/csv', {
-    id: 'exportUsageReport',
-    needs: ['read', 'team'],
-    description: 'Returns the usage report as CSV.',
-    query: { month: Type.Optional(Month), team: Type.Optional(Name), by: Type.Optional(UsageDetail) },
-    returns: { description: 'CSV', content: { 'text/csv': { schema: Type.String() } } },
-    async handle(request, reply) {
-      const csv = reportCsv(await reportFor(platform, request));
-      return reply.type('text/csv; charset=utf-8').send(csv);
-    },
-  });
-
-  api.get('/v1/prices', {
-    id: 'getPrices',
-    needs: ['read', 'team'],
-    description: 'Returns the prices that usage reports apply.',
-    returns: Prices,
-    handle: async () => platform.quotas.prices(),
-  });
-
-  api.put('/v1/prices', {
-    id: 'putPrices',
-    needs: ['prices.set', 'mesh'],
-    description: 'Changes the prices. They apply to all usage reports, including those of past months.',
-    body: PricesChange,
-    example: { currency: 'EUR', memoryGibHour: 0.005, cpuHour: 0.02 },
-    returns: Prices,
-    handle: async (request, reply) =>
-      (await run(platform, request, reply, { kind: 'prices.set', ...request.body })).body,
-  });
-});

@@ -70,6 +70,13 @@ export const teamCommands = [
   }),
   defineCommand('team.delete', {
     ...onTeam,
+    route: {
+      id: 'deleteTeam',
+      at: 'DELETE /v1/teams/:team',
+      on: 'team',
+      tag: 'teams',
+      description: 'Deletes a team. Fails while it has stacks, images, clusters or networks.',
+    },
     decide: deleteTeam,
     event: ({ team }) => ({ kind: 'team.deleted', message: msg('teams.event-deleted', { team }) }),
   }),
@@ -83,6 +90,14 @@ export const teamCommands = [
   }),
   defineCommand('membership.delete', {
     ...onMember,
+    route: {
+      id: 'deleteTeamMember',
+      at: 'DELETE /v1/teams/:team/members/:user',
+      on: 'team',
+      tag: 'teams',
+      description:
+        "Removes a user from a team, or withdraws an invitation. Only a mesh admin can remove the team's owner.",
+    },
     decide: removeOrWithdraw,
     event: ({ team, user }) => ({
       kind: 'team.member-removed',

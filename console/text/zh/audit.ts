@@ -7,8 +7,6 @@ export const zhAudit: Readonly<Record<keyof typeof enAudit, string>> = {
   anyResult: '所有结果',
   checked: '记录：{entries}，副本：{copies}。',
   damaged: '审计日志已被修改或损坏',
-  days: '记录保留天数',
-  daysHint: '更早的记录将从所有主机上永久删除。',
   denied: '已拒绝',
   entries: '记录',
   export: '导出',

@@ -3,6 +3,51 @@ import { nouns as englishNouns } from '../../../protocol/messages/nouns.ts';
 /** The translation of the texts in each kind's declaration, by kind and English text. A test lists those that are missing or unused. */
 export const zhResources: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   // Foundation and tenancy
+  oidc: {
+    'single sign-on provider': '单点登录提供方',
+    "Lets users sign in through OpenID Connect. At the provider, register the console's URL with a trailing slash as a redirect URI.":
+      '让用户通过 OpenID Connect 登录。请在提供方把控制台地址（末尾带斜杠）注册为重定向 URI。',
+    'Users of the provider can no longer sign in. Their accounts, sessions and tokens remain.':
+      '该提供方的用户将无法再登录。其账户、会话和令牌会保留。',
+    'Issuer URL': '签发方 URL',
+    'Client ID': '客户端 ID',
+    'Client secret': '客户端密钥',
+    'Allowed e-mail domains': '允许的邮箱域名',
+    'Users need a verified address in one of them. * admits every user of the provider.':
+      '用户需要有属于其中一个域名的已验证邮箱。* 表示允许该提供方的所有用户。',
+  },
+  'sign-in-policy': {
+    'sign-in policy': '登录策略',
+    'Says what the mesh requires of users who sign in. A change also applies to existing sessions.':
+      '规定网格对登录用户的要求。更改也适用于现有会话。',
+    'A second factor becomes optional, and a single sign-on has no time limit.':
+      '两步验证变为可选，单点登录不再有时限。',
+    'Require a second factor': '要求两步验证',
+    'Users with a password, including you, must set one up before they continue. Tokens, robots and SSH keys keep working.':
+      '使用密码的用户（包括你）必须先完成设置才能继续。令牌、机器人和 SSH 密钥不受影响。',
+    'Time limit of a single sign-on': '单点登录的时限',
+    'After this time, sessions end, and personal tokens and SSH keys stop working until their user signs in again.':
+      '超过此时限后，会话结束，个人令牌和 SSH 密钥暂停使用，直到用户重新登录。',
+  },
+  audit: {
+    'audit retention': '审计保留期限',
+    'Says how long the audit log keeps its entries.': '规定审计日志保留记录的时长。',
+    'Entries that are older than 90 days are permanently deleted.': '早于 90 天的记录将被永久删除。',
+    'Days to keep entries': '记录保留天数',
+    'Every host permanently deletes older entries within an hour.': '每台主机会在一小时内永久删除更早的记录。',
+  },
+  prices: {
+    'price list': '价目表',
+    'Gives the usage reports of teams a cost. Prices also apply to past months.':
+      '为团队的用量报告计算费用。价格也适用于过去的月份。',
+    'Usage reports then show a cost only for hosts that have a price of their own.':
+      '之后用量报告只显示自带价格的主机的费用。',
+    Currency: '货币',
+    'An ISO 4217 code, such as EUR.': 'ISO 4217 代码，例如 EUR。',
+    'Memory, per GiB-hour': '内存，每 GiB·小时',
+    'CPU, per core-hour': 'CPU，每核·小时',
+    'Images, per GiB-day': '镜像，每 GiB·天',
+  },
 
   // Workloads and fleet
   'stack-defaults': {

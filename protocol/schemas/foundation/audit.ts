@@ -1,7 +1,8 @@
 import Type from 'typebox';
+import { field } from '../../resources/fields.ts';
+import { resource } from '../../resources/resource.ts';
 import { HostIdSchema, Name, Timestamp } from './common.ts';
 import { codedDetail } from './message.ts';
-import { command, requestBody } from './request.ts';
 
 /** Longer texts in an entry are cut to this many characters. */
 export const AUDIT_TEXT_MAX = 256;
@@ -88,9 +89,24 @@ export const AuditVerification = Type.Object(
 );
 export type AuditVerification = Type.Static<typeof AuditVerification>;
 
-const retentionDays = Type.Integer({ minimum: 1, maximum: 3_650, description: 'How long entries are kept.' });
-export const AuditSettings = Type.Object({ retentionDays }, { $id: 'AuditSettings' });
-export type AuditSettings = Type.Static<typeof AuditSettings>;
-export const AuditSettingsRequest = requestBody('AuditSettingsRequest', { retentionDays });
+const DEFAULT_RETENTION_DAYS = 90;
 
-export const auditCommands = [command('audit.set', AuditSettingsRequest.properties)] as const;
+export const auditSettings = resource('audit', {
+  noun: 'audit retention',
+  purpose: 'Says how long the audit log keeps its entries.',
+  deletion: 'Entries that are older than 90 days are permanently deleted.',
+  isPublic: true,
+  examples: ['shoal setting set audit --retention-days 365'],
+  fields: {
+    retentionDays: field(Type.Integer({ minimum: 1, maximum: 3_650 }), {
+      label: 'Days to keep entries',
+      help: 'Every host permanently deletes older entries within an hour.',
+      default: DEFAULT_RETENTION_DAYS,
+    }),
+  },
+  lossOf: (before, { retentionDays = before.retentionDays }) =>
+    (retentionDays ?? DEFAULT_RETENTION_DAYS) < before.retentionDays
+      ? 'This permanently deletes the audit entries that are older.'
+      : undefined,
+  columns: ['retentionDays'],
+});

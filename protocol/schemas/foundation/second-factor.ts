@@ -1,8 +1,7 @@
 import Type from 'typebox';
-import { limits } from '../../limits.ts';
 import { UserName } from '../tenancy/team.ts';
 import { EncryptedSecret, Timestamp } from './common.ts';
-import { command, NULLABLE_UPDATE, orNull, requestBody } from './request.ts';
+import { command, requestBody } from './request.ts';
 import { HexId, OneTimeCode, Password, SecretHash } from './user.ts';
 
 export const RECOVERY_CODE_COUNT = 10;
@@ -25,12 +24,6 @@ export const CodeAttempts = Type.Object({
 export const UsedRecoveryCode = Type.Object({ usedAt: Timestamp });
 export const LastSignIn = Type.Object({ signedInAt: Timestamp });
 
-export const SecondFactorStatus = Type.Object(
-  { isEnabled: Type.Boolean(), isRequired: Type.Boolean(), recoveryCodesLeft: Type.Integer() },
-  { $id: 'SecondFactorStatus' },
-);
-export type SecondFactorStatus = Type.Static<typeof SecondFactorStatus>;
-
 export const TotpSecret = Type.Object(
   { secret, uri: Type.String({ description: 'The `otpauth://` URI for a QR code.' }) },
   { $id: 'TotpSecret' },
@@ -48,24 +41,6 @@ export const RecoveryCodes = Type.Object(
   { $id: 'RecoveryCodes' },
 );
 
-const isSecondFactorRequired = Type.Boolean({ description: 'Applies to users who sign in with a password.' });
-const ssoMaxAgeMs = Type.Integer({
-  minimum: 1_000,
-  maximum: limits.accessTokenMaxMs,
-  description: 'How long after a sign-in the sessions, personal tokens and SSH keys of a single sign-on user work.',
-});
-export const SignInPolicy = Type.Object(
-  { isSecondFactorRequired, ssoMaxAgeMs: Type.Optional(ssoMaxAgeMs) },
-  { $id: 'SignInPolicy' },
-);
-export type SignInPolicy = Type.Static<typeof SignInPolicy>;
-
-export const SignInPolicyUpdate = requestBody(
-  'SignInPolicyUpdate',
-  { isSecondFactorRequired: Type.Optional(isSecondFactorRequired), ssoMaxAgeMs: Type.Optional(orNull(ssoMaxAgeMs)) },
-  NULLABLE_UPDATE,
-);
-
 const owner = { user: UserName, userId: HexId };
 const ofFactor = { ...owner, factorId: HexId };
 
@@ -76,5 +51,4 @@ export const secondFactorCommands = [
   command('second-factor.renew-codes', { ...ofFactor, recoveryHashes }),
   command('second-factor.disable', ofFactor),
   command('second-factor.reset', owner),
-  command('sign-in-policy.set', SignInPolicyUpdate.properties),
 ] as const;

@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { MailAddress } from '../health/notification-settings.ts';
 import { TeamRole, UserName } from '../tenancy/team.ts';
-import { EncryptedSecret, Name, Timestamp } from './common.ts';
+import { Description, Name, Timestamp } from './common.ts';
 import { Role } from './credential.ts';
 import { detailOf } from './message.ts';
 import { command, requestBody } from './request.ts';
@@ -19,12 +19,12 @@ export const OneTimeCode = Type.String({
 });
 /** The second factor whose code was accepted at sign-in. */
 const factorId = Type.Optional(HexId);
-const Url = Type.String({ pattern: '^https?://[^\\s?#@]+$', maxLength: 1_024 });
+export const SignInUrl = Type.String({ pattern: '^https?://[^\\s?#@]+$', maxLength: 1_024 });
 const shownOnce = Type.String({ description: 'Returned only in this response.' });
 const lifetime = (maximum: number, description: string) =>
   Type.Optional(Type.Integer({ minimum: 1_000, maximum, description }));
 
-const OidcIdentity = Type.Object({ issuer: Url, subject: Type.String({ minLength: 1, maxLength: 255 }) });
+const OidcIdentity = Type.Object({ issuer: SignInUrl, subject: Type.String({ minLength: 1, maxLength: 255 }) });
 
 /** A user who is created again under the same name has another `id`. */
 export const User = Type.Object(
@@ -49,16 +49,33 @@ const issued = { id: HexId, createdBy: Type.String({ maxLength: 128 }), createdA
 
 const TokenName = Type.String({ ...Name, maxLength: 48 });
 const scope = Type.Optional(Type.Literal('registry', { description: 'Restricts the token to the registry.' }));
-const restrictions = { team: Type.Optional(Name), role: Type.Optional(TeamRole), scope };
-const tokenLifetime = lifetime(limits.accessTokenMaxMs, 'Default: 90 days.');
+const settings = {
+  description: Type.Optional(Description),
+  team: Type.Optional(Name),
+  role: Type.Optional(TeamRole),
+  scope,
+};
+const meshRole = Type.Optional(
+  Type.Enum(['guest', 'admin'], { description: 'The mesh-wide role of a robot that has no team.' }),
+);
+const requested = {
+  name: TokenName,
+  ...settings,
+  expiresInMs: lifetime(limits.accessTokenMaxMs, 'Default: 90 days, or unlimited with `meshRole`.'),
+};
 
 export const AccessToken = Type.Object(
   {
     ...issued,
+    expiresAt: Type.Optional(Timestamp),
     type: Type.Union([Type.Literal('session'), Type.Literal('personal'), Type.Literal('robot')]),
-    name: Type.Optional(TokenName),
+    name: Type.Optional(Name),
     user: Type.Optional(UserName),
-    ...restrictions,
+    ...settings,
+    meshRole,
+    hostId: Type.Optional(
+      Type.String({ maxLength: 128, description: "Set for root's token on a host. Evicting that host revokes it." }),
+    ),
   },
   { $id: 'AccessToken' },
 );
@@ -84,17 +101,17 @@ export const CreatedAccessToken = Type.Object(
 );
 export type CreatedAccessToken = Type.Static<typeof CreatedAccessToken>;
 
-export const PersonalTokenRequest = requestBody(
-  'PersonalTokenRequest',
-  { name: TokenName, ...restrictions, expiresInMs: tokenLifetime },
-  '`team` restricts the token to one team, and `role` is the highest role that it has in any team.',
+export const AccessTokenRequest = requestBody(
+  'AccessTokenRequest',
+  {
+    type: Type.Optional(
+      Type.Enum(['personal', 'robot'], { description: 'Default: `robot` with `meshRole`, else `personal`.' }),
+    ),
+    ...requested,
+    meshRole,
+  },
+  'A robot needs either `team` and `role`, or `meshRole`. For a personal token, `team` restricts it to one team, and `role` is the highest role that it has in any team.',
 );
-export const RobotRequest = requestBody('RobotRequest', {
-  name: TokenName,
-  role: TeamRole,
-  scope,
-  expiresInMs: tokenLifetime,
-});
 
 export const SessionRequest = requestBody('SessionRequest', {
   user: Type.String({ maxLength: 100 }),
@@ -168,29 +185,11 @@ export const InvitationAcceptance = requestBody('InvitationAcceptance', {
   code: Type.Optional(OneTimeCode),
 });
 
-const provider = {
-  issuer: Url,
-  clientId: Type.String({ minLength: 1, maxLength: 256 }),
-  domains: Type.Array(Type.String({ pattern: '^(\\*|[a-z0-9.-]+)$', maxLength: 253 }), {
-    minItems: 1,
-    maxItems: 64,
-    description: 'Users need a verified e-mail address in one of these domains. `*` admits every user of the provider.',
-  }),
-};
-export const OidcSettings = Type.Object({ provider: Type.Optional(Type.Object(provider)) }, { $id: 'OidcSettings' });
-export const OidcRecord = Type.Object({ ...provider, encryptedSecret: EncryptedSecret });
-export type OidcRecord = Type.Static<typeof OidcRecord>;
-export const OidcRequest = requestBody('OidcRequest', {
-  ...provider,
-  clientSecret: Type.String({ minLength: 1, maxLength: 1_024 }),
-});
-export type OidcRequest = Type.Static<typeof OidcRequest>;
-
 const flow = Type.String({
   maxLength: 4_096,
   description: 'Encrypted state that the client keeps during the sign-in.',
 });
-export const OidcStart = requestBody('OidcStart', { redirectUri: Url });
+export const OidcStart = requestBody('OidcStart', { redirectUri: SignInUrl });
 export const OidcRedirect = Type.Object({ url: Type.String(), flow }, { $id: 'OidcRedirect' });
 export const OidcCallback = requestBody('OidcCallback', {
   flow,
@@ -220,9 +219,7 @@ export const userCommands = [
     factorId,
   }),
   command('session.create-oidc', { user: UserName, oidc: OidcIdentity, secretHash: SecretHash }),
-  command('access-token.create', { ...PersonalTokenRequest.properties, session: HexId, secretHash: SecretHash }),
+  command('access-token.create', { ...requested, session: HexId, secretHash: SecretHash }),
   command('access-token.revoke', { accessToken: HexId }),
-  command('robot.create', { ...RobotRequest.properties, team: Name, secretHash: SecretHash }),
-  command('oidc.set', OidcRecord.properties),
-  command('oidc.delete', {}),
+  command('robot.create', { ...requested, meshRole, secretHash: SecretHash }),
 ] as const;

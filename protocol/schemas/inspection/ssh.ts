@@ -11,7 +11,7 @@ export const SshKey = Type.Object(
   {
     id: HexId,
     name,
-    owner: Type.String({ maxLength: 128, description: 'The user or credential that the key signs in as.' }),
+    owner: Type.String({ maxLength: 128, description: 'The user or robot that the key signs in as.' }),
     fingerprint,
     createdAt: Timestamp,
   },
@@ -19,7 +19,7 @@ export const SshKey = Type.Object(
 );
 export type SshKey = Type.Static<typeof SshKey>;
 
-/** `ownerUid` keeps a later user or credential of the same name from inheriting the key. */
+/** `ownerUid` keeps a later user or robot of the same name from inheriting the key. */
 export const SshKeyRecord = Type.Object({ ...SshKey.properties, ownerUid: Type.String({ maxLength: 64 }) });
 export type SshKeyRecord = Type.Static<typeof SshKeyRecord>;
 

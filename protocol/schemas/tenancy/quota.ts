@@ -1,4 +1,6 @@
 import Type from 'typebox';
+import { field, propertiesOf } from '../../resources/fields.ts';
+import { resource, type TypeOf } from '../../resources/resource.ts';
 import { AppName, Bytes, memoryLimit, Name } from '../foundation/common.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 
@@ -61,24 +63,27 @@ export const QuotaChange = requestBody(
 );
 
 const Price = Type.Number({ minimum: 0, maximum: 1e9 });
-const Currency = Type.String({ pattern: '^[A-Z]{3}$', description: 'An ISO 4217 code, such as EUR.' });
 
-export const Prices = Type.Object(
-  optional({ currency: Currency, memoryGibHour: Price, cpuHour: Price, storageGibDay: Price }),
-  { $id: 'Prices' },
-);
-export type Prices = Type.Static<typeof Prices>;
-
-export const PricesChange = requestBody(
-  'PricesChange',
-  {
-    currency: removable(Currency),
-    memoryGibHour: removable(Price),
-    cpuHour: removable(Price),
-    storageGibDay: removable(Price),
+export const usagePrices = resource('prices', {
+  noun: 'price list',
+  purpose: 'Gives the usage reports of teams a cost. Prices also apply to past months.',
+  deletion: 'Usage reports then show a cost only for hosts that have a price of their own.',
+  isPublic: true,
+  examples: ['shoal setting set prices --currency EUR --memory 0.005 --cpu 0.02 --storage 0.003'],
+  fields: {
+    currency: field(Type.String({ pattern: '^[A-Za-z]{3}$' }), {
+      label: 'Currency',
+      help: 'An ISO 4217 code, such as EUR.',
+      example: 'EUR',
+    }),
+    memoryGibHour: field(Price, { label: 'Memory, per GiB-hour', flag: 'memory', example: 0.005 }),
+    cpuHour: field(Price, { label: 'CPU, per core-hour', flag: 'cpu', example: 0.02 }),
+    storageGibDay: field(Price, { label: 'Images, per GiB-day', flag: 'storage', example: 0.003 }),
   },
-  NULLABLE_UPDATE,
-);
+  columns: ['currency', 'memoryGibHour', 'cpuHour', 'storageGibDay'],
+});
+
+export type Prices = TypeOf<typeof usagePrices, 'values'>;
 
 const Day = Type.String({ pattern: '^[0-9]{4}-[0-9]{2}-[0-9]{2}$', description: 'A day in UTC.' });
 const Amount = Type.Number({ minimum: 0 });
@@ -126,12 +131,13 @@ export const UsageDetail = Type.Union([Type.Literal('team'), Type.Literal('app')
 export type UsageDetail = Type.Static<typeof UsageDetail>;
 
 export const UsageReport = Type.Object(
-  { month: Month, prices: Prices, rows: Type.Array(UsageRow) },
+  {
+    month: Month,
+    prices: Type.Unsafe<Prices>(Type.Object(propertiesOf(usagePrices.fields))),
+    rows: Type.Array(UsageRow),
+  },
   { $id: 'UsageReport' },
 );
 export type UsageReport = Type.Static<typeof UsageReport>;
 
-export const quotaCommands = [
-  command('quota.set', { team: Name, ...QuotaChange.properties }),
-  command('prices.set', PricesChange.properties),
-] as const;
+export const quotaCommands = [command('quota.set', { team: Name, ...QuotaChange.properties })] as const;

@@ -88,7 +88,7 @@ export const TeamChange = requestBody(
 );
 export const MembershipChange = requestBody('MembershipChange', { role: TeamRole });
 export const GrantChange = requestBody('GrantChange', { privileges: Privileges });
-export const ClaimRequest = requestBody('ClaimRequest', { kind: AcquirableKind, name: OwnedName });
+export const InvitationAnswer = requestBody('InvitationAnswer', { isAccepted: Type.Boolean() });
 export const OwnerChange = requestBody(
   'OwnerChange',
   { team: Name, from: Type.Optional(orNull(Name)) },

@@ -218,12 +218,13 @@ it('saves a version without deploying it', async () => {
 
 it('creates a guest token that can watch but not change anything, and signs the guest out when it is revoked', async () => {
   await page.goto(`${proxy.url}/#/access`);
-  await page.getByRole('button', { name: 'Create an API token' }).click();
+  await page.getByRole('button', { name: 'Create a robot' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('Name').fill('Wall Screen');
   await dialog.getByText('Use 1 to 63 lowercase letters').waitFor();
   await dialog.getByLabel('Name').fill('wall');
-  await dialog.getByRole('button', { name: 'Create an API token' }).click();
+  await dialog.getByLabel('Team', { exact: true }).selectOption({ label: 'Whole mesh' });
+  await dialog.getByRole('button', { name: 'Create' }).click();
   const token = await dialog.locator('pre').innerText();
   await dialog.getByRole('button', { name: 'Close' }).click();
   const { page: wall, errors: wallErrors } = await openPage(browser);

@@ -130,7 +130,7 @@ const opened: readonly { readonly at: string; readonly button: string | RegExp; 
     { at: 'images/shop%2Fweb/1.4.0', button: 'Remove tag', opens: 'dialog' },
     { at: 'hosts', button: 'Add host', opens: 'dialog' },
     { at: 'access', button: 'Create a join token', opens: 'dialog' },
-    { at: 'access', button: 'Create an API token', opens: 'dialog' },
+    { at: 'access', button: 'Create a robot', opens: 'dialog' },
     { at: 'hosts/h001', button: 'Evict', opens: 'dialog' },
   ];
 
@@ -512,10 +512,10 @@ it('keeps a dialog open that is opened just as another one closes', async () => 
     const closeEvent = new Promise((resolve) => dialog.addEventListener('close', resolve, { once: true }));
     button('dialog', 'Cancel').click();
     await closed;
-    button('main', 'Create an API token').click();
+    button('main', 'Create a robot').click();
     await closeEvent;
   })()`);
-  await page.getByRole('dialog').getByRole('heading', { name: 'Create an API token' }).waitFor();
+  await page.getByRole('dialog').getByRole('heading', { name: 'Create a robot' }).waitFor();
   await page.keyboard.press('Escape');
   await page.getByRole('dialog').waitFor({ state: 'hidden' });
   expect(errors).toEqual([]);

@@ -195,7 +195,7 @@ it('shows the Dockerfile that it generates for a repository, and builds the edit
 
 it('identifies a user of the provider by subject, and never by e-mail address', async () => {
   await openTab(page, 'People', 'Users');
-  await click('Configure');
+  await click('Set up');
   await submit(
     {
       'Issuer URL': issuer,
@@ -306,7 +306,7 @@ it('sets up a second factor, signs in with it, and must set up another once it i
   await page.getByRole('row', { name: /this session.*127.0.0.1/ }).waitFor();
   await checkRules('account');
   await openTab(page, 'People', 'Users');
-  await click('Edit policy');
+  await page.getByRole('region', { name: 'Sign-in policy' }).getByRole('button', { name: 'Edit' }).click();
   await page.getByLabel('Require a second factor').check();
   await submit({ 'Time limit of a single sign-on': '12h' }, 'Save');
   await click('Reset 2FA');

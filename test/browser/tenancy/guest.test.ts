@@ -85,7 +85,7 @@ it.each([
   { place: 'images?tab=upkeep', hides: ['Pre-pull an image', 'Verify', 'Collect garbage', 'Edit'], keeps: [] },
   { place: 'images/shop%2Fweb', hides: ['Settings', 'Delete repository'], keeps: [] },
   { place: 'operations/OPERATION', hides: [], keeps: [] },
-  { place: 'access', hides: ['Create a join token', 'Create an API token', 'Revoke'], keeps: [] },
+  { place: 'access', hides: ['Create a join token', 'Create a robot', 'Revoke'], keeps: [] },
 ])('hides the actions on $place from a guest, and keeps the read-only controls', async ({ place, hides, keeps }) => {
   await visit(admin, place);
   await visit(guest, place);

@@ -62,7 +62,7 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
     const commit = await repository.push('main', { ...files, 'web/page': 'production' });
     await shoal('ingress set --domain apps.test');
     await send('PATCH', '/v1/stacks/shop', {});
-    await shoal('team create red');
+    await shoal('team set red');
     for (const name of ['stack shop', 'namespace team', 'domain shop.test']) await shoal(`team transfer ${name} red`);
     await shoal('team grant red host-access');
     await send('PUT', '/v1/stacks/shop/secrets/git', { value: gitea.token });

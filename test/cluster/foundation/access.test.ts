@@ -1,7 +1,8 @@
 /** @module-tag long */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { CreatedCredential, Me } from '../../../protocol/schemas/foundation/credential.ts';
-import type { UserSession } from '../../../protocol/schemas/foundation/user.ts';
+import type { Me } from '../../../protocol/schemas/foundation/credential.ts';
+import type { CreatedAccessToken, UserSession } from '../../../protocol/schemas/foundation/user.ts';
 import type { ShellSession, ShellTicket } from '../../../protocol/schemas/inspection/shell.ts';
 import { openApiProxy } from '../../framework/api-proxy.ts';
 import { containersOf, deployed, itemsOf } from '../../framework/deploys.ts';
@@ -23,11 +24,14 @@ describe('an API token in a mesh of three hosts', () => {
   });
   afterAll(() => cluster?.down());
 
+  const pathOf: Record<string, string> = {};
+
   /** Creates an API token through one host and waits until all hosts accept it. */
-  async function newToken(through: number, id: string, role: 'admin' | 'guest'): Promise<string> {
+  async function newToken(through: number, name: string, meshRole: 'admin' | 'guest'): Promise<string> {
     const { status, body } = await cluster
       .host(through)
-      .api<CreatedCredential>('POST', '/v1/credentials', { body: { id, role } });
+      .api<CreatedAccessToken>('POST', '/v1/access-tokens', { body: { name, meshRole } });
+    pathOf[name] = `/v1/access-tokens/${body.id}`;
     expect(status).toBe(201);
     const { token } = body;
     await waitFor('every host to let it in', async () => (await statuses(token)).every((one) => one === 200));
@@ -47,7 +51,7 @@ describe('an API token in a mesh of three hosts', () => {
       for (const [method, path, body] of [
         ['PATCH', '/v1/stacks/mine', {}],
         ['DELETE', APP, undefined],
-        ['POST', '/v1/credentials', { id: 'me-too', role: 'admin' }],
+        ['POST', '/v1/access-tokens', { name: 'me-too', meshRole: 'admin' }],
         ['POST', `/v1/containers/${container?.id}/shells`, {}],
         ['POST', `/v1/containers/${container?.id}/stop`, {}],
       ] as const) {
@@ -73,7 +77,7 @@ describe('an API token in a mesh of three hosts', () => {
     });
     const seen = watching(cluster.host(2), token);
     await waitFor('the stream', () => seen.began);
-    expect((await cluster.host(3).api('DELETE', '/v1/credentials/ann')).status).toBe(204);
+    expect((await cluster.host(3).api('DELETE', pathOf.ann ?? '')).status).toBe(204);
     await waitFor('every host to refuse it', async () => (await statuses(token)).every((one) => one === 401));
     await seen.end;
     expect((await shell).exitCode).not.toBe(0);
@@ -86,7 +90,7 @@ describe('an API token in a mesh of three hosts', () => {
     const another = await newToken(2, 'ann', 'guest');
     expect(await statuses(token)).toEqual([401, 401, 401]);
     expect(await statuses(another)).toEqual([200, 200, 200]);
-    expect((await cluster.host(1).api('DELETE', '/v1/credentials/ann')).status).toBe(204);
+    expect((await cluster.host(1).api('DELETE', pathOf.ann ?? '')).status).toBe(204);
   });
 
   it("that is revoked is disconnected from another user's shell, and the owner stays connected", async () => {
@@ -100,7 +104,7 @@ describe('an API token in a mesh of three hosts', () => {
       viewing(cluster.host(2), opened.body.url),
       viewing(cluster.host(3), joined.body.url),
     ]);
-    expect((await cluster.host(1).api('DELETE', '/v1/credentials/bob')).status).toBe(204);
+    expect((await cluster.host(1).api('DELETE', pathOf.bob ?? '')).status).toBe(204);
     await waitFor('the connection to end', () => guest.readyState === WebSocket.CLOSED);
     expect(own.readyState).toBe(WebSocket.OPEN);
     own.close();
@@ -112,7 +116,7 @@ describe('an API token in a mesh of three hosts', () => {
       expect(result).toMatchObject({ exitCode: 0 });
       return result.out;
     };
-    await shoal('team create red');
+    await shoal('team set red');
     await shoal('team transfer stack team red');
     const [, secret] = /^https:.*#\/invite\/(\S+)/.exec(await shoal('user invite --team red')) ?? [];
     const body = { secret, user: 'eve@example.com', password: 'correct horse' };
@@ -122,7 +126,7 @@ describe('an API token in a mesh of three hosts', () => {
     const shell = { token, body: { command: ['cat'], tty: false } };
     const opened = await cluster.host(2).api<ShellTicket>('POST', `/v1/containers/${container?.id}/shells`, shell);
     const socket = await viewing(cluster.host(2), opened.body.url);
-    await shoal('team add-member red eve@example.com --role guest');
+    await shoal('team member set red eve@example.com --role guest');
     await waitFor('the connection to end', () => socket.readyState === WebSocket.CLOSED);
   });
 
@@ -131,10 +135,16 @@ describe('an API token in a mesh of three hosts', () => {
     for (const { name } of hosts) await cluster.script('kill', name, 'agent');
     for (const { name } of hosts) await cluster.script('start', name, 'agent');
     await waitFor('every host to let both in', async () => {
-      const responses = await Promise.allSettled([statuses(token), itemsOf(cluster.host(2), '/v1/credentials')]);
+      const responses = await Promise.allSettled([
+        statuses(token),
+        itemsOf<CreatedAccessToken>(cluster.host(2), '/v1/access-tokens'),
+      ]);
       const [allowed, listed] = responses;
       if (allowed.status === 'rejected' || listed.status === 'rejected') return false;
-      return allowed.value.every((one) => one === 200) && listed.value.length === 2 + hosts.length; // root has one on each host
+      return (
+        allowed.value.every((one) => one === 200) &&
+        listed.value.filter(({ meshRole }) => meshRole).length === 2 + hosts.length
+      ); // root has one on each host
     });
   });
 });

@@ -44,7 +44,7 @@ it('sends e-mail, invitations, webhooks and a heartbeat from real hosts, also af
   const refused = await shoal('user invite --email unknown@example.com', '', false);
   expect(refused).toMatch(/#\/invite\/[\s\S]*not sent to unknown@example.com/);
 
-  await shoal('team create blue');
+  await shoal('team set blue');
   await shoal('notify set chat --team blue --format discord --url-file -', `http://${h1.ip}:5580/chat`);
   await shoal('notify test chat --team blue');
   await waitFor('the message', () => requests.includes('POST /chat?wait=true'));

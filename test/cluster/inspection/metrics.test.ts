@@ -67,7 +67,7 @@ describe('metrics', { tags: 'long' }, () => {
     const folder = join(cluster.diskOf(h1), 'prometheus');
     mkdirSync(folder);
     await shoal('cert', 'ca', 'export', '-o', join(folder, 'ca.crt'));
-    await shoal('token', 'create', 'prometheus', '--type', 'mesh', '--out', join(folder, 'token'));
+    await shoal('token', 'create', 'prometheus', '--mesh-role', 'guest', '--out', join(folder, 'token'));
     for (const name of ['ca.crt', 'token']) chmodSync(join(folder, name), 0o644);
     const access = {
       authorization: { type: 'Bearer', credentials: readFileSync(join(folder, 'token'), 'utf8').trim() },

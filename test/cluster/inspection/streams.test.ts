@@ -186,7 +186,7 @@ describe('logs, shells and usage', () => {
 
     it('ends the session of a revoked key and refuses the key', async () => {
       const { err } = await run(`
-        ssh $A 'echo started; exec sleep 987' | { read -r; shoal user ssh-key revoke --yes $(shoal user ssh-key ls -q); }
+        ssh $A 'echo started; exec sleep 987' | { read -r; shoal user ssh-key rm --yes $(shoal user ssh-key ls -q); }
         ssh $A true`);
       expect(err).toContain('Permission denied (publickey)');
       await waitFor(

@@ -71,7 +71,7 @@ beforeAll(async () => {
   });
   await pushBaseImage(host, 'shop/base');
   await runJob(laptop, [
-    'shoal team create shop',
+    'shoal team set shop',
     'shoal team transfer domain example.com shop',
     'shoal team transfer namespace shop shop',
     ...blocksOf('sh'),

@@ -97,7 +97,7 @@ describe('the command line client on a host', () => {
 
   it('stores contexts and connects to the current one', async () => {
     const token = await cluster.host(1).token();
-    const added = await on('h1', ['context', 'add', 'here', '--api', 'http://127.0.0.1:7420', '--token-stdin'], token);
+    const added = await on('h1', ['context', 'set', 'here', '--api', 'http://127.0.0.1:7420', '--token-stdin'], token);
     expect(added).toMatchObject({ exitCode: 0 });
     expect((await shoal('context', 'ls')).out).toMatch(/here \* +http:\/\/127\.0\.0\.1:7420/);
     const bare = ['env', '-u', 'SHOAL_API', '-u', 'SHOAL_TOKEN_FILE', `XDG_CONFIG_HOME=${home}`, 'shoal', 'status'];
@@ -113,7 +113,7 @@ describe('the command line client on a host', () => {
     const { addresses, tokenId } = parseJoinToken(out);
     for (const host of cluster.hosts) expect(addresses.some((address) => address.includes(`/${host.ip}/`))).toBe(true);
     expect((await on('h2', ['token', 'ls', '--type', 'join'])).out).toMatch(new RegExp(`${tokenId} +ready +0/2`));
-    expect(await on('h3', ['token', 'revoke', tokenId, '--yes'])).toMatchObject({ exitCode: 0 });
+    expect(await on('h3', ['token', 'rm', tokenId, '--yes'])).toMatchObject({ exitCode: 0 });
     expect((await shoal('token', 'ls')).out).toMatch(new RegExp(`${tokenId} +revoked`));
   });
 

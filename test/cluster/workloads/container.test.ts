@@ -367,7 +367,7 @@ describe('a container', () => {
       '-ec',
       'mount -t tmpfs -o mode=755 tmpfs /media; cd /media; mkdir models alias; echo weights > models/file; echo secret > outside; ln -s /media/outside models/link; mount --bind /etc alias',
     );
-    await shoal('team create lab');
+    await shoal('team set lab');
     await shoal('team grant lab path:/media/models path:/media/alias device:/dev/zero');
     await host.api('PATCH', '/v1/stacks/lab', { body: {} });
     const spec = { constraints: [onHost('h1')], binds: ['/media/models:/models:ro'], devices: ['/dev/zero:/dev/mine'] };
@@ -382,8 +382,8 @@ describe('a container', () => {
 
     const refused = await deploy(host, 'lab/alias', { spec: { ...spec, binds: ['/media/alias:/alias:ro'] } });
     expect(refused.problem?.detail).toContain('exposes files of /etc');
-    expect(await shoal('team revoke lab path:/media/models')).toContain('app lab/web still uses');
-    await shoal('team revoke lab path:/media/models --stop');
+    expect(await shoal('team grant --revoke lab path:/media/models')).toContain('app lab/web still uses');
+    await shoal('team grant --revoke lab path:/media/models --stop');
     await waitFor('the app to stop', async () => (await containersOf(host, 'lab/web')).length === 0);
   });
 

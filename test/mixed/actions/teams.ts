@@ -36,17 +36,15 @@ export const teamActions: Readonly<Record<string, Action>> = {
   }),
   'release-name': sends('deleteOwner', { features, weight: 0.7, isForAdmins: true }, (turn) => {
     const params = { kind: turn.dice.pick('kind', ['stack', 'stack', 'namespace']), name: turn.stackName() };
-    return { command: `team release ${params.kind} ${params.name}`, request: { params } };
+    return { command: `team transfer ${params.kind} ${params.name} --to-admins`, request: { params } };
   }),
-  'claim-name': sends('claimName', { features, weight: 0.7 }, (turn) => {
-    const [body, params] = [
-      { kind: turn.dice.pick('kind', ['stack', 'namespace']), name: turn.stackName() },
-      { team: team(turn) },
-    ];
-    return { command: `team claim ${body.kind} ${body.name} ${params.team}`, request: { params, body } };
+  'claim-name': sends('setOwner', { features, weight: 0.7 }, (turn) => {
+    const params = { kind: turn.dice.pick('kind', ['stack', 'namespace']), name: turn.stackName() };
+    const body = { team: team(turn), from: null };
+    return { command: `team transfer ${params.kind} ${params.name} ${body.team} --unowned`, request: { params, body } };
   }),
   'create-team': sends('putTeam', { features, weight: 0.5, isForAdmins: true }, () => ({
-    command: 'team create blue --owner ann',
+    command: 'team set blue --owner ann',
     request: { params: { team: 'blue' }, body: { owner: 'ann' } },
   })),
   'delete-team': sends('deleteTeam', { features, weight: 0.4, isForAdmins: true }, () => ({
@@ -56,21 +54,23 @@ export const teamActions: Readonly<Record<string, Action>> = {
   'add-member': sends('putTeamMember', { features, weight: 1.2 }, (turn) => {
     const [params, role] = [member(turn), turn.dice.pick('role', ['guest', 'developer', 'developer', 'admin'])];
     return {
-      command: `team add-member ${params.team} ${params.user} --role ${role}`,
+      command: `team member set ${params.team} ${params.user} --role ${role}`,
       request: { params, body: { role } },
     };
   }),
   'remove-member': sends('deleteTeamMember', { features, weight: 0.5 }, (turn) => {
     const params = member(turn);
-    return { command: `team rm-member ${params.team} ${params.user}`, request: { params } };
+    return { command: `team member rm ${params.team} ${params.user}`, request: { params } };
   }),
-  'accept-invitation': sends('acceptTeamInvitation', { features, weight: 2 }, async (turn) => {
+  'accept-invitation': sends('answerTeamInvitation', { features, weight: 2 }, async (turn) => {
     const params = await invitation(turn);
-    return params && { command: `team accept ${params.team}`, request: { params } };
+    return params && { command: `team join ${params.team}`, request: { params, body: { isAccepted: true } } };
   }),
-  'decline-invitation': sends('declineTeamInvitation', { features, weight: 2 }, async (turn) => {
+  'decline-invitation': sends('answerTeamInvitation', { features, weight: 2 }, async (turn) => {
     const params = await invitation(turn);
-    return params && { command: `team decline ${params.team}`, request: { params } };
+    return (
+      params && { command: `team join ${params.team} --decline`, request: { params, body: { isAccepted: false } } }
+    );
   }),
   'set-quota': sends('putQuota', { features, weight: 0.7, isForAdmins: true }, (turn) => {
     const [params, containers, volumes] = [
@@ -78,13 +78,13 @@ export const teamActions: Readonly<Record<string, Action>> = {
       turn.dice.int('containers', 3, 12),
       turn.dice.int('volumes', 1, 4),
     ];
-    const command = `team quota set ${params.team} --containers ${containers} --volumes ${volumes}`;
+    const command = `team set ${params.team} --containers ${containers} --volumes ${volumes}`;
     return { command, request: { params, body: { containers, volumes } } };
   }),
   'revoke-grant': sends('stopGrantUses', { features, weight: 0.2, isForAdmins: true }, (turn) => {
     const params = { team: team(turn), cluster: 'default' };
     return {
-      command: `team revoke ${params.team} low-ports --stop`,
+      command: `team grant --revoke ${params.team} low-ports --stop`,
       request: { params, body: { privileges: ['low-ports'] } },
     };
   }),

@@ -88,8 +88,8 @@ class RealWorld implements World {
       world.backupTarget = { ...(await servers.sftp('backups')), isPassphraseStored: true };
     }
     const h1 = cluster.host(1);
-    const created = await h1.api<{ token: string }>('POST', '/v1/credentials', {
-      body: { id: 'mixed', role: 'admin' },
+    const created = await h1.api<{ token: string }>('POST', '/v1/access-tokens', {
+      body: { name: 'mixed', meshRole: 'admin' },
     });
     world.adminToken = created.body.token;
     for (const [index, { name }] of layout.zones > 1 ? cluster.hosts.entries() : [])

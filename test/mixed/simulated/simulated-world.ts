@@ -5,6 +5,7 @@ import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { createMeshRobot } from '../../framework/mesh-robot.ts';
 import { pushing, putUpstream, testImage } from '../../sim/images/registry/image-scenario.ts';
 import type { Layout } from '../layout.ts';
 import { SECRET_MARK } from '../test-app.ts';
@@ -79,8 +80,7 @@ export class SimulatedWorld implements World {
       putUpstream(mesh, testImage(`postgres:${tag}`, 100), 'library/postgres', tag, 'https://registry-1.docker.io');
     mesh.buildSteps = () => this.sleep(BUILD_MS);
     await mesh.startAgents();
-    const { body } = await mesh.run(1, { kind: 'credential.create', credential: 'admin', role: 'admin' });
-    this.adminToken = (body as { readonly token: string }).token;
+    this.adminToken = await createMeshRobot(mesh, 'admin', 'admin');
     clock.every(500, () => this.#followOrders());
     let isRunning = true;
     const running = (async () => {

@@ -57,7 +57,7 @@ describe('choosing the mesh', () => {
 
   test('a token from stdin is saved in a private file, not in the configuration', async () => {
     expect(
-      await cli(['context', 'add', 'prod', '--api', 'h1:7420,http://h2:7420', '--token-stdin'], 'shoal_secret\n'),
+      await cli(['context', 'set', 'prod', '--api', 'h1:7420,http://h2:7420', '--token-stdin'], 'shoal_secret\n'),
     ).toBe(0);
     expect(statSync(config()).mode & 0o777).toBe(0o600);
     expect(readFileSync(config(), 'utf8')).not.toContain('shoal_secret');
@@ -77,7 +77,7 @@ describe('choosing the mesh', () => {
   });
 
   test('flags override the environment, which overrides the current context', async () => {
-    await cli(['context', 'add', 'prod', '--api', 'http://prod:1', '--token-stdin'], 'shoal_prod');
+    await cli(['context', 'set', 'prod', '--api', 'http://prod:1', '--token-stdin'], 'shoal_prod');
     const tokenFile = join(home, 'token');
     const inEnvironment = { ...env, SHOAL_API: 'http://env:1', SHOAL_TOKEN_FILE: tokenFile };
     const origin = async (flags: object, from = inEnvironment) => (await resolveTarget(flags, from)).urls[0]?.origin;
@@ -90,8 +90,8 @@ describe('choosing the mesh', () => {
 
   test('contexts are selected and removed by name', async () => {
     const tokenFile = join(home, 'token');
-    await cli(['context', 'add', 'a', '--api', 'http://a:1', '--token-file', tokenFile]);
-    await cli(['context', 'add', 'b', '--api', 'http://b:1', '--token-file', tokenFile, '--no-use']);
+    await cli(['context', 'set', 'a', '--api', 'http://a:1', '--token-file', tokenFile]);
+    await cli(['context', 'set', 'b', '--api', 'http://b:1', '--token-file', tokenFile, '--no-use']);
     expect((await resolveTarget({}, env)).source).toBe('context a');
     expect(await cli(['context', 'use', 'b'])).toBe(0);
     expect((await resolveTarget({}, env)).source).toBe('context b');
@@ -109,7 +109,7 @@ describe('choosing the mesh', () => {
     await expect(resolveTarget({ context: 'none' }, env)).rejects.toMatchObject({ exitCode: 3 });
     expect(() => parseApiUrls(['ftp://x'])).toThrow('invalid API address');
     expect(() => parseApiUrls(['http://user:secret@x'])).toThrow('must not contain credentials');
-    await cli(['context', 'add', 'a', '--api', 'http://a:1', '--token-stdin'], 'shoal_a');
+    await cli(['context', 'set', 'a', '--api', 'http://a:1', '--token-stdin'], 'shoal_a');
     writeFileSync(config(), 'contexts: {a: {api: 7}}');
     await expect(resolveTarget({}, env)).rejects.toMatchObject({ exitCode: 2 });
   });

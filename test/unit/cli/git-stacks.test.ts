@@ -198,7 +198,7 @@ it("lets a team's developer create a stack from a private repository, and names 
   const { repository, deploy } = repositoryOf('blog', 'environment: [KEY]');
   repository.accepts = (login) => login !== undefined;
   const token = join(directory, 'developer');
-  await exits(0, 'team create blue');
+  await exits(0, 'team set blue');
   await exits(0, `token create ci --type robot --team blue --role developer --out ${token}`);
   const as = `--token-file ${token}`;
   await exits(0, `${repositoryOf('public').deploy} ${as}`);

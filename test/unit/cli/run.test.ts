@@ -453,8 +453,8 @@ describe('exit codes', () => {
     [['app', 'show', 'shop/web'], 'GET /v1/stacks/shop/apps/web', 'not-found', 'shoal app ls'],
     [['container', 'start', 'x'], 'POST /v1/containers/x/start', 'conflict', 'shoal ps   (check the current state)'],
     [
-      ['token', 'create', 'ann', '--type', 'mesh'],
-      'POST /v1/credentials',
+      ['token', 'create', 'ann', '--mesh-role', 'guest'],
+      'POST /v1/access-tokens',
       'already-exists',
       'shoal token ls   (then choose',
     ],
@@ -653,7 +653,7 @@ describe('destructive commands', () => {
 
 test.each([
   [['host', 'cluster', 'rm', 'shop'], 'DELETE /v1/clusters/shop'],
-  [['token', 'revoke', 'tk_1'], 'DELETE /v1/tokens/tk_1'],
+  [['token', 'rm', 'tk_1'], 'DELETE /v1/tokens/tk_1'],
 ])('%j prints JSON with --json', async (args, route) => {
   api.on(route, (response) => response.writeHead(204).end());
   const { exitCode, stdout, stderr } = await shoal(api.url, [...args, '--yes', '--json']);

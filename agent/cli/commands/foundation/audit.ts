@@ -2,8 +2,7 @@ import { type Command, Option } from 'commander';
 import type { ApiQuery } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { CliError } from '../../cli-error.ts';
-import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
-import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import type { CommandModule, Handle } from '../../command-module.ts';
 import { option } from '../../flags/option.ts';
 import { parseTime, wholeNumber } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
@@ -13,7 +12,10 @@ type Flags = ApiQuery<'exportAudit'> & { readonly grep?: string; readonly limit?
 export const auditCommands: CommandModule = { add: addAudit };
 
 function addAudit(program: Command, handle: Handle): void {
-  const audit = program.command('audit').description('Search, export and verify the audit log');
+  const audit = program
+    .command('audit')
+    .description('Search, export and verify the audit log')
+    .addHelpText('after', '\nTo change how long entries are kept: shoal setting set audit --retention-days DAYS');
   handle(
     withFilters(audit.command('ls').description('List audit entries, newest first')).addOption(
       option('-n, --limit <number>', 'Number of entries to show', wholeNumber('number of entries', 1, 500)).default(50),
@@ -32,12 +34,6 @@ function addAudit(program: Command, handle: Handle): void {
       .description('Check that no entry was changed or removed')
       .option('--host <host>', "Check only this host's entries; use the ID for a removed host"),
     verify,
-  );
-  handle(
-    withConfirmFlags(
-      audit.command('retention').description('Show or set how many days entries are kept').argument('[days]'),
-    ),
-    setRetention,
   );
 }
 
@@ -118,21 +114,4 @@ async function verify(session: Session, { host }: Flags): Promise<void> {
   throw new CliError(exitCodes.failed, ['the audit log was changed or damaged', ...details].join('\n'), {
     next: 'shoal audit export > audit.jsonl',
   });
-}
-
-async function setRetention(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
-  const [days] = positionals(args);
-  const api = await session.api();
-  let settings = await api.call('getAuditSettings');
-  if (days !== '') {
-    const retentionDays = wholeNumber('number of days', 1, 3_650)(days);
-    if (retentionDays < settings.retentionDays)
-      await confirm(session, flags, days, 'This permanently deletes the audit entries that are older.');
-    settings = await api.call('setAuditSettings', { body: { retentionDays } });
-  }
-  if (session.options.json === true) session.json(settings);
-  else
-    session.print(
-      `audit entries are kept for ${settings.retentionDays} ${settings.retentionDays === 1 ? 'day' : 'days'}`,
-    );
 }

@@ -23,10 +23,10 @@ export const contextCommands: CommandModule = {
 
 function addContext(program: Command, handle: Handle): void {
   const context = program.command('context').description('Manage contexts (saved connections to meshes)');
-  handle(context.command('whoami').description('Show your name, role and teams'), whoAmI);
+  handle(context.command('whoami').description('Show your name, role, teams and second factor'), whoAmI);
   handle(context.command('ls').description('List contexts'), listContexts);
   const add = context
-    .command('add')
+    .command('set')
     .description('Save a connection; requires --api, and a token from --token-file, stdin or a prompt')
     .argument('<context>')
     .option('--token-stdin', 'Read the token from stdin and save it in a private file')
@@ -49,7 +49,7 @@ async function listContexts(session: Session): Promise<void> {
     ],
     Object.entries(contexts).map(([name, context]) => ({ name, current: name === current, ...context })),
     (row) => row.name,
-    'no contexts, so the local agent is used; to add one: shoal context add NAME --api URL --token-file FILE',
+    'no contexts, so the local agent is used; to add one: shoal context set NAME --api URL --token-file FILE',
   );
 }
 
@@ -115,6 +115,11 @@ async function removeContext(session: Session, _flags: object, args: readonly st
 async function whoAmI(session: Session): Promise<void> {
   const api = await session.api();
   const me = await api.call('getMe');
-  if (session.options.json === true) session.json(me);
-  else session.lines([`${me.id} (${me.role})`, ...(me.teams ?? []).map(({ team, role }) => `team ${team}: ${role}`)]);
+  if (session.options.json === true) return session.json(me);
+  const { id, role, teams = [], secondFactor: factor } = me;
+  session.lines([`${id} (${role})`, ...teams.map(({ team, role }) => `team ${team}: ${role}`)]);
+  if (factor !== undefined)
+    session.print(
+      `second factor: ${factor.isEnabled ? `on; recovery codes left: ${factor.recoveryCodesLeft}` : 'off'}`,
+    );
 }

@@ -9,7 +9,7 @@ export const keyCommands: CommandModule = {
   parent: 'mesh',
   add(parent, handle) {
     const key = parent.command('key').description('Manage the mesh key, which encrypts secrets');
-    handle(key.command('status').description('Show the progress of the last rotation'), showStatus);
+    handle(key.command('show').description('Show the progress of the last rotation'), showStatus);
     const rotate = key
       .command('rotate')
       .description('Replace the mesh key; no container restarts')
@@ -47,5 +47,5 @@ async function rotateKey(session: Session, flags: ConfirmFlags & { readonly ca?:
   if (session.options.json === true) session.json({ ...status, ca });
   if (ca !== undefined)
     session.info(printable(`CA replaced; on each client, run: shoal login URL --ca-fingerprint ${ca.fingerprint}`));
-  if (status.pendingHosts.length + status.pendingRecords > 0) session.suggest('shoal mesh key status');
+  if (status.pendingHosts.length + status.pendingRecords > 0) session.suggest('shoal mesh key show');
 }

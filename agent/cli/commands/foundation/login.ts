@@ -84,7 +84,7 @@ async function login(session: Session, flags: LoginFlags, args: readonly string[
   await writeContexts(env, { current: name, contexts: { ...contexts, [name]: context } });
   const result = { context: name, user: id, isSetupRequired, ...context, caFingerprint: ca && fingerprintOf(ca) };
   session.done(printable(`signed in as ${id}; the current context is ${name}`), result);
-  if (isSetupRequired) session.info('this mesh requires a second factor; set it up first: shoal user totp enable');
+  if (isSetupRequired) session.info('this mesh requires a second factor; set it up first: shoal user totp add');
   if (ca !== undefined) session.info(`to let Docker trust the registry: ${dockerTrustCommand(url, caFile)}`);
   if (env.SHOAL_API || env.SHOAL_TOKEN_FILE)
     session.info(`warning: SHOAL_API and SHOAL_TOKEN_FILE take precedence; unset them, or pass --context ${name}`);

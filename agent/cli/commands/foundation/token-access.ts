@@ -1,22 +1,25 @@
-import type { CreatedAccessToken } from '../../../../protocol/schemas/foundation/user.ts';
-import { usageError } from '../../cli-error.ts';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import type { AccessToken } from '../../../../protocol/schemas/foundation/user.ts';
+import { CliError, usageError } from '../../cli-error.ts';
 import { parseName } from '../../parse/values.ts';
 import { saveSecret } from '../../save-secret.ts';
 import type { Session } from '../../session.ts';
-import type { CreateFlags, TokenFamily, TokenType } from './token-family.ts';
+import type { CreateFlags, TokenFamily, TokenFilter } from './token-family.ts';
 
-/** The tokens of users and teams. */
+const roleOf = ({ role, meshRole, scope }: AccessToken): string =>
+  [role, meshRole && `mesh ${meshRole}`, scope === 'registry' && 'registry only'].filter(Boolean).join(', ');
+
+/** The tokens with which users and programs use the API and the registry. */
 export const accessTokens: TokenFamily = {
   types: ['personal', 'robot', 'session'],
-  create: createToken,
   print: listTokens,
   list: async (api) =>
     (await api.list('listAccessTokens')).map((item) => ({
       ...item,
       item,
-      state: Date.parse(item.expiresAt) <= Date.now() ? 'expired' : 'active',
+      state: 'active',
       owner: [item.user, item.team && `team ${item.team}`].filter(Boolean).join(', '),
-      role: [item.role, item.scope === 'registry' && 'registry only'].filter(Boolean).join(', '),
+      role: roleOf(item),
     })),
   consequence: () => 'This revokes the token and closes the shells opened with it.',
   async revoke(session, accessToken) {
@@ -25,27 +28,36 @@ export const accessTokens: TokenFamily = {
   },
 };
 
-async function createToken(session: Session, flags: CreateFlags, name: string): Promise<void> {
-  const { token, ...created } = await requestToken(session, flags, parseName(name, 'token'));
-  const { out } = flags;
+/** Creates a personal token or a robot. */
+export async function createAccessToken(session: Session, flags: CreateFlags, name: string): Promise<void> {
+  const { team, meshRole, description, out } = flags;
+  const isRobot = flags.type === 'robot';
+  if (isRobot && (team ?? meshRole) === undefined)
+    throw usageError(
+      'a robot needs a team or a mesh role',
+      'shoal token create NAME --type robot --team TEAM   (or: --mesh-role guest)',
+    );
+  const body = {
+    type: isRobot ? 'robot' : 'personal',
+    name: parseName(name, 'token'),
+    description,
+    team,
+    role: flags.role ?? (isRobot && team !== undefined ? 'developer' : undefined),
+    meshRole,
+    scope: flags.registryOnly ? 'registry' : undefined,
+    expiresInMs: flags.expires,
+  } as const;
+  const { token, ...created } = await (await session.api()).call('createAccessToken', { body });
   if (out !== undefined) saveSecret(session, out, token);
   else if (session.options.json !== true) session.print(token);
-  session.done(`token ${created.name} expires at ${created.expiresAt}`, {
+  session.done(`token ${name} ${created.expiresAt ? `expires at ${created.expiresAt}` : 'never expires'}`, {
     ...created,
     ...(out === undefined ? { token } : { file: out }),
   });
+  if (meshRole !== undefined) session.suggest(`shoal context set NAME --api URL --token-file ${out ?? 'FILE'}`);
 }
 
-async function requestToken(session: Session, flags: CreateFlags, name: string): Promise<CreatedAccessToken> {
-  const { type, team, role, registryOnly, expires: expiresInMs } = flags;
-  const common = { name, expiresInMs, scope: registryOnly ? 'registry' : undefined } as const;
-  const api = await session.api();
-  if (type !== 'robot') return api.call('createAccessToken', { body: { ...common, team, role } });
-  if (team === undefined) throw usageError('a robot needs a team', 'shoal token create NAME --type robot --team TEAM');
-  return api.call('createRobot', { params: { team }, body: { ...common, role: role ?? 'developer' } });
-}
-
-async function listTokens(session: Session, types: readonly TokenType[]): Promise<void> {
+async function listTokens(session: Session, isShown: TokenFilter): Promise<void> {
   const api = await session.api();
   session.table(
     [
@@ -54,12 +66,33 @@ async function listTokens(session: Session, types: readonly TokenType[]): Promis
       { title: 'NAME', cell: ({ name }) => name },
       { title: 'USER', cell: ({ user }) => user },
       { title: 'TEAM', cell: ({ team }) => team },
-      { title: 'ROLE', cell: ({ role }) => role },
-      { title: 'SCOPE', cell: ({ scope }) => scope },
-      { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
+      { title: 'ROLE', cell: (token) => roleOf(token) || undefined },
+      { title: 'ADDRESS', cell: ({ address }) => address },
+      { title: 'CREATED', cell: ({ createdAt }) => createdAt },
+      { title: 'EXPIRES', cell: ({ expiresAt = 'never' }) => expiresAt },
+      { title: 'CURRENT', cell: ({ isCurrent }) => (isCurrent ? 'yes' : undefined) },
+      { title: 'DESCRIPTION', cell: ({ description }) => description },
     ],
-    (await api.list('listAccessTokens')).filter(({ type }) => types.includes(type)),
+    (await api.list('listAccessTokens')).filter(isShown),
     ({ id }) => id,
     'no tokens',
   );
+}
+
+/** Ends all sessions of a user but the current one. `name` defaults to the caller. */
+export async function endOtherSessions(session: Session, name: string | undefined): Promise<void> {
+  const api = await session.api();
+  const me = await api.call('getMe');
+  const user = name ?? me.id;
+  if (user === me.id && me.signedInWith === undefined)
+    throw usageError('a token has no sessions', 'sign in with shoal login URL, or add --user if you are a mesh admin');
+  if (user !== me.id && me.role !== 'admin')
+    throw new CliError(exitCodes.denied, "only a mesh admin can manage another user's sessions");
+  if (user !== me.id && !(await api.list('listUsers')).some((each) => each.name === user))
+    throw new CliError(exitCodes.notFound, `user "${user}" does not exist`, { next: 'shoal user ls' });
+  const ended = (await api.list('listAccessTokens'))
+    .filter((token) => token.type === 'session' && token.user === user && !token.isCurrent)
+    .map(({ id }) => id);
+  for (const accessToken of ended) await api.call('revokeAccessToken', { params: { accessToken } });
+  session.done(`sessions ended: ${ended.length}`, { ended });
 }

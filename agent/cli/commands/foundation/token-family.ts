@@ -3,13 +3,14 @@ import type { Api } from '../../client/api.ts';
 import type { TokenFlags } from '../../flags/join-token.ts';
 import type { Session } from '../../session.ts';
 
-export type TokenType = 'personal' | 'robot' | 'session' | 'mesh' | 'join';
+export type TokenType = 'personal' | 'robot' | 'session' | 'invitation' | 'join';
 
 /** The flags of `shoal token create`. */
 export interface CreateFlags extends Partial<TokenFlags> {
-  readonly type?: Exclude<TokenType, 'session'>;
+  readonly type?: 'personal' | 'robot' | 'join';
   readonly team?: string;
   readonly role?: TeamRole;
+  readonly meshRole?: 'guest' | 'admin';
   readonly registryOnly?: boolean;
   readonly out?: string;
 }
@@ -22,19 +23,21 @@ export interface TokenRow {
   readonly type: TokenType;
   readonly state: string;
   readonly name?: string | undefined;
+  readonly user?: string | undefined;
+  readonly meshRole?: string | undefined;
   readonly owner?: string | undefined;
   readonly role?: string | undefined;
   readonly expiresAt?: string | undefined;
 }
 
+export type TokenFilter = (token: Pick<TokenRow, 'type' | 'user'>) => boolean;
+
 /** The token types that one collection of the API holds. */
 export interface TokenFamily {
   readonly types: readonly TokenType[];
-  /** `name` is empty if none was given. */
-  create(session: Session, flags: CreateFlags, name: string): Promise<void>;
   list(api: Api): Promise<TokenRow[]>;
-  /** Prints the tokens of some types, with the columns that only this family has. */
-  print(session: Session, types: readonly TokenType[]): Promise<void>;
+  /** Prints the tokens that match a filter, with the columns that only this family has. */
+  print(session: Session, isShown: TokenFilter): Promise<void>;
   /** Returns the sentence that the user confirms before a token is revoked. */
   consequence(id: string): string;
   revoke(session: Session, id: string): Promise<void>;

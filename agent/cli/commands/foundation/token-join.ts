@@ -3,14 +3,13 @@ import { usageError } from '../../cli-error.ts';
 import { tokenRequestOf } from '../../flags/join-token.ts';
 import { saveSecret } from '../../save-secret.ts';
 import type { Session } from '../../session.ts';
-import type { CreateFlags, TokenFamily } from './token-family.ts';
+import type { CreateFlags, TokenFamily, TokenFilter } from './token-family.ts';
 
 const EXPIRES_MS = 24 * 3_600_000;
 
 /** The tokens with which hosts join the mesh. */
 export const joinTokens: TokenFamily = {
   types: ['join'],
-  create: createToken,
   print: listTokens,
   list: async (api) =>
     (await api.list('listTokens')).map((item) => ({
@@ -28,7 +27,8 @@ export const joinTokens: TokenFamily = {
   },
 };
 
-async function createToken(session: Session, flags: CreateFlags, name: string): Promise<void> {
+/** `name` is empty if none was given. */
+export async function createJoinToken(session: Session, flags: CreateFlags, name: string): Promise<void> {
   if (name !== '' && flags.worker !== true)
     throw usageError('only the join token of a worker has a name', 'shoal host add --name NAME');
   const body = tokenRequestOf({ expires: EXPIRES_MS, ...flags, name: name || undefined });
@@ -50,7 +50,7 @@ function stateOf(token: Token): string {
   return token.usedBy.length >= token.maxUses ? 'used up' : 'ready';
 }
 
-async function listTokens(session: Session): Promise<void> {
+async function listTokens(session: Session, isShown: TokenFilter): Promise<void> {
   const api = await session.api();
   session.table(
     [
@@ -60,7 +60,7 @@ async function listTokens(session: Session): Promise<void> {
       { title: 'EXPIRES', cell: (token) => token.expiresAt },
       { title: 'DESCRIPTION', cell: (token) => token.description },
     ],
-    await api.list('listTokens'),
+    isShown({ type: 'join' }) ? await api.list('listTokens') : [],
     (token) => token.id,
     'no join tokens; to add a host: shoal host add',
   );

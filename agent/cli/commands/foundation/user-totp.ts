@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { ask, canAsk } from '../../ask.ts';
 import { hasCode, usageError } from '../../cli-error.ts';
-import { type Handle, positionals } from '../../command-module.ts';
+import type { Handle } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { readInput } from '../../io.ts';
 import { readText } from '../../local-file.ts';
@@ -13,6 +13,7 @@ interface CodeFlags {
 }
 
 interface EnableFlags extends CodeFlags {
+  readonly printSecret?: boolean;
   readonly secretFile?: string;
   readonly passwordStdin?: boolean;
 }
@@ -34,25 +35,36 @@ export function addTotp(user: Command, handle: Handle): void {
   const totp = user.command('totp').description('Manage second factors (two-factor authentication)');
   const add = (usage: string, description: string) => totp.command(usage).description(description);
   handle(
-    add('enable', 'Set up your second factor, and print your recovery codes')
-      .option('--secret-file <file>', 'Without prompts: a file with the output of shoal user totp secret')
+    add('add', 'Set up your second factor, and print your recovery codes')
+      .addOption(
+        new Option('--print-secret', 'Without prompts: only print a new secret').conflicts([
+          'secretFile',
+          'code',
+          'passwordStdin',
+        ]),
+      )
+      .option('--secret-file <file>', 'Without prompts: a file with the output of --print-secret')
       .option('--code <code>', 'Without prompts: the current code of that secret')
       .option('--password-stdin', 'Without prompts: read your password from stdin'),
     enable,
   );
-  handle(add('secret', 'Print a new secret, to set up a second factor without prompts'), printSecret);
-  handle(add('status', 'Show whether you have a second factor'), showStatus);
   handle(add('recovery-codes', 'Replace your recovery codes').addOption(codeOption()), renewCodes);
-  handle(add('disable', 'Turn off your second factor').addOption(codeOption()), disable);
-  handle(withConfirmFlags(add('reset <name>', "Delete a user's lost second factor, and end their sessions")), reset);
+  const remove = add('rm', "Turn off your second factor, or delete a user's lost one")
+    .argument('[name]', 'The user whose factor is lost, if you are a mesh admin. This ends their sessions')
+    .addOption(codeOption());
+  handle<CodeFlags & ConfirmFlags>(withConfirmFlags(remove), (session, flags, [user]) =>
+    user === undefined ? disable(session, flags) : reset(session, flags, user),
+  );
 }
 
-async function enable(session: Session, { secretFile, code, passwordStdin }: EnableFlags): Promise<void> {
+async function enable(session: Session, flags: EnableFlags): Promise<void> {
+  const { secretFile, code, passwordStdin } = flags;
+  if (flags.printSecret) return printSecret(session);
   if (canAsk(session) && (secretFile ?? code ?? passwordStdin) === undefined) return enableWithPrompts(session);
   if (secretFile === undefined || code === undefined || passwordStdin !== true)
     throw usageError(
       'without prompts, --secret-file, --code and --password-stdin are all required',
-      'shoal user totp secret   (prints the secret for that file)',
+      'shoal user totp add --print-secret   (prints the secret for that file)',
     );
   const secret = (await readText(session.io.in, secretFile, INPUT_MAX_BYTES)).trim();
   const password = (await readInput(session.io.in, INPUT_MAX_BYTES)).replace(/\r?\n$/, '');
@@ -87,13 +99,6 @@ async function printSecret(session: Session): Promise<void> {
   else session.lines([created.secret]);
 }
 
-async function showStatus(session: Session): Promise<void> {
-  const api = await session.api();
-  const status = await api.call('getSecondFactor');
-  if (session.options.json === true) session.json(status);
-  else session.print(status.isEnabled ? `on; recovery codes left: ${status.recoveryCodesLeft}` : 'off');
-}
-
 async function renewCodes(session: Session, { code }: CodeFlags): Promise<void> {
   const api = await session.api();
   printCodes(session, await api.call('renewRecoveryCodes', { body: { code: code ?? (await askCode(session)) } }));
@@ -105,8 +110,9 @@ async function disable(session: Session, { code }: CodeFlags): Promise<void> {
   session.done('your second factor is off');
 }
 
-async function reset(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
-  const [user] = positionals(args);
+async function reset(session: Session, flags: CodeFlags & ConfirmFlags, user: string): Promise<void> {
+  if (flags.code !== undefined)
+    throw usageError('--code is for your own second factor', 'shoal user totp rm --code CODE');
   await confirm(session, flags, user, `This ends the sessions of ${user}, who can then sign in without a code.`);
   const api = await session.api();
   await api.call('resetSecondFactor', { params: { user } });

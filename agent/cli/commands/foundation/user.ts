@@ -9,7 +9,6 @@ import { type CommandModule, type Handle, positionals } from '../../command-modu
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { parseDuration } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
-import { addSessions } from './user-sessions.ts';
 import { addTotp } from './user-totp.ts';
 
 interface LinkFlags {
@@ -24,16 +23,21 @@ interface InviteFlags extends LinkFlags {
   readonly email?: string;
 }
 
+const SEE_ALSO = `
+Sessions and unused links:   shoal token ls --type session,invitation
+Single sign-on:              shoal setting set oidc
+Required second factors:     shoal setting set sign-in-policy`;
+
 export const userCommands: CommandModule = {
   add: addUser,
-  listings: [
-    { command: 'user ls', collections: ['users'] },
-    { command: 'user invitations', collections: ['invitations'] },
-  ],
+  listings: [{ command: 'user ls', collections: ['users'] }],
 };
 
 function addUser(program: Command, handle: Handle): void {
-  const user = program.command('user').description('Manage users, invitations, SSH keys and single sign-on');
+  const user = program
+    .command('user')
+    .description('Manage users, their second factors and their SSH keys')
+    .addHelpText('after', SEE_ALSO);
   const add = (usage: string, description: string) => user.command(usage).description(description);
   const url = new Option('--url <url>', "The console's URL to use in the link");
   handle(
@@ -59,10 +63,7 @@ function addUser(program: Command, handle: Handle): void {
     resetPassword,
   );
   handle(withConfirmFlags(add('rm <name>', 'Remove a user with all memberships and tokens')), removeUser);
-  handle(add('invitations', 'List unused one-time links'), listInvitations);
-  handle(add('uninvite <id>', 'Revoke an unused one-time link'), revokeInvitation);
   addTotp(user, handle);
-  addSessions(user, handle);
 }
 
 async function invite(session: Session, flags: InviteFlags, [name]: readonly string[]): Promise<void> {
@@ -128,28 +129,4 @@ async function removeUser(session: Session, flags: ConfirmFlags, args: readonly 
   const api = await session.api();
   await api.call('deleteUser', { params: { user } });
   session.done(`user ${user} removed`);
-}
-
-async function listInvitations(session: Session): Promise<void> {
-  const api = await session.api();
-  session.table(
-    [
-      { title: 'ID', cell: ({ id }) => id },
-      { title: 'USER', cell: ({ user }) => user },
-      { title: 'ROLE', cell: ({ role }) => role ?? '(password reset)' },
-      { title: 'TEAM', cell: ({ team, teamRole }) => team && `${team} (${teamRole})` },
-      { title: 'BY', cell: ({ createdBy }) => createdBy },
-      { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
-    ],
-    await api.list('listInvitations'),
-    ({ id }) => id,
-    'no unused links',
-  );
-}
-
-async function revokeInvitation(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const [invitation] = positionals(args);
-  const api = await session.api();
-  await api.call('revokeInvitation', { params: { invitation } });
-  session.done(`invitation ${invitation} revoked`);
 }

@@ -119,7 +119,7 @@ function localChecks({ transport }: Api): Check[] {
     {
       ok: target.token !== undefined,
       what: target.token === undefined ? 'no token' : 'token found',
-      next: 'shoal context add NAME --api URL --token-file FILE',
+      next: 'shoal context set NAME --api URL --token-file FILE',
     },
   ];
 }

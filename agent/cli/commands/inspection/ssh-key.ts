@@ -1,5 +1,4 @@
 import type { Command } from 'commander';
-import type { SshHostKey } from '../../../../protocol/schemas/inspection/ssh.ts';
 import { usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
@@ -25,9 +24,9 @@ function addSshKey(parent: Command, handle: Handle): void {
     addKey,
   );
   handle(key.command('ls').description('List your keys; a mesh admin sees all'), listKeys);
-  handle(withConfirmFlags(key.command('revoke <id>').description('Revoke a key and close its connections')), revokeKey);
-  handle(key.command('host').description('Print the host key that all hosts present'), showHostKey);
-  handle(withConfirmFlags(key.command('rotate-host').description('Replace the host key')), rotateHostKey);
+  handle(withConfirmFlags(key.command('rm <id>').description('Revoke a key and close its connections')), revokeKey);
+  const host = key.command('host').description('Print the host key that all hosts present');
+  handle(withConfirmFlags(host.option('--rotate', 'Replace it first')), showHostKey);
 }
 
 async function addKey(session: Session, { name }: { readonly name?: string }, args: readonly string[]): Promise<void> {
@@ -62,18 +61,11 @@ async function revokeKey(session: Session, flags: ConfirmFlags, args: readonly s
   session.done(`SSH key ${sshKey} revoked`);
 }
 
-async function showHostKey(session: Session): Promise<void> {
+async function showHostKey(session: Session, flags: ConfirmFlags & { readonly rotate?: boolean }): Promise<void> {
+  if (flags.rotate)
+    await confirm(session, flags, 'rotate', 'SSH clients cannot connect until they update known_hosts.');
   const api = await session.api();
-  printHostKey(session, await api.call('getSshHostKey'));
-}
-
-async function rotateHostKey(session: Session, flags: ConfirmFlags): Promise<void> {
-  await confirm(session, flags, 'rotate', 'SSH clients cannot connect until they update known_hosts.');
-  const api = await session.api();
-  printHostKey(session, await api.call('rotateSshHostKey', { body: {} }));
-}
-
-function printHostKey(session: Session, key: SshHostKey): void {
+  const key = await (flags.rotate ? api.call('rotateSshHostKey', { body: {} }) : api.call('getSshHostKey'));
   if (session.options.json !== true) session.print(key.publicKey);
   session.done(`fingerprint: ${key.fingerprint}`, key);
 }

@@ -1,33 +1,23 @@
 import { type Command, Option } from 'commander';
-import type { QuotaStatus, UsageDetail, UsageRow } from '../../../../protocol/schemas/tenancy/quota.ts';
+import type { Quota, QuotaStatus, UsageDetail, UsageRow } from '../../../../protocol/schemas/tenancy/quota.ts';
 import type { SharedLimitStatus } from '../../../../protocol/schemas/tenancy/shared-limit.ts';
 import { writeCores } from '../../../../protocol/units.ts';
-import { usageError } from '../../cli-error.ts';
-import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
+import type { Handle } from '../../command-module.ts';
 import { option } from '../../flags/option.ts';
-import { type Limit, parseCpu, parseMemoryOrNone, parsePrice, parseQuota, wholeNumber } from '../../parse/values.ts';
+import { type Limit, parseCpu, parseMemoryOrNone, parseQuota, wholeNumber } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { formatBytes } from '../../view/format.ts';
 import type { Column } from '../../view/table.ts';
-
-export const quotaCommands: CommandModule = { parent: 'team', add: addQuota };
 
 const orNone =
   (parse: (text: string) => number) =>
   (text: string): Limit =>
     text === 'none' ? text : parse(text);
 
-function addQuota(parent: Command, handle: Handle): void {
-  const quota = parent.command('quota').description('Manage the quotas of teams, and report their usage');
-  handle(quota.command('ls').description('List teams with what they use and their quotas'), listQuotas);
-  handle(
-    quota.command('shared-limits').description('List the limits that all teams share, and who uses them'),
-    listSharedLimits,
-  );
-  const set = quota
-    .command('set')
-    .description("Change a team's quotas (mesh admins only). 'none' removes a value")
-    .argument('<team>')
+/** Adds the flags that `setQuota` reads. */
+export function withQuotaFlags(command: Command): Command {
+  return command
+    .optionsGroup("Quotas (mesh admins only; 'none' removes one):")
     .addOption(option('--memory <size>', 'Sum of the memory limits of all containers, such as 16g', parseQuota))
     .addOption(option('--cpu <cores>', 'Sum of the CPU limits of all containers', orNone(parseCpu)))
     .addOption(
@@ -54,8 +44,11 @@ function addQuota(parent: Command, handle: Handle): void {
     .addOption(
       option('--default-cpu <cores>', 'CPU limit of a container without one (default: 0.25)', orNone(parseCpu)),
     );
-  handle(set, setQuota);
-  const usage = quota
+}
+
+/** Adds `team usage` and `team shared-limits`. */
+export function addUsageReports(team: Command, handle: Handle): void {
+  const usage = team
     .command('usage')
     .description('Report the memory-hours, CPU-hours, storage, build time and cost of one month')
     .argument('[team]')
@@ -65,19 +58,28 @@ function addQuota(parent: Command, handle: Handle): void {
         .choices(['team', 'app', 'day'])
         .default('app'),
     )
-    .option('--csv', 'Print CSV');
+    .option('--csv', 'Print CSV')
+    .addHelpText('after', '\nTo give usage a cost: shoal setting set prices');
   handle(usage, reportUsage);
-  const prices = quota
-    .command('prices')
-    .description("Show the prices of usage, or change them (mesh admins only). 'none' removes a value")
-    .option('--currency <code>', 'Currency, such as EUR')
-    .addOption(option('--memory <price>', 'Price of 1 GiB of memory for an hour', parsePrice))
-    .addOption(option('--cpu <price>', 'Price of one core for an hour', parsePrice))
-    .addOption(option('--storage <price>', 'Price of 1 GiB of images for a day', parsePrice));
-  handle(prices, showPrices);
+  handle(
+    team.command('shared-limits').description('List the limits that all teams share, and who uses them'),
+    listSharedLimits,
+  );
 }
 
-type Flags<Name extends string> = Readonly<Partial<Record<Name, Limit>>>;
+export type QuotaFlags = {
+  readonly [Name in
+    | 'memory'
+    | 'cpu'
+    | 'containers'
+    | 'images'
+    | 'volumes'
+    | 'volumeStorage'
+    | 'snapshots'
+    | 'builds'
+    | 'defaultMemory'
+    | 'defaultCpu']?: Limit;
+};
 
 /** Builds a partial update from flag values. Returns undefined if no flag was given. */
 function changeOf<T extends object>(fields: T) {
@@ -97,7 +99,8 @@ const totals = [
   ['BUILDS', 'builds', String],
 ] as const;
 
-async function listQuotas(session: Session): Promise<void> {
+/** Prints the teams with what they use and their quotas. */
+export async function listQuotas(session: Session): Promise<void> {
   const statuses = await (await session.api()).list('listQuotas');
   const columns = totals.map(
     ([title, field, format]): Column<QuotaStatus> => ({
@@ -135,23 +138,8 @@ function warnAbout(session: Session, status: QuotaStatus): void {
     session.info(`warning: team ${team} has apps without limits. They cannot scale up until they are deployed again`);
 }
 
-async function setQuota(
-  session: Session,
-  flags: Flags<
-    | 'memory'
-    | 'cpu'
-    | 'containers'
-    | 'images'
-    | 'volumes'
-    | 'volumeStorage'
-    | 'snapshots'
-    | 'builds'
-    | 'defaultMemory'
-    | 'defaultCpu'
-  >,
-  args: readonly string[],
-): Promise<void> {
-  const [team] = positionals(args);
+/** Applies the flags of `withQuotaFlags`. Returns the new quotas, or undefined if no flag was given. */
+export async function setQuota(session: Session, flags: QuotaFlags, team: string): Promise<Quota | undefined> {
   const body = changeOf({
     memoryBytes: flags.memory,
     cpuMilli: flags.cpu,
@@ -164,10 +152,11 @@ async function setQuota(
     defaultMemoryBytes: flags.defaultMemory,
     defaultCpuMilli: flags.defaultCpu,
   });
-  if (body === undefined) throw usageError('nothing to change: give a quota, such as --memory or --volumes');
+  if (body === undefined) return undefined;
   const api = await session.api();
-  session.done(`set the quotas of team ${team}`, await api.call('putQuota', { params: { team }, body }));
-  warnAbout(session, await api.call('getQuota', { params: { team } }));
+  const quota = await api.call('putQuota', { params: { team }, body });
+  for (const status of await api.list('listQuotas', { query: { team } })) warnAbout(session, status);
+  return quota;
 }
 
 async function reportUsage(
@@ -178,7 +167,8 @@ async function reportUsage(
   const api = await session.api();
   const query = { month, by, team };
   if (csv === true) {
-    for await (const line of api.lines('exportUsageReport', 'text/csv', { query })) session.lines([line]);
+    for await (const line of api.lines('getUsageReport', 'text/csv', { query: { ...query, format: 'csv' } }))
+      session.lines([line]);
     return;
   }
   const report = await api.call('getUsageReport', { query });
@@ -206,25 +196,4 @@ async function reportUsage(
     (row) => (row.app === undefined ? row.team : appOf(row)),
     `no usage in ${report.month}`,
   );
-}
-
-async function showPrices(
-  session: Session,
-  flags: Flags<'memory' | 'cpu' | 'storage'> & { readonly currency?: string },
-): Promise<void> {
-  const api = await session.api();
-  const body = changeOf({
-    currency: flags.currency,
-    memoryGibHour: flags.memory,
-    cpuHour: flags.cpu,
-    storageGibDay: flags.storage,
-  });
-  const prices = await (body === undefined ? api.call('getPrices') : api.call('putPrices', { body }));
-  if (session.options.json === true) return session.json(prices);
-  session.lines([
-    `Currency:             ${prices.currency ?? 'none'}`,
-    `Memory, per GiB-hour: ${prices.memoryGibHour ?? 'none'}`,
-    `CPU, per core-hour:   ${prices.cpuHour ?? 'none'}`,
-    `Images, per GiB-day:  ${prices.storageGibDay ?? 'none'}`,
-  ]);
 }

@@ -9,28 +9,26 @@ import type { Session } from '../../session.ts';
 
 interface GrantFlags {
   readonly cluster: string;
+  readonly revoke?: boolean;
   readonly stop?: boolean;
 }
 
 const CHOICES = `${privileges.join(', ')}, device:/dev/NAME, or path:/PATH (read-only)`;
 
-/** Adds `team grant` and `team revoke`. */
-export function addGrantCommands(team: Command, handle: Handle): void {
-  const onGrant = (name: string, description: string) =>
-    team
-      .command(name)
-      .description(description)
-      .argument('<team>')
-      .argument('<privilege...>', `One or more of ${CHOICES}`)
-      .option('--cluster <name>', 'Cluster in which they apply', 'default');
-  handle(onGrant('grant', 'Give a team privileges in a cluster'), grant);
-  handle(
-    onGrant('revoke', 'Take privileges from a team, and list what still uses them').option(
+/** Adds `team grant`. */
+export function addGrant(team: Command, handle: Handle): void {
+  const command = team
+    .command('grant')
+    .description('Give a team privileges in a cluster, or revoke them')
+    .argument('<team>')
+    .argument('<privilege...>', `One or more of ${CHOICES}`)
+    .option('--cluster <name>', 'Cluster in which they apply', 'default')
+    .option('--revoke', 'Take them from the team instead, and list what still uses them')
+    .option(
       '--stop',
-      'Undeploy those apps, suspend cron jobs, delete routes, and cancel runs and builds, without asking',
-    ),
-    revoke,
-  );
+      'With --revoke: undeploy those apps, suspend cron jobs, delete routes, and cancel runs and builds, without asking',
+    );
+  handle<GrantFlags>(command, (session, flags, args) => (flags.revoke ? revoke : grant)(session, flags, args));
 }
 
 function parsePrivilege(text: string): Privilege {
@@ -47,7 +45,8 @@ async function change(session: Session, team: string, cluster: string, edit: (be
   return { result, summary: `grants of team ${team} in cluster ${cluster}: ${result.privileges.join(', ') || 'none'}` };
 }
 
-async function grant(session: Session, { cluster }: GrantFlags, [team = '', ...names]: readonly string[]) {
+async function grant(session: Session, { cluster, stop }: GrantFlags, [team = '', ...names]: readonly string[]) {
+  if (stop) throw usageError('--stop needs --revoke');
   const given = names.map(parsePrivilege);
   const { result, summary } = await change(session, team, cluster, (before) => [...new Set([...before, ...given])]);
   session.done(summary, result);
@@ -79,5 +78,5 @@ async function revoke(session: Session, { cluster, stop }: GrantFlags, [team = '
   if (stop) return;
   if (await isAgreed(session, 'Stop them? Versions and volumes are kept.'))
     session.lines((await stopUses()).uses.map((use) => `stopping ${describe(use)}`));
-  else session.info(`to stop them: shoal team revoke ${team} ${given.join(' ')} --cluster ${cluster} --stop`);
+  else session.info(`to stop them: shoal team grant ${team} ${given.join(' ')} --cluster ${cluster} --revoke --stop`);
 }

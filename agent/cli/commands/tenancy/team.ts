@@ -1,16 +1,25 @@
 import { Argument, type Command, Option } from 'commander';
 import type { OwnedKind, TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { Team } from '../../../../protocol/schemas/tenancy/team-requests.ts';
-import { type AcquirableKind, acquirableKinds, ownedKinds, teamRoles } from '../../../../protocol/team-values.ts';
+import { ownedKinds, teamRoles } from '../../../../protocol/team-values.ts';
+import { usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { fieldLines } from '../../view/table.ts';
 import { addEgress, formatAllowList } from '../traffic/egress.ts';
-import { addGrantCommands } from './team-grants.ts';
+import type { QuotaFlags } from './quota.ts';
+import { addUsageReports, listQuotas, setQuota, withQuotaFlags } from './quota.ts';
+import { addGrant } from './team-grants.ts';
 
 type Args = readonly string[];
+
+interface TransferFlags {
+  readonly from?: string;
+  readonly unowned?: boolean;
+  readonly toAdmins?: boolean;
+}
 
 export const teamCommands: CommandModule = {
   add: addTeam,
@@ -20,42 +29,52 @@ export const teamCommands: CommandModule = {
 function addTeam(program: Command, handle: Handle): void {
   const team = program.command('team').description('Manage teams, their members, their quotas and what they own');
   const onTeam = (name: string, description: string) => team.command(name).description(description).argument('<team>');
-  const onName = (name: string, description: string, kinds: Args) =>
-    team
-      .command(name)
-      .description(description)
-      .addArgument(new Argument('<kind>', 'What the name refers to').choices(kinds))
-      .argument('<name>');
 
-  handle(team.command('ls').description('List teams'), listTeams);
   handle(
-    onTeam('create', 'Create or update a team; omitted settings are unchanged')
-      .option('--owner <user>', 'User who owns the team and is one of its admins')
-      .option('--description <text>', 'Description of the team'),
-    createTeam,
+    team
+      .command('ls')
+      .description('List teams')
+      .option('--quotas', 'Show what they use, and their quotas')
+      .addOption(new Option('--invited', 'List the teams that have invited you').conflicts('quotas')),
+    listTeams,
   );
   handle(onTeam('show', "Show a team's members, what it owns, its grants and its hosts"), showTeam);
+  const set = onTeam('set', 'Create or update a team and its quotas; omitted settings are unchanged')
+    .option('--owner <user>', 'User who owns the team and is one of its admins')
+    .option('--description <text>', 'Description of the team');
+  handle(withQuotaFlags(set), setTeam);
   handle(withConfirmFlags(onTeam('rm', 'Remove a team that has no stacks, images, clusters or networks')), removeTeam);
+  const member = team.command('member').description('Add and remove the members of a team');
   handle(
-    onTeam('add-member', "Invite a user to a team, or change a member's role; a mesh admin adds the user directly")
-      .argument('<user>')
+    member
+      .command('set <team> <user>')
+      .description("Invite a user to a team, or change a member's role; a mesh admin adds the user directly")
       .addOption(new Option('--role <role>', 'Role in the team').choices(teamRoles).default('developer')),
     addMember,
   );
-  handle(onTeam('rm-member', 'Remove a user from a team, or withdraw an invitation').argument('<user>'), removeMember);
-  handle(team.command('invitations').description('List your invitations to teams'), listInvitations);
-  handle(onTeam('accept', 'Join a team that has invited you'), acceptInvitation);
-  handle(onTeam('decline', 'Decline an invitation to a team'), declineInvitation);
-  addEgress(team, handle, 'team');
-  handle(onName('claim', 'Reserve a free name for a team', acquirableKinds).argument('<team>'), acquire);
   handle(
-    onName('transfer', 'Give a stack, namespace, cluster, network or domain to a team', ownedKinds)
-      .argument('<team>')
-      .option('--from <team>', 'Fail unless this team is the current owner'),
+    member.command('rm <team> <user>').description('Remove a user from a team, or withdraw an invitation'),
+    removeMember,
+  );
+  handle(
+    onTeam('join', 'Join a team that has invited you').option('--decline', 'Decline the invitation instead'),
+    answerInvitation,
+  );
+  addEgress(team, handle, 'team');
+  handle(
+    team
+      .command('transfer')
+      .description('Give a stack, namespace, cluster, network or domain to a team, or reserve a free name for it')
+      .addArgument(new Argument('<kind>', 'What the name refers to').choices(ownedKinds))
+      .argument('<name>')
+      .argument('[team]')
+      .option('--from <team>', 'Fail unless this team is the current owner')
+      .addOption(new Option('--unowned', 'Fail if a team owns it').conflicts('from'))
+      .addOption(new Option('--to-admins', 'Return it to the mesh admins instead').conflicts(['from', 'unowned'])),
     transfer,
   );
-  handle(onName('release', 'Return what a team owns to the mesh admins', ownedKinds), release);
-  addGrantCommands(team, handle);
+  addGrant(team, handle);
+  addUsageReports(team, handle);
 }
 
 const joined = (items: Args): string | undefined => items.join(', ') || undefined;
@@ -64,7 +83,12 @@ const namesOf = ({ owned }: Team, kind: OwnedKind) =>
 const hostsOf = ({ hosts }: Team, isApproved: boolean) =>
   joined(hosts.flatMap((host) => (host.isApproved === isApproved ? `${host.hostName} (${host.cluster})` : [])));
 
-async function listTeams(session: Session): Promise<void> {
+async function listTeams(
+  session: Session,
+  flags: { readonly quotas?: boolean; readonly invited?: boolean },
+): Promise<void> {
+  if (flags.quotas) return listQuotas(session);
+  if (flags.invited) return listInvitations(session);
   const api = await session.api();
   session.table(
     [
@@ -76,19 +100,21 @@ async function listTeams(session: Session): Promise<void> {
     ],
     await api.list('listTeams'),
     (team) => team.name,
-    'no teams; a mesh admin can create one: shoal team create NAME',
+    'no teams; a mesh admin can create one: shoal team set NAME',
   );
 }
 
-async function createTeam(
+async function setTeam(
   session: Session,
-  { owner, description }: Pick<Team, 'owner' | 'description'>,
+  flags: Pick<Team, 'owner' | 'description'> & QuotaFlags,
   args: Args,
 ): Promise<void> {
+  const { owner, description } = flags;
   const team = parseName(positionals(args)[0], 'team');
   const api = await session.api();
   const { status, body } = await api.send('putTeam', { params: { team }, body: { owner, description } });
-  session.done(`team ${team} ${status === 201 ? 'created' : 'updated'}`, body);
+  const quota = await setQuota(session, flags, team);
+  session.done(`team ${team} ${status === 201 ? 'created' : 'updated'}`, { ...body, quota });
   session.suggest(`shoal team show ${team}`);
 }
 
@@ -122,10 +148,7 @@ async function addMember(session: Session, { role }: { readonly role: TeamRole }
   const [team, user] = positionals(args);
   const membership = await (await session.api()).call('putTeamMember', { params: { team, user }, body: { role } });
   if ('invitedBy' in membership)
-    return session.done(
-      `${user} is invited, and can join in the console or with: shoal team accept ${team}`,
-      membership,
-    );
+    return session.done(`${user} is invited, and can join in the console or with: shoal team join ${team}`, membership);
   session.done(`${user} has the role ${role} in team ${team}`, membership);
 }
 
@@ -135,24 +158,17 @@ async function removeMember(session: Session, _flags: object, args: Args): Promi
   session.done(`${user} removed from team ${team}`);
 }
 
-async function acquire(session: Session, _flags: object, args: Args): Promise<void> {
-  const [kind, name, team] = positionals(args);
+async function transfer(session: Session, { from, unowned, toAdmins }: TransferFlags, args: Args): Promise<void> {
+  const [kind = '', name = '', team] = args;
+  if ((team === undefined) !== (toAdmins === true)) throw usageError('give either a team or --to-admins');
   const api = await session.api();
-  const ownership = await api.call('claimName', { params: { team }, body: { kind: kind as AcquirableKind, name } });
+  const params = { kind: kind as OwnedKind, name };
+  if (team === undefined) {
+    await api.call('deleteOwner', { params });
+    return session.done(`${kind} ${name} returned to the mesh admins`);
+  }
+  const ownership = await api.call('setOwner', { params, body: { team, from: unowned ? null : from } });
   session.done(`team ${team} owns ${kind} ${name}`, ownership);
-}
-
-async function transfer(session: Session, { from }: { readonly from?: string }, args: Args): Promise<void> {
-  const [kind, name, team] = positionals(args);
-  const api = await session.api();
-  const ownership = await api.call('setOwner', { params: { kind: kind as OwnedKind, name }, body: { team, from } });
-  session.done(`team ${team} owns ${kind} ${name}`, ownership);
-}
-
-async function release(session: Session, _flags: object, args: Args): Promise<void> {
-  const [kind, name] = positionals(args);
-  await (await session.api()).call('deleteOwner', { params: { kind: kind as OwnedKind, name } });
-  session.done(`${kind} ${name} returned to the mesh admins`);
 }
 
 async function listInvitations(session: Session): Promise<void> {
@@ -169,12 +185,13 @@ async function listInvitations(session: Session): Promise<void> {
   );
 }
 
-async function acceptInvitation(session: Session, _flags: object, [team = '']: Args): Promise<void> {
-  const membership = await (await session.api()).call('acceptTeamInvitation', { params: { team }, body: {} });
-  session.done(`you have the role ${membership.role} in team ${team}`, membership);
-}
-
-async function declineInvitation(session: Session, _flags: object, [team = '']: Args): Promise<void> {
-  await (await session.api()).call('declineTeamInvitation', { params: { team } });
-  session.done(`invitation to team ${team} declined`);
+async function answerInvitation(
+  session: Session,
+  { decline }: { readonly decline?: boolean },
+  [team = '']: Args,
+): Promise<void> {
+  const api = await session.api();
+  const membership = await api.call('answerTeamInvitation', { params: { team }, body: { isAccepted: !decline } });
+  if (membership) session.done(`you have the role ${membership.role} in team ${team}`, membership);
+  else session.done(`invitation to team ${team} declined`);
 }

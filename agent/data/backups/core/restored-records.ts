@@ -2,7 +2,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { isActive } from '../../../../protocol/run-state.ts';
 import type { RestoreRecord } from '../../../../protocol/schemas/data/backup.ts';
 import type { MemberRecord } from '../../../../protocol/schemas/foundation/member.ts';
-import { accessTokenRecords, credentialRecords } from '../../../foundation/access/records.ts';
+import { accessTokenRecords } from '../../../foundation/access/records.ts';
 import type { AnyRecordKind, RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { evictionRecords, hostIntentRecords, memberRecords } from '../../../foundation/hosts/records.ts';
@@ -47,8 +47,7 @@ function restored(record: CatalogRecord, at: string, dropped: readonly AnyRecord
   if (record.deleted) return record;
   const value = JSON.parse(record.value);
   const changed = (fields: object) => ({ ...record, value: JSON.stringify({ ...value, ...fields }) });
-  if (accessTokenRecords.owns(key) && value.type === 'session') return undefined;
-  if (credentialRecords.owns(key) && value.hostId !== undefined) return undefined;
+  if (accessTokenRecords.owns(key) && (value.type === 'session' || value.hostId !== undefined)) return undefined;
   // The run may have started since, and must not start twice.
   if (runRecords.owns(key) && isActive(value)) return undefined;
   // A push goes on, because it plans again after the restore.

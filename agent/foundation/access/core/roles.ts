@@ -143,14 +143,15 @@ const issuingActions = new Set<AccessAction>([
   'access-token.create',
   'ssh-key.add',
   'robot.create',
-  'credential.create',
   'invitation.create',
   'membership.answer',
   'user.reset-password',
   'user.update',
-  'oidc.set',
+  'oidc.put',
+  'oidc.delete',
   'second-factor.reset',
-  'sign-in-policy.set',
+  'sign-in-policy.put',
+  'sign-in-policy.delete',
 ]);
 
 /** Checks whether an action hands out access. A token may not, or it could obtain a wider or longer-lived one. */

@@ -1,7 +1,8 @@
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { credentialRecords, sshKeyRecords } from '../records.ts';
+import { sshKeyRecords } from '../records.ts';
 import { suspendedActor } from './suspension.ts';
+import { findMeshRobot } from './token-actor.ts';
 import { findUser, userActor } from './users.ts';
 
 const REVISION_PREFIX = 'ssh-key:';
@@ -10,12 +11,12 @@ const REVISION_PREFIX = 'ssh-key:';
 export const sshKeyIdOf = ({ revision }: Pick<Actor, 'revision'>): string | undefined =>
   revision?.startsWith(REVISION_PREFIX) ? revision.slice(REVISION_PREFIX.length) : undefined;
 
-/** Finds a user or a credential. `uid` distinguishes it from earlier ones of the same name. */
+/** Finds a user or a robot with a mesh role. `uid` distinguishes it from earlier ones of the same name. */
 export function findKeyOwner(view: CatalogView, name: string): { uid: string; actor: Actor } | undefined {
   const user = findUser(view, name);
   if (user !== undefined) return { uid: user.id, actor: userActor(view, user) };
-  const credential = view.get(credentialRecords.key(name));
-  return credential && { uid: credential.secretHash, actor: { id: name, role: credential.role } };
+  const robot = findMeshRobot(view, name);
+  return robot?.meshRole && { uid: robot.id, actor: { id: name, role: robot.meshRole } };
 }
 
 /** Returns the owner of an SSH key, or undefined if the key or its owner no longer exists. */

@@ -12,7 +12,7 @@ export const teamCountOf = (view: CatalogView): number => view.list(teamRecords.
 function userOf(view: CatalogView, actor: Actor): string {
   const id = accessTokenIdOf(actor);
   const token = id === undefined ? undefined : view.get(accessTokenRecords.key(id));
-  const creator = token?.type === 'robot' ? findUser(view, token.createdBy) : undefined;
+  const creator = token?.type === 'robot' && token.team !== undefined ? findUser(view, token.createdBy) : undefined;
   return creator === undefined || creator.role === 'admin' ? actor.id : creator.name;
 }
 

@@ -2,7 +2,7 @@ import type { AccessTokenRecord } from '../../../../protocol/schemas/foundation/
 import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { Actor } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
-import { teamRecords } from '../records.ts';
+import { accessTokenRecords, teamRecords } from '../records.ts';
 import { lacksSecondFactor, suspendedActor } from './suspension.ts';
 import { findUser, userActor } from './users.ts';
 
@@ -16,25 +16,38 @@ export const idOfHash = (secretHash: string): string => secretHash.slice(0, 32);
 export const accessTokenIdOf = ({ revision }: Pick<Actor, 'revision'>): string | undefined =>
   revision?.startsWith(REVISION_PREFIX) ? revision.slice(REVISION_PREFIX.length) : undefined;
 
+export const isExpired = ({ expiresAt }: { readonly expiresAt?: string | undefined }, nowMs: number): boolean =>
+  expiresAt !== undefined && Date.parse(expiresAt) <= nowMs;
+
+/** Returns the robots that have a mesh role, including expired ones. */
+export const listMeshRobots = (view: CatalogView): readonly AccessTokenRecord[] =>
+  view.list(accessTokenRecords.prefix()).flatMap(({ value }) => (value.meshRole === undefined ? [] : value));
+
+/** Returns the robot with a mesh role whose name is an actor's id. It reads all tokens, so look for a user first. */
+export const findMeshRobot = (view: CatalogView, name: string): AccessTokenRecord | undefined =>
+  listMeshRobots(view).find((robot) => robot.name === name);
+
 /** Checks that a token or an invitation has not expired, and that its team was not deleted. */
 export const isInEffect = (
   view: CatalogView,
   { expiresAt, team, teamCreatedAt }: Pick<AccessTokenRecord, 'expiresAt' | 'team' | 'teamCreatedAt'>,
   nowMs: number,
 ): boolean =>
-  Date.parse(expiresAt) > nowMs &&
+  !isExpired({ expiresAt }, nowMs) &&
   (team === undefined || (view.get(teamRecords.key(team))?.createdAt ?? '') === teamCreatedAt);
 
 /** Returns what a token may do now, or undefined if it is no longer valid. */
 export function tokenActor(view: CatalogView, token: AccessTokenRecord, nowMs: number): Actor | undefined {
   if (!isInEffect(view, token, nowMs)) return undefined;
-  const { id, type, name, team, role = 'guest', scope } = token;
+  const { id, type, name = '', team, role = 'guest', meshRole, scope, expiresAt } = token;
   const common = {
     revision: `${REVISION_PREFIX}${id}`,
     isDelegated: type !== 'session',
     ...(scope === undefined ? {} : { scope }),
   };
-  // No user or credential has a colon in its name.
+  // Root's token must invite the first user. It may hand out access because no token is wider or lives longer.
+  if (meshRole !== undefined) return { id: name, role: meshRole, ...common, isDelegated: expiresAt !== undefined };
+  // No user or robot has a colon in its name.
   if (type === 'robot' && team !== undefined) {
     return { id: `robot:${team}/${name}`, role: 'member', teams: [{ team, role }], ...common };
   }

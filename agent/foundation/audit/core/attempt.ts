@@ -49,7 +49,7 @@ export function sanitize({ actor, source, action, target, result, code, teams = 
 /** The request fields whose text is never a secret. The text of any other field is left out. */
 const plainFields: ReadonlySet<string> = new Set(
   [
-    'id name user team role teamRole owner scope kind privileges from to issuer domain domains',
+    'id name user team role teamRole meshRole type owner scope kind privileges from to issuer domain domains',
     'stack cluster host hosts image mode signal snapshot container protocol path schedule',
     'force volumes format',
   ].flatMap((names) => names.split(' ')),

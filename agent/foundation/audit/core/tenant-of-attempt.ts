@@ -1,7 +1,7 @@
 import type { Tenant } from '../../../../protocol/schemas/foundation/tenant.ts';
 import { teamCountOf, tenantOf } from '../../access/core/tenants.ts';
+import { findMeshRobot } from '../../access/core/token-actor.ts';
 import { findUser, userActor } from '../../access/core/users.ts';
-import { credentialRecords } from '../../access/records.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import type { Attempt } from './attempt.ts';
 
@@ -16,6 +16,6 @@ export function tenantOfAttempt(view: CatalogView, { actor, source = '' }: Attem
   const robotTeam = /^robot:([^/]+)/.exec(actor)?.[1];
   if (robotTeam !== undefined) return { user: actor, teams: [robotTeam], isAdmin: false, teamCount };
   const user = findUser(view, actor);
-  const role = view.get(credentialRecords.key(actor))?.role ?? 'member';
-  return tenantOf(view, user === undefined ? { id: actor, role } : userActor(view, user));
+  if (user !== undefined) return tenantOf(view, userActor(view, user));
+  return tenantOf(view, { id: actor, role: findMeshRobot(view, actor)?.meshRole ?? 'member' });
 }

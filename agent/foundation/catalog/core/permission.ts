@@ -15,7 +15,7 @@ export interface Actor {
   readonly restriction?: Restriction;
   /** Why the sign-in policy withholds all permissions until the user acts. */
   readonly suspension?: 'setup-required' | 'sso-expired';
-  /** Marks a personal token or a robot. */
+  /** Marks a personal token, an SSH key or a robot that expires. */
   readonly isDelegated?: boolean;
   /** Identifies the token that authenticated the actor, so that any member can check whether it is still valid. */
   readonly revision?: string;

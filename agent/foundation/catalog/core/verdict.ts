@@ -25,7 +25,7 @@ export interface DecideContext extends Context {
   readonly nowSinceMs?: (start: string) => number;
   /** Returns the SHA-256 of a text or of bytes, in hex. */
   readonly hash: (content: string | Uint8Array) => string;
-  /** SHA-256 of a new token's secret, for `token.create` and `credential.create`. Decisions never see the secret itself. */
+  /** SHA-256 of a new token's secret, for `token.create`. Decisions never see the secret itself. */
   readonly tokenSecretHash?: string;
 }
 

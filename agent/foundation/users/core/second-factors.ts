@@ -1,8 +1,10 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { SecondFactorStatus } from '../../../../protocol/schemas/foundation/second-factor.ts';
+import type { SecondFactorStatus } from '../../../../protocol/schemas/foundation/credential.ts';
+import { signInPolicy } from '../../../../protocol/schemas/foundation/sign-in-settings.ts';
 import { formatDuration } from '../../../../protocol/units.ts';
 import { accessTokenRecords, secondFactorRecords } from '../../access/records.ts';
+import { readSetting } from '../../catalog/core/resource-records.ts';
 import { deleteWhere } from '../../catalog/core/values-under.ts';
 import {
   accept,
@@ -15,7 +17,6 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { backoffMs } from '../../lib/core/backoff.ts';
 import { codeAttemptRecords, usedRecoveryCodeRecords } from '../records.ts';
-import { signInPolicyOf } from './sign-in-policy.ts';
 
 const FAILURES_BEFORE_LOCK = 5;
 const FIRST_LOCK_MS = 60_000;
@@ -50,7 +51,7 @@ export function factorStatus(view: CatalogView, userId: string): SecondFactorSta
   const isUnused = (hash: string) => view.get(usedRecoveryCodeRecords.key(userId, hash)) === undefined;
   return {
     isEnabled: factor !== undefined,
-    isRequired: signInPolicyOf(view).isSecondFactorRequired,
+    isRequired: readSetting(view, signInPolicy).isSecondFactorRequired,
     recoveryCodesLeft: factor?.recoveryHashes.filter(isUnused).length ?? 0,
   };
 }

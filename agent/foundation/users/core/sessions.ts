@@ -1,10 +1,13 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import { signInPolicy } from '../../../../protocol/schemas/foundation/sign-in-settings.ts';
 import type { AccessTokenRecord, User } from '../../../../protocol/schemas/foundation/user.ts';
 import { isSetupRequired } from '../../access/core/suspension.ts';
+import { isExpired } from '../../access/core/token-actor.ts';
 import { findUser, listUsers } from '../../access/core/users.ts';
 import { accessTokenRecords, lastSignInRecords, secondFactorRecords } from '../../access/records.ts';
+import { readSetting } from '../../catalog/core/resource-records.ts';
 import { deleteWhere } from '../../catalog/core/values-under.ts';
 import {
   accept,
@@ -16,7 +19,6 @@ import {
 } from '../../catalog/core/verdict.ts';
 import { compareText } from '../../lib/core/order.ts';
 import { invitationRecords, passwordRecords, sessionOriginRecords } from '../records.ts';
-import { signInPolicyOf } from './sign-in-policy.ts';
 import { isNameTaken, newUser } from './users.ts';
 import { issuedFields } from './writes.ts';
 
@@ -33,7 +35,7 @@ export function startSession(
 ): Verdict {
   const factor = view.get(secondFactorRecords.key(user.id));
   if (factor !== undefined && factor.id !== factorId) return refuse('code-required', msg('users.code-required'));
-  const maxAgeMs = (user.oidc && signInPolicyOf(view).ssoMaxAgeMs) ?? limits.sessionMs;
+  const maxAgeMs = (user.oidc && readSetting(view, signInPolicy).ssoMaxAgeMs) ?? limits.sessionMs;
   const session: AccessTokenRecord = {
     ...issuedFields(secretHash, Math.min(maxAgeMs, limits.sessionMs), context),
     ...(factor && { factorId: factor.id }),
@@ -76,7 +78,7 @@ export function originWrites(view: CatalogView, session: string, address: string
 
 /** Returns the writes that delete expired tokens. */
 export const expiredTokens = (view: CatalogView, { nowMs }: DecideContext): readonly Write[] =>
-  deleteWhere(view, accessTokenRecords.prefix(), ({ expiresAt }) => Date.parse(expiresAt) <= nowMs);
+  deleteWhere(view, accessTokenRecords.prefix(), (token) => isExpired(token, nowMs));
 
 /** Signs in a user whose password matched `passwordHash`, unless the password has changed since. */
 export function createSession(

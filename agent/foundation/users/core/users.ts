@@ -2,11 +2,10 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { User } from '../../../../protocol/schemas/foundation/user.ts';
-import { idOfHash } from '../../access/core/token-actor.ts';
+import { findMeshRobot, idOfHash } from '../../access/core/token-actor.ts';
 import { findUser, listUsers } from '../../access/core/users.ts';
 import {
   accessTokenRecords,
-  credentialRecords,
   lastSignInRecords,
   membershipRecords,
   teamRecords,
@@ -27,14 +26,14 @@ import {
 import { invitedUserRecords, passwordRecords, sessionOriginRecords } from '../records.ts';
 import { deleteFactor } from './second-factors.ts';
 
-/** The actor ids that the agents use for their own changes. Each host also has a credential `root-HOST`. */
+/** The actor ids that the agents use for their own changes. Each host also has a robot `root-HOST`. */
 const reservedNames = ['root', 'shoal', 'system', 'anonymous', 'autoscaler', 'registry', 'schedule'];
 
-/** Checks a name against users and credentials. Both use their name as their actor id, so they share one namespace. */
+/** Checks a name against users and robots with a mesh role. Both use their name as their actor id, so they share one namespace. */
 export const isNameTaken = (view: CatalogView, name: string): boolean =>
   reservedNames.includes(name) ||
   name.startsWith('root-') ||
-  (findUser(view, name) ?? view.get(credentialRecords.key(name))) !== undefined;
+  (findUser(view, name) ?? findMeshRobot(view, name)) !== undefined;
 
 /** Builds a user, and the writes that store it without any membership. `nonce` is a random value from which its id is derived. */
 export function newUser(

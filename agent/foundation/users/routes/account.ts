@@ -2,20 +2,19 @@ import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Me } from '../../../../protocol/schemas/foundation/credential.ts';
 import {
+  AccessTokenRequest,
   CreatedAccessToken,
   HexId,
   ListedAccessToken,
   PasswordChange,
-  PersonalTokenRequest,
-  RobotRequest,
 } from '../../../../protocol/schemas/foundation/user.ts';
 import { actionsOf } from '../../access/core/access.ts';
 import type { CatalogApi } from '../../catalog/api.ts';
 import { actorOf, run } from '../../http/command.ts';
 import { defineRoutes } from '../../http/define-routes.ts';
+import { invalidField } from '../../resources/serve-resource.ts';
 import type { UsersApi } from '../api.ts';
 import { issue } from './issue.ts';
 
@@ -43,6 +42,7 @@ export const accountRoutes = defineRoutes<UsersApi & CatalogApi>('users', (api, 
         actions: [...actionsOf(actor)],
         ...(teams && { teams: [...teams] }),
         ...(session && { signedInWith: session.method }),
+        ...(session?.method === 'password' && { secondFactor: platform.users.secondFactors.status(id) }),
       };
     },
   });
@@ -66,9 +66,9 @@ export const accountRoutes = defineRoutes<UsersApi & CatalogApi>('users', (api, 
     id: 'listAccessTokens',
     needs: ['read', 'self'],
     description:
-      'Lists your sessions and personal tokens, and the robots of the teams that you administer. A mesh admin sees all.',
+      'Lists your sessions and personal tokens, and the robots of the teams that you administer. A mesh admin sees all, and a guest of the mesh also the robots that have a mesh role.',
     item: ListedAccessToken,
-    handle: (request) => platform.users.tokensManagedBy(actorOf(request)),
+    handle: (request) => platform.users.tokensVisibleTo(actorOf(request)),
     keyOf: ({ type, createdAt, id }) => `${type} ${createdAt} ${id}`,
   });
 
@@ -77,28 +77,18 @@ export const accountRoutes = defineRoutes<UsersApi & CatalogApi>('users', (api, 
     needs: ['access-token.create', 'self'],
     config: { isNoCommand: true },
     description:
-      'Creates a personal token, which never has more permissions than its user has at the time of a request.',
-    body: PersonalTokenRequest,
+      'Creates a personal token, which never has more permissions than its user has at the time of a request, or a robot, which has one role in a team or in the mesh.',
+    body: AccessTokenRequest,
     example: { name: 'laptop', expiresInMs: 720 * 3_600_000 },
     returns: { 201: CreatedAccessToken },
     async handle(request, reply) {
-      const command = { kind: 'access-token.create', ...request.body, session: requireSession(request) } as const;
-      const { item, secret } = await issue(platform, reply, (secretHash) => ({ ...command, secretHash }));
-      return { ...item, token: secret };
-    },
-  });
-
-  api.post('/v1/teams/:team/robots', {
-    id: 'createRobot',
-    needs: ['robot.create', 'team'],
-    config: { isNoCommand: true },
-    description: 'Creates a robot: a token that belongs to a team and has one role in it.',
-    params: Type.Object({ team: Name }),
-    body: RobotRequest,
-    example: { name: 'ci', role: 'developer' },
-    returns: { 201: CreatedAccessToken },
-    async handle({ body, params }, reply) {
-      const command = { kind: 'robot.create', ...body, team: params.team } as const;
+      const { meshRole, type = meshRole ? 'robot' : 'personal', ...settings } = request.body;
+      if (type === 'personal' && meshRole !== undefined)
+        throw invalidField('meshRole', msg('users.mesh-role-for-robots'));
+      const command =
+        type === 'robot'
+          ? ({ kind: 'robot.create', ...settings, ...(meshRole && { meshRole }) } as const)
+          : ({ kind: 'access-token.create', ...settings, session: requireSession(request) } as const);
       const { item, secret } = await issue(platform, reply, (secretHash) => ({ ...command, secretHash }));
       return { ...item, token: secret };
     },
@@ -107,13 +97,14 @@ export const accountRoutes = defineRoutes<UsersApi & CatalogApi>('users', (api, 
   api.delete('/v1/access-tokens/:accessToken', {
     id: 'revokeAccessToken',
     needs: ['access-token.revoke', 'self'],
-    description: 'Revokes a session, a personal token or a robot, and closes its streams and shells.',
+    description:
+      'Revokes a session, a personal token or a robot, and closes its streams and shells. The last admin robot that never expires cannot be revoked.',
     params: Type.Object({ accessToken: HexId }),
     async handle(request, reply) {
       const { accessToken } = request.params;
-      if (!platform.users.tokensManagedBy(actorOf(request)).some(({ id }) => id === accessToken)) {
-        throw new ShoalError('not-found', msg('users.token-not-found', { id: accessToken }));
-      }
+      const token = platform.users.tokensVisibleTo(actorOf(request)).find(({ id }) => id === accessToken);
+      if (token === undefined) throw new ShoalError('not-found', msg('users.token-not-found', { id: accessToken }));
+      if (token.meshRole !== undefined) request.authorize('access-token.revoke', { type: 'mesh' });
       await run(platform, request, reply, { kind: 'access-token.revoke', accessToken });
     },
   });

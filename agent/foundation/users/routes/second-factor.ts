@@ -7,7 +7,6 @@ import {
   CodeRequest,
   RecoveryCodes,
   SecondFactorRequest,
-  SecondFactorStatus,
   TotpSecret,
 } from '../../../../protocol/schemas/foundation/second-factor.ts';
 import { UserName } from '../../../../protocol/schemas/tenancy/team.ts';
@@ -26,15 +25,6 @@ export const secondFactorRoutes = defineRoutes<UsersApi & CatalogApi>('users', (
     if (session.method === 'oidc') throw new ShoalError('conflict', msg('users.factor-at-provider'));
     return { user: actor.id, session: session.id };
   };
-
-  api.get('/v1/me/second-factor', {
-    id: 'getSecondFactor',
-    needs: ['read', 'self'],
-    summary: 'Get your second factor',
-    description: 'Returns whether you have a second factor, and how many recovery codes are left.',
-    returns: SecondFactorStatus,
-    handle: (request) => platform.users.secondFactors.status(signedIn(request).user),
-  });
 
   api.post('/v1/me/second-factor/secret', {
     id: 'createTotpSecret',

@@ -24,7 +24,7 @@ export const sessionRoutes = defineRoutes<UsersApi & CatalogApi>('users', (api, 
     summary: 'List the sign-in methods',
     description: 'Returns whether users can sign in through OpenID Connect.',
     returns: Type.Object({ hasOidc: Type.Boolean() }),
-    handle: () => ({ hasOidc: platform.users.oidc.provider() !== undefined }),
+    handle: () => ({ hasOidc: platform.users.oidc.isConfigured() }),
   });
 
   api.post('/v1/sessions', {

@@ -8,8 +8,6 @@ import {
   Invitation,
   InvitationRequest,
   ListedUser,
-  User,
-  UserUpdate,
 } from '../../../../protocol/schemas/foundation/user.ts';
 import { UserName } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { CatalogApi } from '../../catalog/api.ts';
@@ -19,8 +17,6 @@ import { pageOfItems } from '../../http/pages.ts';
 import { pageOf, pageQuery } from '../../http/schemas.ts';
 import type { InvitationMailer, UsersApi } from '../api.ts';
 import { issue } from './issue.ts';
-
-const userParams = Type.Object({ user: UserName });
 
 /** The secret is in the fragment, which browsers do not send to servers or proxies. */
 function withLink({ item, secret }: { readonly item: Invitation; readonly secret: string }): CreatedInvitation {
@@ -47,35 +43,12 @@ export const userRoutes = defineRoutes<UsersApi & CatalogApi & InvitationMailer>
     },
   });
 
-  api.patch('/v1/users/:user', {
-    id: 'updateUser',
-    needs: ['user.update', 'mesh'],
-    description: "Changes a user's mesh-wide role. The last admin cannot be demoted.",
-    params: userParams,
-    body: UserUpdate,
-    example: { role: 'admin' },
-    returns: User,
-    async handle(request, reply) {
-      const { body } = await run(platform, request, reply, { kind: 'user.update', ...request.params, ...request.body });
-      return body;
-    },
-  });
-
-  api.delete('/v1/users/:user', {
-    id: 'deleteUser',
-    needs: ['user.delete', 'mesh'],
-    description:
-      'Removes a user with all memberships and tokens. The last admin and the owner of a team cannot be removed.',
-    params: userParams,
-    handle: (request, reply) => run(platform, request, reply, { kind: 'user.delete', ...request.params }),
-  });
-
   api.post('/v1/users/:user/password-reset', {
     id: 'resetPassword',
     needs: ['user.reset-password', 'mesh'],
     config: { isNoCommand: true },
     description: "Creates a one-time link that sets a user's password. It is valid for 24 hours.",
-    params: userParams,
+    params: Type.Object({ user: UserName }),
     body: NoRequest,
     returns: { 201: CreatedInvitation },
     handle: async ({ params }, reply) =>

@@ -1,26 +1,24 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { teamRecords } from '../../../foundation/access/records.ts';
-import type { RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
-import { type CatalogView, refuse, type Verdict, type Write } from '../../../foundation/catalog/core/verdict.ts';
+import {
+  accept,
+  type CatalogView,
+  refuse,
+  type Verdict,
+  type Write,
+} from '../../../foundation/catalog/core/verdict.ts';
 import { quotaRecords } from '../../../workloads/apps/records.ts';
-import { pricesRecord } from '../records.ts';
-
-function update(view: CatalogView, key: RecordKey<object>, change: object): Verdict {
-  const fields = Object.entries({ ...view.get(key), ...change });
-  const value = Object.fromEntries(fields.filter(([, field]) => field !== null));
-  return { ok: true, writes: [{ key, value }], body: value, primaryKey: key };
-}
 
 /** Changes a team's quotas. A quota below the current use is accepted, and stops nothing. */
 export function setQuota({ kind: _kind, ...change }: CommandOf<'quota.set'>, view: CatalogView): Verdict {
   const { team } = change;
   if (view.get(teamRecords.key(team)) === undefined) return refuse('not-found', msg('quotas.team-not-found', { team }));
-  return update(view, quotaRecords.key(team), change);
+  const key = quotaRecords.key(team);
+  const fields = Object.entries({ ...view.get(key), ...change });
+  const value = Object.fromEntries(fields.filter(([, field]) => field !== null));
+  return accept(value, { key, value });
 }
-
-export const setPrices = ({ kind: _kind, ...change }: CommandOf<'prices.set'>, view: CatalogView): Verdict =>
-  update(view, pricesRecord.key(), change);
 
 /** Returns the writes that delete the quotas of the teams that `writes` delete. */
 export const quotaDeletions = (view: CatalogView, writes: readonly Write[]): Write[] =>

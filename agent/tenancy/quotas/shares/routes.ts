@@ -3,11 +3,11 @@ import { SharedLimitStatus } from '../../../../protocol/schemas/tenancy/shared-l
 import { actorOf } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { ref } from '../../../foundation/http/schemas.ts';
-import type { QuotasPlatform } from '../api.ts';
+import type { QuotasApi } from '../api.ts';
 
 const HOLDERS_MAX = 20;
 
-export const sharedLimitRoutes = defineRoutes<QuotasPlatform>('quotas', (api, { platform }) => {
+export const sharedLimitRoutes = defineRoutes<QuotasApi>('quotas', (api, { platform }) => {
   api.get('/v1/shared-limits', {
     id: 'getSharedLimits',
     needs: ['read', 'team'],

@@ -1,8 +1,8 @@
 import Type from 'typebox';
-import { Name } from '../../../../protocol/schemas/foundation/common.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { OwnedKind, Ownership } from '../../../../protocol/schemas/tenancy/team.ts';
-import { ClaimRequest, OwnedName, OwnerChange } from '../../../../protocol/schemas/tenancy/team-requests.ts';
-import { run } from '../../../foundation/http/command.ts';
+import { OwnedName, OwnerChange } from '../../../../protocol/schemas/tenancy/team-requests.ts';
+import { actorOf, run } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import type { TeamsPlatform } from '../api.ts';
 
@@ -11,27 +11,11 @@ const params = Type.Object({ kind: OwnedKind, name: OwnedName });
 
 /** Registers the routes that acquire, transfer and release names. */
 export const ownerRoutes = defineRoutes<TeamsPlatform>('teams', (api, { platform }) => {
-  api.post('/v1/teams/:team/claims', {
-    id: 'claimName',
-    needs: ['owner.claim', 'team'],
-    summary: 'Claim a name for a team',
-    description:
-      "Reserves a free name for a team. Creating a stack, cluster or network does this too, for the caller's only team or the one in the `X-Shoal-Team` header.",
-    params: Type.Object({ team: Name }),
-    body: ClaimRequest,
-    example: { kind: 'stack', name: 'shop' },
-    returns: Ownership,
-    async handle(request, reply) {
-      const { kind: type, name } = request.body;
-      return (await run(platform, request, reply, { kind: 'owner.claim', type, name, ...request.params })).body;
-    },
-  });
-
   api.put(path, {
     id: 'setOwner',
-    needs: ['owner.set', 'team'],
+    needs: ['owner.claim', 'team'],
     description:
-      'Transfers something to a team. An admin of both teams can transfer a stack, namespace or network. Everything else needs a mesh admin.',
+      "Gives something to a team. A developer can claim a free name. Creating a stack, cluster or network does this too, for the caller's only team or the one in the `X-Shoal-Team` header. An admin of both teams can transfer a stack, namespace or network. Everything else needs a mesh admin.",
     params,
     body: OwnerChange,
     example: { team: 'retail' },
@@ -39,7 +23,13 @@ export const ownerRoutes = defineRoutes<TeamsPlatform>('teams', (api, { platform
     async handle(request, reply) {
       const { kind: type, name } = request.params;
       const { team, from = platform.access.ownerOf(type, name) ?? null } = request.body;
-      return (await run(platform, request, reply, { kind: 'owner.set', type, name, team, from })).body;
+      // The name of a team that the sender cannot see is claimed too, so the refusal does not reveal who has it.
+      const isTransfer = from !== null && from !== team && request.may('read', { type: 'team', team: from });
+      const command: Command =
+        isTransfer || request.body.from || type === 'domain' || actorOf(request).role === 'admin'
+          ? { kind: 'owner.set', type, name, team, from }
+          : { kind: 'owner.claim', type, name, team };
+      return (await run(platform, request, reply, command)).body;
     },
   });
 

@@ -15,7 +15,6 @@ import type { TeamsPlatform } from '../api.ts';
 
 const path = '/v1/teams/:team';
 const params = Type.Object({ team: Name });
-const memberParams = Type.Object({ team: Name, user: UserName });
 
 /** Registers the routes for teams and their members. */
 export const teamRoutes = defineRoutes<TeamsPlatform>('teams', (api, { platform }) => {
@@ -58,20 +57,12 @@ export const teamRoutes = defineRoutes<TeamsPlatform>('teams', (api, { platform 
     },
   });
 
-  api.delete(path, {
-    id: 'deleteTeam',
-    needs: ['team.delete', 'team'],
-    description: 'Deletes a team. Fails while it has stacks, images, clusters or networks.',
-    params,
-    handle: (request, reply) => run(platform, request, reply, { kind: 'team.delete', ...request.params }),
-  });
-
   api.put(`${path}/members/:user`, {
     id: 'putTeamMember',
     needs: ['membership.put', 'team'],
     description:
       "Adds a user to a team, or changes the user's role in it. Unless a mesh admin asks, a new user is only invited (202).",
-    params: memberParams,
+    params: Type.Object({ team: Name, user: UserName }),
     body: MembershipChange,
     example: { role: 'developer' },
     returns: { 200: Membership, 201: Membership, 202: TeamInvitation },
@@ -84,14 +75,5 @@ export const teamRoutes = defineRoutes<TeamsPlatform>('teams', (api, { platform 
       if ('invitedBy' in (body as Membership | TeamInvitation)) return reply.code(202).send(body);
       return reply.code(isNew ? 201 : 200).send(body);
     },
-  });
-
-  api.delete(`${path}/members/:user`, {
-    id: 'deleteTeamMember',
-    needs: ['membership.delete', 'team'],
-    description:
-      "Removes a user from a team, or withdraws an invitation. Only a mesh admin can remove the team's owner.",
-    params: memberParams,
-    handle: (request, reply) => run(platform, request, reply, { kind: 'membership.delete', ...request.params }),
   });
 });

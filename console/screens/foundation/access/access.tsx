@@ -14,8 +14,8 @@ import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
+import { TokensPanel } from '../users/tokens-panel.tsx';
 import { SupportBundlePanel } from './backup-panels.tsx';
-import { CredentialsPanel } from './credentials-panel.tsx';
 import { showSecret } from './show-secret.tsx';
 import { TrustPanels } from './trust-panels.tsx';
 
@@ -30,7 +30,7 @@ export function AccessScreen() {
     <>
       <SectionHead />
       <div class="column">
-        <CredentialsPanel />
+        <TokensPanel />
         <ResourceView of={tokens}>
           {(all) => (
             <Panel

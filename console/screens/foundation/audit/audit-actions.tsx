@@ -1,14 +1,16 @@
 import { useState } from 'preact/hooks';
-import { call, open } from '../../../api/client.ts';
+import { auditSettings } from '../../../../protocol/schemas/foundation/audit.ts';
+import { open } from '../../../api/client.ts';
 import { saveFile } from '../../../api/files.ts';
 import { can } from '../../../store/permissions.ts';
-import { refresh, useItem, useOnce } from '../../../store/resource.ts';
+import { useOnce } from '../../../store/resource.ts';
 import { auditText } from '../../../text/audit-text.ts';
 import { detailText, t } from '../../../text/text.ts';
 import { ActionDialog, closeDialog, openDialog } from '../../../ui/dialog.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
-import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import { ChoiceField } from '../../../ui/text-field.tsx';
+import { SettingButton } from '../resources/setting-button.tsx';
 
 const EXPORT_TIMEOUT_MS = 600_000;
 
@@ -18,7 +20,6 @@ interface FilterProps {
 
 /** The buttons that export and verify the audit log, and set its retention. */
 export function AuditActions({ filter }: FilterProps) {
-  const days = useItem('getAuditSettings', {}).value?.retentionDays;
   return (
     <>
       <button type="button" onClick={() => openDialog(() => <ExportDialog filter={filter} />)}>
@@ -29,11 +30,7 @@ export function AuditActions({ filter }: FilterProps) {
           {auditText('verify')}
         </button>
       )}
-      {can('audit.set') && days !== undefined && (
-        <button type="button" onClick={() => openDialog(() => <RetentionDialog days={days} />)}>
-          {auditText('retention')}
-        </button>
-      )}
+      <SettingButton kind={auditSettings} label={auditText('retention')} />
     </>
   );
 }
@@ -93,25 +90,5 @@ function VerifyDialog() {
         </button>
       </footer>
     </form>
-  );
-}
-
-function RetentionDialog({ days }: { readonly days: number }) {
-  const [text, setText] = useState(String(days));
-  const save = async () => {
-    await call('setAuditSettings', { body: { retentionDays: Number(text) } });
-    refresh('getAuditSettings');
-    refresh('listAudit');
-  };
-  return (
-    <ActionDialog
-      title={auditText('retention')}
-      action={t('action.save')}
-      isDanger={Number(text) < days}
-      canSubmit={/^[1-9]\d*$/.test(text)}
-      onSubmit={save}
-    >
-      <TextField label={auditText('days')} hint={auditText('daysHint')} value={text} onText={setText} />
-    </ActionDialog>
   );
 }

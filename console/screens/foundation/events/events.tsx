@@ -23,7 +23,7 @@ const kinds = [
   'rebalance.*',
   'member.*',
   'token.*',
-  'credential.*',
+  'access-token.*',
   'operation.*',
   'build*',
   'run.*',

@@ -14,7 +14,7 @@ import { TokensPanel } from './tokens-panel.tsx';
 /** Shows who is signed in, with their password, tokens and SSH keys. */
 export function AccountScreen() {
   if (me.value === undefined) return <Loading />;
-  const { id, role, teams = [], signedInWith } = me.value;
+  const { id, role, teams = [], signedInWith, secondFactor } = me.value;
   return (
     <>
       <PageHead
@@ -36,7 +36,7 @@ export function AccountScreen() {
         }
       />
       <div class="column">
-        {signedInWith === 'password' && <SecondFactorPanel />}
+        {secondFactor && <SecondFactorPanel {...secondFactor} />}
         <TokensPanel />
         <SshKeysPanel />
         <SshServerPanel />

@@ -1,18 +1,16 @@
 import { useState } from 'preact/hooks';
+import type { SecondFactorStatus } from '../../../../protocol/schemas/foundation/credential.ts';
 import { call } from '../../../api/client.ts';
-import { useItem } from '../../../store/resource.ts';
 import { userText } from '../../../text/user-text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
 import { Panel } from '../../../ui/panel.tsx';
-import { ResourceView } from '../../../ui/resource-view.tsx';
 import { CodeField } from './code-field.tsx';
 import { DialogButton } from './parts.tsx';
 import { SetupDialog, showRecoveryCodes } from './second-factor-setup.tsx';
 
 /** Shows and changes the second factor of the signed-in user. */
-export function SecondFactorPanel() {
-  const status = useItem('getSecondFactor', { topics: ['members'] });
-  const actions = status.value?.isEnabled ? (
+export function SecondFactorPanel({ isEnabled, isRequired, recoveryCodesLeft: count }: SecondFactorStatus) {
+  const actions = isEnabled ? (
     <div class="row">
       <DialogButton label={userText('renewCodes')}>
         <CodeDialog
@@ -24,7 +22,7 @@ export function SecondFactorPanel() {
       <DialogButton label={userText('turnOff')} tone="danger">
         <CodeDialog
           action={userText('turnOff')}
-          description={userText(status.value.isRequired ? 'replaceFactorDescription' : 'disableFactorDescription')}
+          description={userText(isRequired ? 'replaceFactorDescription' : 'disableFactorDescription')}
           onCode={(code) => call('disableSecondFactor', { body: { code } })}
         />
       </DialogButton>
@@ -35,12 +33,8 @@ export function SecondFactorPanel() {
     </DialogButton>
   );
   return (
-    <Panel title={userText('secondFactor')} actions={status.value && actions}>
-      <ResourceView of={status}>
-        {({ isEnabled, recoveryCodesLeft: count }) => (
-          <p>{userText(isEnabled ? 'factorOn' : 'factorOff', { count })}</p>
-        )}
-      </ResourceView>
+    <Panel title={userText('secondFactor')} actions={actions}>
+      <p>{userText(isEnabled ? 'factorOn' : 'factorOff', { count })}</p>
     </Panel>
   );
 }

@@ -7,7 +7,7 @@ import { call } from '../../../api/client.ts';
 import { isCount } from '../../../format/name.ts';
 import { formatDateTime } from '../../../format/time.ts';
 import { can, me } from '../../../store/permissions.ts';
-import { useList } from '../../../store/resource.ts';
+import { refresh, useList } from '../../../store/resource.ts';
 import { language, t } from '../../../text/text.ts';
 import { userText } from '../../../text/user-text.ts';
 import { Age } from '../../../ui/age.tsx';
@@ -23,8 +23,10 @@ import { DialogButton, RoleField, teamRoles, useTeamChoices } from './parts.tsx'
 
 const DAY_MS = 86_400_000;
 const DAYS_MAX = limits.accessTokenMaxMs / DAY_MS;
+/** The choice of no team for a robot. No team can have this name. */
+const MESH = '*';
 
-/** Lists the sessions, personal tokens and robots that the user may revoke. */
+/** Lists the sessions, personal tokens and robots that the user may see. */
 export function TokensPanel() {
   const tokens = useList('listAccessTokens', { topics: ['members'], keyOf: ({ id }) => id });
   const others = (tokens.value ?? []).filter(
@@ -74,8 +76,8 @@ export function TokensPanel() {
 const columns = (): readonly Column<ListedAccessToken>[] => [
   {
     label: userText('type'),
-    cell: ({ type, isCurrent, name }) => (
-      <TwoLines detail={name}>
+    cell: ({ type, isCurrent, name, description }) => (
+      <TwoLines detail={[name, description].filter(Boolean).join(': ') || undefined}>
         <span>{userText(isCurrent && type === 'session' ? 'thisSession' : type)}</span>
       </TwoLines>
     ),
@@ -90,47 +92,63 @@ const columns = (): readonly Column<ListedAccessToken>[] => [
   },
   {
     label: userText('scope'),
-    cell: ({ team, role, scope }) =>
-      [team, role && userText(role), scope && userText('registryOnly')].filter(Boolean).join(', '),
+    cell: ({ team, meshRole, role = meshRole, scope }) =>
+      [meshRole ? userText('wholeMesh') : team, role && userText(role), scope && userText('registryOnly')]
+        .filter(Boolean)
+        .join(', '),
   },
   { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
-  { label: userText('expires'), cell: ({ expiresAt }) => formatDateTime(expiresAt, language.value) },
+  {
+    label: userText('expires'),
+    cell: ({ expiresAt }) => (expiresAt === undefined ? userText('never') : formatDateTime(expiresAt, language.value)),
+  },
   {
     label: t('column.actions'),
     isActions: true,
-    cell: ({ id, name, type }) => (
-      <DialogButton label={t('token.revoke')} tone="danger">
-        <ConfirmDialog
-          title={userText('revokeTitle', { name: name ?? userText(type) })}
-          action={t('token.revoke')}
-          description={userText('revokeDescription')}
-          onSubmit={() => call('revokeAccessToken', { params: { accessToken: id } })}
-        />
-      </DialogButton>
-    ),
+    cell: ({ id, name, type, meshRole }) =>
+      (meshRole === undefined || me.value?.role === 'admin') && (
+        <DialogButton label={t('token.revoke')} tone="danger">
+          <ConfirmDialog
+            title={userText('revokeTitle', { name: name ?? userText(type) })}
+            action={t('token.revoke')}
+            description={userText('revokeDescription')}
+            onSubmit={() => call('revokeAccessToken', { params: { accessToken: id } })}
+          />
+        </DialogButton>
+      ),
   },
 ];
 
 function NewToken({ isRobot }: { readonly isRobot: boolean }) {
-  const teams = [...(isRobot ? [] : [{ value: '', label: userText('allTeams') }]), ...useTeamChoices(isRobot)];
+  const teams = [
+    ...(isRobot ? [] : [{ value: '', label: userText('allTeams') }]),
+    ...useTeamChoices(isRobot),
+    ...(isRobot && me.value?.role === 'admin' ? [{ value: MESH, label: userText('wholeMesh') }] : []),
+  ];
   const [name, setName] = useState('');
+  const [description, setDescription] = useState('');
   const [team = teams[0]?.value ?? '', setTeam] = useState<string>();
+  const isOfMesh = team === MESH;
   const [role, setRole] = useState<TeamRole>(isRobot ? 'developer' : 'admin');
+  const [meshRole, setMeshRole] = useState<'guest' | 'admin'>('guest');
   const [isRegistryOnly, setRegistryOnly] = useState(false);
-  const [days, setDays] = useState('90');
+  const [days = isOfMesh ? '' : '90', setDays] = useState<string>();
   const onSubmit = async (): Promise<void> => {
-    const body = {
-      name,
-      role,
-      expiresInMs: Number(days) * DAY_MS,
-      scope: isRegistryOnly ? 'registry' : undefined,
-    } as const;
-    const { token } = await (isRobot
-      ? call('createRobot', { params: { team }, body })
-      : call('createAccessToken', { body: { ...body, team: team || undefined } }));
+    const { token } = await call('createAccessToken', {
+      body: {
+        type: isRobot ? 'robot' : 'personal',
+        name,
+        description: description.trim() || undefined,
+        ...(isOfMesh ? { meshRole } : { team: team || undefined, role }),
+        expiresInMs: days === '' ? undefined : Number(days) * DAY_MS,
+        scope: isRegistryOnly ? 'registry' : undefined,
+      },
+    });
+    refresh('listAccessTokens');
     showSecret(userText('tokenCreated'), userText('shownOnce'), token);
   };
-  const isValid = isName(name) && isCount(days, DAYS_MAX) && (!isRobot || team !== '');
+  const hasValidDays = isCount(days, DAYS_MAX) || (isOfMesh && days === '');
+  const isValid = isName(name) && hasValidDays && (!isRobot || team !== '');
   return (
     <ActionDialog
       title={userText(isRobot ? 'createRobot' : 'createToken')}
@@ -146,18 +164,30 @@ function NewToken({ isRobot }: { readonly isRobot: boolean }) {
         onText={setName}
       />
       <ChoiceField label={userText('team')} choices={teams} value={team} onChoice={setTeam} />
-      <RoleField
-        label={userText(isRobot ? 'teamRole' : 'highestRole')}
-        roles={teamRoles}
-        value={role}
-        onRole={setRole}
-      />
+      {isOfMesh ? (
+        <RoleField
+          label={userText('meshRole')}
+          hint={userText('robotRoleHint')}
+          roles={['guest', 'admin']}
+          value={meshRole}
+          onRole={setMeshRole}
+        />
+      ) : (
+        <RoleField
+          label={userText(isRobot ? 'teamRole' : 'highestRole')}
+          roles={teamRoles}
+          value={role}
+          onRole={setRole}
+        />
+      )}
       <TextField
         label={userText('days')}
-        error={isCount(days, DAYS_MAX) ? undefined : t('form.wholeNumber', { max: DAYS_MAX })}
+        hint={isOfMesh ? userText('daysHint') : undefined}
+        error={hasValidDays ? undefined : t('form.wholeNumber', { max: DAYS_MAX })}
         value={days}
         onText={setDays}
       />
+      <TextField label={t('column.description')} value={description} onText={setDescription} />
       <CheckField label={userText('registryOnly')} isChecked={isRegistryOnly} onCheck={setRegistryOnly} />
     </ActionDialog>
   );

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { oidcProvider, signInPolicy } from '../../../../protocol/schemas/foundation/sign-in-settings.ts';
 import type { ListedUser, User } from '../../../../protocol/schemas/foundation/user.ts';
 import { call } from '../../../api/client.ts';
 import { SectionHead } from '../../../shell/section-head.tsx';
@@ -12,10 +13,11 @@ import { ActionDialog } from '../../../ui/dialog.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
+import { TextField } from '../../../ui/text-field.tsx';
+import type { ControlProps } from '../resources/field-controls.tsx';
+import { ResourcePanel } from '../resources/resource-panel.tsx';
 import { InvitationsPanel, showLink } from './invitations-panel.tsx';
-import { OidcPanel } from './oidc-panel.tsx';
 import { DialogButton, meshRoles, RoleField } from './parts.tsx';
-import { SignInPolicyPanel } from './sign-in-policy-panel.tsx';
 
 /** Manages users, invitations and single sign-on. A team admin sees only the invitations. */
 export function UsersScreen() {
@@ -27,14 +29,24 @@ export function UsersScreen() {
         <InvitationsPanel />
         {canReadMesh() && (
           <div class="grid is-even">
-            <SignInPolicyPanel />
-            <OidcPanel />
+            <ResourcePanel kind={signInPolicy} />
+            <ResourcePanel kind={oidcProvider} controls={{ issuer: IssuerField }} />
           </div>
         )}
       </div>
     </>
   );
 }
+
+/** Only the browser knows the URL at which users open the console. */
+const IssuerField = ({ draft, onDraft }: ControlProps) => (
+  <>
+    <p>
+      {userText('redirectUri')} <code>{location.origin}/</code>
+    </p>
+    <TextField label={userText('issuer')} value={draft.issuer ?? ''} onText={(issuer) => onDraft({ issuer })} />
+  </>
+);
 
 function UsersPanel() {
   const users = useList('listUsers', { topics: ['members'], keyOf: ({ id }) => id });

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { Prices, Quota } from '../../../../protocol/schemas/tenancy/quota.ts';
+import type { Quota } from '../../../../protocol/schemas/tenancy/quota.ts';
 import { parseBytes, parseCores, writeBytes, writeCores } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { refresh } from '../../../store/resource.ts';
@@ -14,14 +14,9 @@ interface Unit {
   write(value: number): string;
 }
 
-const plain = (pattern: RegExp): Unit => ({
-  parse: (text) => (pattern.test(text) ? Number(text) : undefined),
-  write: String,
-});
 const bytes: Unit = { parse: parseBytes, write: writeBytes };
 const cores: Unit = { parse: parseCores, write: writeCores };
-const count = plain(/^\d+$/);
-const price = plain(/^\d+(\.\d+)?(e-\d+)?$/);
+const count: Unit = { parse: (text) => (/^\d+$/.test(text) ? Number(text) : undefined), write: String };
 
 /** Renders optional number fields. `change` has only the edited ones, with null for one that was emptied. */
 function useNumbers<Name extends QuotaTextKey>(
@@ -76,38 +71,6 @@ export function QuotaDialog({ quota }: { readonly quota: Quota }) {
       onSubmit={save}
     >
       <p class="muted">{quotaText('quotasHint')}</p>
-      {fields}
-    </ActionDialog>
-  );
-}
-
-export function PricesDialog({ prices }: { readonly prices: Prices }) {
-  const [currency, setCurrency] = useState(prices.currency ?? '');
-  const isCurrency = /^([A-Z]{3})?$/.test(currency);
-  const { fields, change, isValid } = useNumbers(prices, [
-    ['memoryGibHour', price],
-    ['cpuHour', price],
-    ['storageGibDay', price],
-  ]);
-  const save = async () => {
-    await call('putPrices', { body: { ...change, currency: currency || null } });
-    refresh('getUsageReport');
-  };
-  return (
-    <ActionDialog
-      title={quotaText('setPrices')}
-      action={t('action.save')}
-      canSubmit={isValid && isCurrency}
-      onSubmit={save}
-    >
-      <p class="muted">{quotaText('pricesHint')}</p>
-      <TextField
-        label={quotaText('currency')}
-        error={isCurrency ? undefined : t('form.invalid')}
-        placeholder="EUR"
-        value={currency}
-        onText={(text) => setCurrency(text.toUpperCase())}
-      />
       {fields}
     </ActionDialog>
   );

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { UsageDetail, UsageReport, UsageRow } from '../../../../protocol/schemas/tenancy/quota.ts';
+import { usagePrices } from '../../../../protocol/schemas/tenancy/quota.ts';
 import { open } from '../../../api/client.ts';
 import { saveFile } from '../../../api/files.ts';
 import { problemOf } from '../../../api/problem.ts';
@@ -8,14 +9,12 @@ import { useItem } from '../../../store/resource.ts';
 import { route, setQuery } from '../../../store/router.ts';
 import { quotaText } from '../../../text/quota-text.ts';
 import { t } from '../../../text/text.ts';
-import { openDialog } from '../../../ui/dialog.tsx';
-import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { SearchChoice } from '../../../ui/search-field.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
-import { PricesDialog } from './dialogs.tsx';
+import { SettingButton } from '../../foundation/resources/setting-button.tsx';
 
 const SHOWN_ROWS_MAX = 500;
 
@@ -34,12 +33,15 @@ export function UsagePanel({ teams }: { readonly teams: readonly string[] }) {
   const { month = '', team = '', by: chosen = '' } = Object.fromEntries(route.value.query);
   const by = chosen === 'team' || chosen === 'day' ? chosen : 'app';
   const query = { by, ...(month && { month }), ...(team && { team }) } as const;
-  const result = useItem('getUsageReport', { query, pollMs: 60_000 });
+  const result = useItem('getUsageReport', { query, topics: ['members'], pollMs: 60_000 });
   const [problem, setProblem] = useState<Problem>();
   const download = async (report: UsageReport) => {
     setProblem(undefined);
     try {
-      saveFile(await (await open('exportUsageReport', { query })).blob(), `usage-${report.month}.csv`);
+      saveFile(
+        await (await open('getUsageReport', { query: { ...query, format: 'csv' } })).blob(),
+        `usage-${report.month}.csv`,
+      );
     } catch (error) {
       setProblem(problemOf(error));
     }
@@ -74,15 +76,7 @@ export function UsagePanel({ teams }: { readonly teams: readonly string[] }) {
       <button type="button" disabled={!loaded} onClick={() => loaded && void download(loaded)}>
         {quotaText('download')}
       </button>
-      <IfAllowed permission="prices.set">
-        <button
-          type="button"
-          disabled={!loaded}
-          onClick={() => loaded && openDialog(() => <PricesDialog prices={loaded.prices} />)}
-        >
-          {quotaText('setPrices')}
-        </button>
-      </IfAllowed>
+      <SettingButton kind={usagePrices} label={quotaText('setPrices')} />
     </div>
   );
   return (

@@ -30,7 +30,7 @@ export function InvitationsPanel() {
             <ActionDialog
               title={team}
               action={teamText('accept')}
-              onSubmit={() => call('acceptTeamInvitation', { params: { team }, body: {} })}
+              onSubmit={() => call('answerTeamInvitation', { params: { team }, body: { isAccepted: true } })}
             >
               <p>{teamText('acceptDescription')}</p>
             </ActionDialog>
@@ -39,7 +39,7 @@ export function InvitationsPanel() {
             label={teamText('decline')}
             subject={team}
             description={teamText('declineDescription')}
-            onSubmit={() => call('declineTeamInvitation', { params: { team } })}
+            onSubmit={() => call('answerTeamInvitation', { params: { team }, body: { isAccepted: false } })}
           />
         </>
       )}

@@ -63,9 +63,7 @@ function AddDialog({ team: { name: team } }: TeamProps) {
   const [kind, setKind] = useState<OwnedKind>('stack');
   const [name, setName] = useState('');
   const submit = async () => {
-    if (isMeshAdmin() || kind === 'domain')
-      await call('setOwner', { params: { kind, name }, body: { team, from: null } });
-    else await call('claimName', { params: { team }, body: { kind, name } });
+    await call('setOwner', { params: { kind, name }, body: { team, from: null } });
     if (kind === 'cluster') await call('putCluster', { params: { cluster: name }, body: { selector: [] } });
   };
   return (

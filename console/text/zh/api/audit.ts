@@ -9,5 +9,4 @@ export const audit: Record<keyof typeof english, string> = {
   'audit.host-not-found': '审计日志中没有主机“{host}”的记录。',
   'audit.copies-full': '此主机上的审计日志副本已达到大小上限。',
   'audit.incomplete': '{hosts} 没有响应，导出将不完整。请重试，或缩短时间范围。',
-  'audit.retention-set': '审计记录现在保留 {days} 天',
 };

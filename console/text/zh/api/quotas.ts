@@ -24,5 +24,4 @@ export const quotas: Record<keyof typeof english, string> = {
   'quotas.memory-limit-required': '团队 {team} 有内存配额，不能增加没有内存上限的容器。请先部署带上限的版本。',
   'quotas.cpu-limit-required': '团队 {team} 有 CPU 配额，不能增加没有 CPU 上限的容器。请先部署带上限的版本。',
   'quotas.event-set': '设置团队 {team} 的配额',
-  'quotas.event-prices-set': '设置用量价格',
 };

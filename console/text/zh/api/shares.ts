@@ -2,7 +2,7 @@ import type { shares as english } from '../../../../protocol/messages/shares.ts'
 
 export const shares: Record<keyof typeof english, string> = {
   'shares.exceeded':
-    '{holder} 在共享限额“{limit}”中还需要 {amount}，但已使用 {used}，其份额为 {share}。总容量为 {capacity}，其他使用者已用 {others}。{advice}要查看谁在使用该限额，请运行 `shoal team quota shared-limits`。',
+    '{holder} 在共享限额“{limit}”中还需要 {amount}，但已使用 {used}，其份额为 {share}。总容量为 {capacity}，其他使用者已用 {others}。{advice}要查看谁在使用该限额，请运行 `shoal team shared-limits`。',
   'shares.team': '团队 {name}',
   'shares.user': '用户 {name}',
   'shares.delete-versions': '请删除不再使用的应用、密钥或带有大型配置文件的版本。',

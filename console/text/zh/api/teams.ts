@@ -37,10 +37,10 @@ export const teams: Record<keyof typeof english, string> = {
   'teams.host-private': '已保留给私有集群',
   'teams.host-in-use': '该主机上仍有 {names} 的容器或卷。请先排空主机或将其移除。',
   'teams.host-not-in-cluster': '集群 {cluster} 没有该主机，也未申请该主机。',
-  'teams.too-many-invitations': '团队 {team} 已有 {max} 个待处理的邀请。请先撤回一个：shoal team rm-member {team} USER',
+  'teams.too-many-invitations': '团队 {team} 已有 {max} 个待处理的邀请。请先撤回一个：shoal team member rm {team} USER',
   'teams.no-invitation': '你没有来自团队 {team} 的待处理邀请。请让该团队的管理员重新邀请。',
   'teams.owner-not-a-member':
-    '{user} 必须先加入团队 {team} 才能成为所有者。请先邀请：shoal team add-member {team} {user}',
+    '{user} 必须先加入团队 {team} 才能成为所有者。请先邀请：shoal team member set {team} {user}',
   'teams.event-accepted': '{user} 接受了团队 {team} 的邀请',
   'teams.event-declined': '{user} 拒绝了团队 {team} 的邀请',
   'teams.event-set': '创建或更新了团队 {team}',

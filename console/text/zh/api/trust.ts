@@ -8,7 +8,7 @@ export const trust: Record<keyof typeof english, string> = {
   'trust.console-name-set': '控制台域名已设为 {name}',
   'trust.console-name-removed': '控制台域名已移除',
   'trust.ca-replaced': '网格的 CA 已更换。客户端需要信任新的 CA',
-  'trust.key-missing': '此主机尚未收到新的网格密钥。请重试，或查看 "shoal mesh key status"。',
+  'trust.key-missing': '此主机尚未收到新的网格密钥。请重试，或查看 "shoal mesh key show"。',
   'trust.key-not-shared': '没有其他成员能够保存新的网格密钥。请查看 "shoal host ls" 后重试。',
   'trust.key-rotated': '网格密钥已轮换',
   'trust.key-rotated-again': '正在再次轮换网格密钥，因为被驱逐的主机可能在网络分区期间收到了该密钥',

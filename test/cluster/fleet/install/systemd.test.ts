@@ -119,7 +119,7 @@ it("moves a volume and restores its snapshot, with the files' owners and modes",
 it("confines a team's container and build, and stops the container with its grant", async () => {
   const registry = await on('h1', "getent hosts registry.test | cut -d ' ' -f 1");
   const asTeam = (line: string) => on('h1', `SHOAL_TOKEN_FILE=red shoal ${line}`);
-  await on('h1', 'shoal team create red; shoal token create ci --type robot --team red --role developer --out red');
+  await on('h1', 'shoal team set red; shoal token create ci --type robot --team red --role developer --out red');
   await on('h1', `shoal team egress red --allow ${registry}:5000/tcp; shoal team grant red kernel-tuning`);
   await asTeam('deploy red/api --image web:1 --constraint host==h1 --cpu-shares 4096');
   await eventually('h1', 'nft list set bridge shoal addresses').toContain(await asTeam('exec red/api -- hostname -i'));
@@ -131,7 +131,7 @@ it("confines a team's container and build, and stops the container with its gran
   expect(await asTeam('build source --tag red/api:1 2>&1')).toContain('FROM sha256:');
 
   await asTeam('deploy red/nightly --image web:1 --schedule @yearly --cpu-shares 4096');
-  await on('h1', 'shoal team revoke red kernel-tuning --stop');
+  await on('h1', 'shoal team grant --revoke red kernel-tuning --stop');
   expect(await on('h1', 'shoal app show red/nightly --json')).toContain('revokedGrants');
   await expect(asTeam('app set red/nightly --resume')).rejects.toThrow('needs the grant kernel-tuning');
   await eventually('h1', 'docker ps -qf label=shoal.stack=red').toBe('');

@@ -69,7 +69,7 @@ describe("a team's own host", { timeout: 300_000 }, () => {
     await rm(cluster.dataDirOf(cluster.host(2)), { recursive: true });
     await run(`shoal host rm h2 --force --yes
       shoal backup target add nas ${sftp.address} --ssh-key-file key --host-key "$(cat host.pub)" --passphrase-file pass --yes
-      shoal team create data; shoal host cluster set lab --team data
+      shoal team set data; shoal host cluster set lab --team data
       shoal token create lead --type robot --team data --role admin -o team.token
       docker tag shoal-test:1 127.0.0.1:5000/data/app:1; docker push -q 127.0.0.1:5000/data/app:1
       printf ${MARKER} | shoal secret set bank/key
@@ -126,7 +126,7 @@ describe("a team's own host", { timeout: 300_000 }, () => {
     await waitFor('the shell', hasShell);
     const tokens: { id: string; name: string }[] = JSON.parse(await run('shoal token ls --type robot --json'));
     const id = tokens.find(({ name }) => name === 'lead')?.id;
-    await run(`shoal token revoke ${id} --type robot --yes`);
+    await run(`shoal token rm ${id} --type robot --yes`);
     expect((await shell).exitCode).not.toBe(0);
     await waitFor('its end', async () => !(await hasShell()));
   });

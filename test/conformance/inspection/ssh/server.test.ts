@@ -145,7 +145,7 @@ it('suspends the key of a single sign-on user until they sign in again, and says
   await signIn();
   await mesh.run(1, { kind: 'membership.put', team: 'red', user, role: 'developer' });
   const { key } = await addKey(user);
-  await mesh.run(1, { kind: 'sign-in-policy.set', ssoMaxAgeMs: 10_000 });
+  await mesh.run(1, { kind: 'sign-in-policy.put', isSecondFactorRequired: false, ssoMaxAgeMs: 10_000 });
   const closed = once((await forward(await connect(key), 'localhost', 7)).resume(), 'close');
   await mesh.advance(11_000);
   await closed;

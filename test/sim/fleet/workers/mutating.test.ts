@@ -11,6 +11,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { createMeshRobot } from '../../../framework/mesh-robot.ts';
 import { checkLog } from '../../../mixed/checks/responses.ts';
 import { Dice } from '../../../mixed/dice.ts';
 import { Journal } from '../../../mixed/journal.ts';
@@ -129,8 +130,7 @@ it.each(seeds(20))('keeps the members sound and bounded, with seed %i', async (s
     await restartWorker();
     await prepare(mesh);
     const { view } = mesh.host(1).services;
-    const { body } = await mesh.run(1, { kind: 'credential.create', credential: 'admin', role: 'admin' });
-    const authorization = `Bearer ${(body as { token: string }).token}`;
+    const authorization = `Bearer ${await createMeshRobot(mesh, 'admin', 'admin')}`;
     const vault = () => members.map(({ services }) => services.view.containersOf('team', 'vault'));
     const before = structuredClone(vault());
     const victim = { hostId: mesh.host(1).id, name: 'h1', containerId: before[0]?.[0]?.id ?? '' };

@@ -136,7 +136,7 @@ it('deletes entries after the retention period', () =>
       await record(mesh, `day ${day}`);
     }
     expect(await targets(mesh, 1)).toEqual(['day 92', 'day 80']);
-    await mesh.run(1, { kind: 'audit.set', retentionDays: 7 });
+    await mesh.run(1, { kind: 'audit.put', retentionDays: 7 });
     await record(mesh, 'now');
     expect(await targets(mesh, 1)).toEqual(['now', 'day 92']);
     expect((await verify(mesh)).isIntact).toBe(true);

@@ -8,7 +8,7 @@ import { onMesh } from '../../framework/agent-scenario.ts';
 const withTeams = (scenario: (mesh: MemoryMesh) => Promise<void>) =>
   onMesh({ hosts: 2 }, async (mesh) => {
     for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
-    await mesh.run(1, { kind: 'audit.set', retentionDays: 3_650 });
+    await mesh.run(1, { kind: 'audit.put', retentionDays: 3_650 });
     await mesh.advance(5_000);
     await scenario(mesh);
   });

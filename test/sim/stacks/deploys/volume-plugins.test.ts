@@ -40,7 +40,7 @@ it('needs a grant for the options of a team, in a stack and for a mount', async 
   expect(await fails('volume create plain/own --driver rclone --driver-opt a=b', { user })).toContain('driver-options');
   await cli(`team grant ${grant}`);
   await cli('volume create plain/own --driver rclone --driver-opt a=b', { user });
-  await cli(`team revoke ${grant}`);
+  await cli(`team grant --revoke ${grant}`);
   expect(await fails(`deploy plain/app --image ${image} -v own:/own`, { user })).toContain('driver-options');
 });
 

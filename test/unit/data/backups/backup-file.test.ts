@@ -24,7 +24,7 @@ const dropped = {
   [`members/${hostId}`]: { hostId, name: 'old' },
   'tokens/join': {},
   'accesstokens/session': { type: 'session' },
-  'credentials/root': { hostId },
+  'accesstokens/root': { type: 'robot', hostId },
   'runs/team/job/1': { state: 'pending' },
 };
 

@@ -1,36 +1,45 @@
 import { describe, expect, it } from 'vitest';
-import { credentialRecords } from '../../../../agent/foundation/access/records.ts';
+import { findMeshRobot, idOfHash } from '../../../../agent/foundation/access/core/token-actor.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { openApi } from '../../../framework/api-fixture.ts';
+import { meshRobot } from '../../../framework/mesh-robot.ts';
 import { GUEST_TOKEN } from '../../../framework/platform-fake.ts';
 
+const pathOf = (name: string, role: 'admin' | 'guest') =>
+  `/v1/access-tokens/${idOfHash(meshRobot(name, role).command.secretHash)}`;
 const asGuest = { authorization: `Bearer ${GUEST_TOKEN}` };
 
-describe('credentials', () => {
+describe('robots with a mesh role', () => {
   it('are created with a token that is shown once, then listed and revoked', async () => {
     const { ask } = await openApi();
-    const payload = { id: 'ci', role: 'admin', description: 'the pipeline' };
-    const made = await ask({ method: 'POST', url: '/v1/credentials', payload });
+    const payload = { name: 'ci', meshRole: 'admin', description: 'the pipeline' };
+    const made = await ask({ method: 'POST', url: '/v1/access-tokens', payload });
     expect([made.statusCode, made.headers['cache-control']]).toEqual([201, 'no-store']);
-    expect(made.json()).toMatchObject({ ...payload, token: 'shoal_new' });
-    const list = await ask({ url: '/v1/credentials' });
-    expect(list.json().items.map(({ id, role }: { id: string; role: string }) => [id, role])).toEqual([
+    expect(made.json()).toMatchObject({ ...payload, token: expect.stringMatching(/^shoal_/) });
+    const list = await ask({ url: '/v1/access-tokens' });
+    expect(
+      list
+        .json()
+        .items.map(({ name, meshRole }: { name: string; meshRole: string }) => [name, meshRole])
+        .sort(),
+    ).toEqual([
       ['admin', 'admin'],
       ['ci', 'admin'],
       ['grafana', 'guest'],
     ]);
     expect(list.body).not.toMatch(/secret|shoal_/);
-    expect((await ask({ method: 'DELETE', url: '/v1/credentials/ci' })).statusCode).toBe(204);
-    expect((await ask({ method: 'DELETE', url: '/v1/credentials/ci' })).statusCode).toBe(404);
+    expect((await ask({ method: 'DELETE', url: `/v1/access-tokens/${made.json().id}` })).statusCode).toBe(204);
+    expect((await ask({ method: 'DELETE', url: `/v1/access-tokens/${made.json().id}` })).statusCode).toBe(404);
   });
 
   it.each([
-    { payload: { id: 'Ann Smith', role: 'guest' }, pointer: '/id' },
-    { payload: { id: 'ann', role: 'owner' }, pointer: '/role' },
-    { payload: { id: 'ann', role: 'guest', secretHash: 'x' }, pointer: '/secretHash' },
+    { payload: { name: 'Ann Smith', meshRole: 'guest' }, pointer: '/name' },
+    { payload: { name: 'ann', meshRole: 'owner' }, pointer: '/meshRole' },
+    { payload: { name: 'ann', meshRole: 'guest', type: 'personal' }, pointer: '/meshRole' },
+    { payload: { name: 'ann', meshRole: 'guest', secretHash: 'x' }, pointer: '/secretHash' },
   ])('are not created from $payload', async ({ payload, pointer }) => {
     const { ask, platform } = await openApi();
-    const response = await ask({ method: 'POST', url: '/v1/credentials', payload });
+    const response = await ask({ method: 'POST', url: '/v1/access-tokens', payload });
     expect(response.statusCode).toBe(400);
     expect(response.json().errors.map((error: { pointer: string }) => error.pointer)).toContain(pointer);
     expect(platform.commands).toEqual([]);
@@ -38,7 +47,7 @@ describe('credentials', () => {
 
   it('always include one admin', async () => {
     const { ask } = await openApi();
-    const response = await ask({ method: 'DELETE', url: '/v1/credentials/admin' });
+    const response = await ask({ method: 'DELETE', url: pathOf('admin', 'admin') });
     expect(response.statusCode).toBe(409);
     expect(response.json().detail).toContain('last admin');
   });
@@ -54,15 +63,15 @@ describe('a guest', () => {
 
   it('can read but not write', async () => {
     const { app, platform } = await openApi();
-    for (const url of ['/v1', '/v1/stacks', '/v1/hosts', '/v1/events', '/v1/credentials', '/metrics']) {
+    for (const url of ['/v1', '/v1/stacks', '/v1/hosts', '/v1/events', '/v1/access-tokens', '/metrics']) {
       expect((await app.inject({ url, headers: asGuest })).statusCode, url).toBe(200);
     }
     const before = platform.world.list('');
     for (const [method, url, payload] of [
       ['PATCH', '/v1/stacks/web', {}],
       ['POST', '/v1/tokens', { expiresInMs: 60_000, maxUses: 1 }],
-      ['POST', '/v1/credentials', { id: 'me', role: 'admin' }],
-      ['DELETE', '/v1/credentials/admin', undefined],
+      ['POST', '/v1/access-tokens', { name: 'me', meshRole: 'admin' }],
+      ['DELETE', pathOf('admin', 'admin'), undefined],
     ] as const) {
       const response = await app.inject({
         method,
@@ -124,7 +133,7 @@ describe('a guest', () => {
     const reader = stream.body?.getReader();
     await reader?.read();
     platform.change('members');
-    platform.world.apply([{ key: credentialRecords.key('grafana'), value: undefined }]);
+    platform.world.do({ kind: 'access-token.revoke', accessToken: findMeshRobot(platform.world, 'grafana')?.id ?? '' });
     platform.change('hosts');
     platform.change('members');
     let isDone = false;

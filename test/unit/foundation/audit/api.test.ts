@@ -86,9 +86,10 @@ it('records sign-ins, and no secret', async () => {
 });
 
 it('lists, exports and verifies from the CLI', async () => {
-  expect((await cli('audit retention 30')).stderr).toContain('--confirm=30');
-  expect((await cli('audit retention 365')).stdout).toContain('365 days');
-  expect((await cli('audit list --actor root')).stdout).toMatch(/succeeded +setAuditSettings .*retentionDays=365/);
+  expect((await cli('setting set audit --retention-days 30')).stderr).toContain('--confirm=audit');
+  expect((await cli('setting set audit --retention-days 365')).stderr).toContain('365');
+  expect((await cli('setting set audit --unset retention-days')).stderr).toContain('permanently deletes');
+  expect((await cli('audit list --actor root')).stdout).toMatch(/succeeded +putAudit .*retentionDays=365/);
   expect((await cli('audit ls --since 2030-99-99')).stderr).toContain('not a valid date');
   expect((await cli('audit export --format csv --action exportAudit')).stdout).toMatch(/^at,.*\n.*"root"/);
   expect((await cli('audit verify')).stdout).toMatch(/h1 +\d+ +1 +intact/);

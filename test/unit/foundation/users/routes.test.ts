@@ -5,11 +5,12 @@ import type { Api } from '../../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { createMeshRobot } from '../../../framework/mesh-robot.ts';
 
 const password = 'correct horse';
 let mesh: MemoryMesh;
 let api: Api;
-/** The tokens of a mesh admin's credential, and of the sessions of an admin and a developer of the team `red`. */
+/** The tokens of a robot with the mesh role admin, and of the sessions of an admin and a developer of the team `red`. */
 let boss: string;
 let ann: string;
 let bob: string;
@@ -41,8 +42,7 @@ async function expectStreamToEnd(token: string, cause: () => Promise<unknown>): 
 beforeAll(async () => {
   mesh = await MemoryMesh.start({ hosts: 1 });
   api = await createApi({ platform: mesh.host(1).platform, log: silentLog });
-  const { body } = await mesh.run(1, { kind: 'credential.create', credential: 'boss', role: 'admin' });
-  boss = (body as { token: string }).token;
+  boss = await createMeshRobot(mesh, 'boss', 'admin');
   for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
   ann = (await accept(await ask(boss, 'POST invitations', { team: 'red', teamRole: 'admin' }), 'ann')).token;
   bob = (await accept(await ask(ann, 'POST invitations', { team: 'red' }), 'bob')).token;
@@ -53,7 +53,7 @@ afterAll(() => api.close().finally(() => mesh.stop()));
 it('an existing user joins by their own consent, or because a mesh admin adds them', async () => {
   const { token: kim } = await accept(await ask(boss, 'POST invitations', {}), 'kim');
   const add = (token: string) => status(token, 'PUT teams/red/members/kim', { role: 'guest' });
-  const join = (token: string) => status(token, 'POST me/team-invitations/red/accept', {});
+  const join = (token: string) => status(token, 'POST me/team-invitations/red', { isAccepted: true });
   const remove = () => status(ann, 'DELETE teams/red/members/kim');
   expect([await add(ann), await add(ann), await join(ann), await status(kim, 'GET teams/red')]).toEqual([
     202, 202, 404, 404,
@@ -61,7 +61,8 @@ it('an existing user joins by their own consent, or because a mesh admin adds th
   expect(await status(ann, 'PUT teams/red', { owner: 'kim' })).toBe(409);
   expect((await ask(kim, 'GET me/team-invitations')).items).toMatchObject([{ team: 'red', invitedBy: 'ann' }]);
   expect((await ask(bob, 'GET me/team-invitations')).items).toEqual([]);
-  expect([await status(kim, 'DELETE me/team-invitations/red'), await join(kim)]).toEqual([204, 404]);
+  const declined = await status(kim, 'POST me/team-invitations/red', { isAccepted: false });
+  expect([declined, await join(kim)]).toEqual([204, 404]);
   expect([await add(ann), await remove(), await join(kim)]).toEqual([202, 204, 404]);
   await setRole('admin');
   expect(await add(bob)).toBe(202);
@@ -81,9 +82,29 @@ it('a team admin invites only new members, to their own team', async () => {
   expect((await accept(await ask(ann, 'POST invitations', { team: 'red' }), 'bob')).status).toBe(409);
 });
 
-it('users and credentials cannot share a name', async () => {
+it('users and robots of the mesh cannot share a name', async () => {
   expect(await status(boss, 'POST invitations', { user: 'boss' })).toBe(409);
-  expect(await status(boss, 'POST credentials', { id: 'ann', role: 'guest' })).toBe(409);
+  expect(await status(boss, 'POST access-tokens', { name: 'ann', meshRole: 'guest' })).toBe(409);
+});
+
+it('a robot is created only by an admin of its team or of the mesh', async () => {
+  const create = (token: string, fields: object) =>
+    status(token, 'POST access-tokens', { type: 'robot', name: 'r', ...fields });
+  expect(await create(bob, { team: 'red', role: 'guest' })).toBe(403);
+  expect(await create(ann, { team: 'blue', role: 'guest' })).toBe(404);
+  expect(await create(ann, { meshRole: 'guest' })).toBe(403);
+  expect(await create(ann, { team: 'red', role: 'guest', meshRole: 'admin' })).toBe(403);
+  expect(await create(ann, { role: 'admin' })).toBe(400);
+});
+
+it('a developer claims a free name, but transfers none', async () => {
+  const give = (name: string, body: object, token = bob) => status(token, `PUT owners/stack/${name}`, body);
+  expect([await give('free', { team: 'red' }), await give('free', { team: 'red' })]).toEqual([200, 200]);
+  expect([await give('free', { team: 'blue' }), await give('other', { team: 'blue' })]).toEqual([403, 404]);
+  expect([await give('blue', { team: 'red' }, ann), await give('blue', { team: 'red', from: 'blue' }, ann)]).toEqual([
+    409, 404,
+  ]);
+  expect(await status(ann, 'PUT owners/domain/example.com', { team: 'red' })).toBe(404);
 });
 
 it('a link stops working when its inviter is demoted', async () => {
@@ -103,9 +124,9 @@ it("a personal token has the lower of its own role and its user's current one", 
 });
 
 it('a token cannot create another, and only its managers see it', async () => {
-  for (const route of ['POST access-tokens', 'POST teams/red/robots']) {
-    const { token, id } = await ask(ann, route, { name: 'ci', role: 'admin' });
-    expect(await status(token, route, { name: 'again', role: 'guest' })).toBe(403);
+  for (const kind of [{}, { type: 'robot', team: 'red' }]) {
+    const { token, id } = await ask(ann, 'POST access-tokens', { ...kind, name: 'ci', role: 'admin' });
+    expect(await status(token, 'POST access-tokens', { ...kind, name: 'again', role: 'guest' })).toBe(403);
     expect(await status(token, 'POST invitations', { team: 'red' })).toBe(403);
     expect((await ask(token, 'GET access-tokens')).items).toEqual([]);
     expect(await status(bob, `DELETE access-tokens/${id}`)).toBe(404);
@@ -117,7 +138,7 @@ it('a token cannot create another, and only its managers see it', async () => {
 it('expired and forged tokens, cookies, and the robots of a recreated team are refused', async () => {
   const brief = await ask(ann, 'POST access-tokens', { name: 'brief', expiresInMs: 5_000 });
   await expectStreamToEnd(brief.token, () => mesh.advance(61_000));
-  const robot = await ask(boss, 'POST teams/blue/robots', { name: 'ci', role: 'admin' });
+  const robot = await ask(boss, 'POST access-tokens', { type: 'robot', team: 'blue', name: 'ci', role: 'admin' });
   await mesh.run(1, { kind: 'team.delete', team: 'blue' });
   await mesh.run(1, { kind: 'team.put', team: 'blue' });
   for (const token of [brief.token, robot.token, ann.replace('_', '_x')])

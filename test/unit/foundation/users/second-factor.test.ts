@@ -8,6 +8,7 @@ import { createApi } from '../../../../agent/daemon/api.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import openApi from '../../../../protocol/openapi.json' with { type: 'json' };
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { createMeshRobot } from '../../../framework/mesh-robot.ts';
 import { shoal } from '../../cli/io-fake.ts';
 
 // These tests follow the only admin, `ann`, and run in order.
@@ -48,9 +49,7 @@ const signIn = (code?: string) => ask('', 'POST sessions', { user, password, cod
 const dockerLogin = (secret: string) => services.registry.login(user, secret, '10.0.0.1');
 const accept = ({ secret }: { secret: string }, code?: string) =>
   ask('', 'POST sessions/invitation', { secret, user, password, code });
-const { token: root } = (await mesh.run(1, { kind: 'credential.create', credential: 'boss', role: 'admin' })).body as {
-  token: string;
-};
+const root = await createMeshRobot(mesh, 'boss', 'admin');
 let session: string = (await accept(await ask(root, 'POST invitations', { role: 'admin' }))).token;
 const { token: personal } = await ask(session, 'POST access-tokens', { name: 'ci' });
 let secret = '';
@@ -63,11 +62,11 @@ async function nextCode(): Promise<string> {
 
 async function enable(): Promise<void> {
   const file = join(home, 'secret');
-  secret = (await cli(session, 'user totp secret')).stdout.trim();
+  secret = (await cli(session, 'user totp add --print-secret')).stdout.trim();
   writeFileSync(file, secret);
   const { stdout } = await cli(
     session,
-    `user totp enable --secret-file ${file} --password-stdin --code ${await nextCode()}`,
+    `user totp add --secret-file ${file} --password-stdin --code ${await nextCode()}`,
   );
   recoveryCodes = stdout.trim().split('\n');
   expect(recoveryCodes).toHaveLength(10);
@@ -75,16 +74,16 @@ async function enable(): Promise<void> {
 
 it('lists sessions with their addresses, and ends the other ones with their streams', async () => {
   const other = await dockerLogin(password);
-  const { stdout } = await cli(session, 'user sessions');
+  const { stdout } = await cli(session, 'token ls --type session');
   expect(stdout).toMatch(/127\.0\.0\.1.*yes/);
   expect(stdout).toContain('10.0.0.1');
-  await expectStreamToEnd(other, () => cli(session, 'user end-sessions'));
+  await expectStreamToEnd(other, () => cli(session, 'token rm --other-sessions'));
   expect((await ask(session, 'GET me')).status).toBe(200);
 });
 
 it('once a factor is required, a password opens only its setup, and tokens keep working', async () => {
   await dockerLogin(password);
-  await expectStreamToEnd(session, () => cli(root, 'user policy --totp required'));
+  await expectStreamToEnd(session, () => cli(root, 'setting set sign-in-policy --require-totp'));
   await expect(dockerLogin(password)).rejects.toThrow('personal token');
   const { token, isSetupRequired } = await signIn();
   expect(isSetupRequired).toBe(true);
@@ -120,7 +119,7 @@ it('the setup needs a session, the password and a code, and ends the other sessi
 });
 
 it('with a factor, a password alone opens neither a session nor the registry', async () => {
-  await cli(root, 'user policy --totp optional');
+  await cli(root, 'setting set sign-in-policy --no-require-totp');
   const login = `login ${url} --user ann --password-stdin`;
   expect(await cli('', login)).toMatchObject({ exitCode: 6, stderr: expect.stringContaining('--code') });
   await expect(dockerLogin(password)).rejects.toThrow('personal token');
@@ -138,24 +137,29 @@ it('a reset link needs a code too, and a forged link does not get to try one', a
   expect((await accept(link)).code).toBe('code-required');
   expect((await accept({ secret: 'forged' }, code)).status).toBe(403);
   session = (await accept(link, code)).token;
-  expect((await cli(session, 'user totp status')).stdout).toContain('left: 10');
+  expect((await cli(session, 'context whoami')).stdout).toContain('left: 10');
 });
 
 it('replacing the recovery codes and turning the factor off each need a code', async () => {
   expect((await cli(session, 'user totp recovery-codes --code wrong')).exitCode).toBe(6);
   const [fresh] = (await cli(session, `user totp recovery-codes --code ${recoveryCodes[0]}`)).stdout.split('\n');
-  expect((await cli(session, `user totp disable --code ${recoveryCodes[1]}`)).exitCode).toBe(6);
-  await cli(session, `user totp disable --code ${fresh}`);
+  expect((await cli(session, `user totp rm --code ${recoveryCodes[1]}`)).exitCode).toBe(6);
+  await cli(session, `user totp rm --code ${fresh}`);
   expect((await signIn()).status).toBe(201);
 });
 
 it('root resets the lost factor of the last admin, who then sets up another', async () => {
-  await cli(root, 'user policy --totp required');
+  await cli(root, 'setting set sign-in-policy --require-totp');
   await enable();
   const { token } = await ask(session, 'POST access-tokens', { name: 'laptop' });
-  for (const line of ['user totp reset ann --yes', 'user policy --totp optional'])
+  for (const line of [
+    'user totp rm ann --yes',
+    'setting set sign-in-policy --no-require-totp',
+    'setting rm sign-in-policy --yes',
+    'setting rm oidc --yes',
+  ])
     expect((await cli(token, line)).exitCode).toBe(6);
-  await expectStreamToEnd(session, () => cli(root, 'user totp reset ann --yes'));
+  await expectStreamToEnd(session, () => cli(root, 'user totp rm ann --yes'));
   session = (await signIn()).token;
   await enable();
   expect((await ask(session, 'GET me')).role).toBe('admin');
@@ -175,14 +179,17 @@ it("suspends a single sign-on user's tokens until the next sign-in, and nobody e
   const old = await signOn();
   const { token } = await ask(old, 'POST access-tokens', { name: 'ci' });
   await mesh.advance(61_000);
-  await expectStreamToEnd(token, () => cli(root, 'user policy --sso-max-age 1m'));
+  await expectStreamToEnd(token, () => cli(root, 'setting set sign-in-policy --sso-max-age 1m'));
   const advice = 'Sign in to the console again';
   expect(await cli(token, 'context whoami')).toMatchObject({ exitCode: 6, stderr: expect.stringContaining(advice) });
   await expect(dockerLogin(token)).rejects.toThrow(advice);
-  expect(await ask(session, 'GET sign-in-policy')).toMatchObject({ isSecondFactorRequired: true, ssoMaxAgeMs: 60_000 });
+  expect((await ask(session, 'GET settings'))['sign-in-policy']).toMatchObject({
+    isSecondFactorRequired: true,
+    ssoMaxAgeMs: 60_000,
+  });
   await signOn();
   expect([(await ask(token, 'GET me')).status, (await ask(old, 'GET me')).status]).toEqual([200, 401]);
   await mesh.advance(61_000);
-  await cli(root, 'user policy --sso-max-age off');
+  await cli(root, 'setting set sign-in-policy --unset sso-max-age');
   expect((await ask(token, 'GET me')).status).toBe(200);
 });

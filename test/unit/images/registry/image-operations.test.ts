@@ -96,8 +96,6 @@ describe('the steward', () => {
     [verify, 'settings/images'],
     [{ kind: 'image.gc', hosts: [hostA] }, 'settings/images'],
     [{ kind: 'token.create', expiresInMs: 1_000, maxUses: 1 }, 'tokens/new'],
-    [{ kind: 'credential.create', credential: 'ci', role: 'guest' }, 'credentials/all'],
-    [{ kind: 'credential.revoke', credential: 'ci' }, 'credentials/all'],
     [{ kind: 'host.set', hostId: hostA }, `hosts/${hostA}`],
   ])('of %j', (command, key) => {
     expect(stewardKeyOfCommand(command)).toBe(key);

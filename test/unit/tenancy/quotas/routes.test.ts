@@ -9,10 +9,10 @@ it('shows members only their own teams, and lets them set nothing', async () => 
   expect((await ask({ url: '/v1/shared-limits' })).json().limits).toMatchObject([
     { holders: [{ name: 'red' }, { name: 'ann' }] },
   ]);
-  const csv = await ask({ url: '/v1/usage-report/csv' });
+  const csv = await ask({ url: '/v1/usage-report?format=csv' });
   expect(csv.body.split('\r\n').slice(1)).toEqual(['2027-01-01,red,shop,web,1,2,0,1,EUR,,,', '']);
-  for (const url of ['/v1/teams/blue/quota', '/v1/usage-report?team=blue', '/v1/usage-report/csv?team=blue'])
+  for (const url of ['/v1/quotas?team=blue', '/v1/usage-report?team=blue', '/v1/usage-report?format=csv&team=blue'])
     expect((await ask({ url })).statusCode).toBe(404);
-  for (const url of ['/v1/teams/red/quota', '/v1/prices'])
+  for (const url of ['/v1/teams/red/quota', '/v1/settings/prices'])
     expect((await ask({ method: 'PUT', url, payload: {} })).statusCode).toBe(403);
 });

@@ -3,8 +3,8 @@ import { resourceKinds } from '../../../../../protocol/schemas/resource-kinds.ts
 import type { OwnedKind } from '../../../../../protocol/schemas/tenancy/team.ts';
 import { cacheNamespace } from '../../../../../protocol/upstream-cache.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
+import { findMeshRobot } from '../../../../foundation/access/core/token-actor.ts';
 import { findUser, teamsOf } from '../../../../foundation/access/core/users.ts';
-import { credentialRecords } from '../../../../foundation/access/records.ts';
 import { recordNameOf } from '../../../../foundation/catalog/core/resource-records.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { senderIn } from '../../../../foundation/catalog/records.ts';
@@ -74,7 +74,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('idempotency', byRequest),
   ...each('deleted history', (path, fields) => accountOf(path.slice(0, -1).join('/'), fields)),
   // Only mesh admins and hosts add these.
-  ...each('settings credentials removedusers quotas grants usage', byAdmins),
+  ...each('settings removedusers quotas grants usage', byAdmins),
   ...each('templatelibraries templatechunks machinepools machines machinepoolstates', byAdmins),
   ...each(
     'members evictions tokens hosts restarts moves features reachability subnets adoptions releases upgrades reboots',
@@ -114,7 +114,7 @@ function holderOfActor(view: CatalogView, id: string): Holder | undefined {
   const robotTeam = /^(?:robot|git):([^/]+)\//.exec(id)?.[1];
   if (robotTeam !== undefined) return `team/${robotTeam}`;
   const user = findUser(view, id);
-  const role = (user ?? view.get(credentialRecords.key(id)))?.role;
+  const role = user?.role ?? findMeshRobot(view, id)?.meshRole;
   if (role === undefined || role === 'admin') return undefined;
   const [first = user && view.get(invitedUserRecords.key(user.id)), second] = teamsOf(view, id);
   return first === undefined || second !== undefined ? `user/${id}` : `team/${first.team}`;

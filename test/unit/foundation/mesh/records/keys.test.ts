@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { credentialRecords } from '../../../../../agent/foundation/access/records.ts';
 import { resourceRecords } from '../../../../../agent/foundation/catalog/core/resource-records.ts';
+import { accessTokenRecords } from '../../../../../agent/foundation/access/records.ts';
 import { idempotencyRecords, operationRecords } from '../../../../../agent/foundation/catalog/records.ts';
 import { eventRecords } from '../../../../../agent/foundation/events/records.ts';
 import {
@@ -34,7 +34,7 @@ const cases = [
   [operationRecords.key('op_1' as OperationId), 'operations/op_1'],
   [eventRecords.key('ev_1'), 'events/ev_1'],
   [tokenRecords.key('tk_1'), 'tokens/tk_1'],
-  [credentialRecords.key('c1'), 'credentials/c1'],
+  [accessTokenRecords.key('c1'), 'accesstokens/c1'],
   [memberRecords.key(anna), MEMBER_PREFIX + anna],
   [evictionRecords.key(anna), EVICTION_PREFIX + anna],
   [hostIntentRecords.key(anna), `hosts/${anna}`],
