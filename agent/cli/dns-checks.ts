@@ -6,7 +6,7 @@ const listZones = async (api: Api) => (await api.list('listDnsZones').catch(igno
 /** Checks each DNS zone now, for `shoal doctor`. */
 export async function dnsChecks(api: Api) {
   const zones = await Promise.all(
-    (await listZones(api)).map(({ name }) => api.call('checkDnsZone', { params: { zone: name } })),
+    (await listZones(api)).map(({ name }) => api.call('checkDnsZone', { params: { name } })),
   );
   return zones.flatMap(({ name, state, problems }) => [
     ...(state === 'ok' ? [{ ok: true, what: `DNS zone ${name}: its records are correct` }] : []),
@@ -23,6 +23,6 @@ export async function dnsChecks(api: Api) {
 export async function lostNameServersWarning(api: Api, hostId: string): Promise<string> {
   const zones = (await listZones(api)).filter(({ nameServers }) => nameServers.some((each) => each.hostId === hostId));
   const advice = (zone: string) =>
-    `\nIt is a name server of ${zone}. Afterwards, run 'shoal dns serve ${zone}' and update the records at your registrar.`;
+    `\nIt is a name server of ${zone}. Afterwards, run 'shoal dns set ${zone}' and update the records at your registrar.`;
   return zones.map(({ name }) => advice(name)).join('');
 }

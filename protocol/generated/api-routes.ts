@@ -63,9 +63,8 @@ interface Schemas {
   DetectBuildRequest: Static<typeof import('../schemas/stacks/build-detection.ts').DetectBuildRequest>;
   Detection: Static<typeof import('../schemas/stacks/build-detection.ts').Detection>;
   DiskUsage: Static<typeof import('../schemas/storage/disk-usage.ts').DiskUsage>;
-  DnsConnectRequest: Static<typeof import('../schemas/traffic/dns-sync.ts').DnsConnectRequest>;
-  DnsServeRequest: Static<typeof import('../schemas/traffic/dns-zone.ts').DnsServeRequest>;
-  DnsZone: Static<typeof import('../schemas/traffic/dns-zone.ts').DnsZone>;
+  DnsZone: Static<typeof import('../schemas/traffic/dns-zone.ts').dnsZones.item>;
+  DnsZoneChange: Static<typeof import('../schemas/traffic/dns-zone.ts').dnsZones.change>;
   DomainCheck: Static<typeof import('../schemas/traffic/domain-check.ts').DomainCheck>;
   DrainRequest: Static<typeof import('../schemas/workloads/move.ts').DrainRequest>;
   DrillRequest: Static<typeof import('../schemas/data/drill.ts').DrillRequest>;
@@ -348,7 +347,7 @@ export interface RouteTypes {
     response: Schemas['BackupHostCheck'];
   };
   checkDnsZone: {
-    request: { params: { zone: string | number }; query?: never; body?: never };
+    request: { params: { name: string | number }; query?: never; body?: never };
     response: Schemas['DnsZone'];
   };
   checkMesh: {
@@ -374,10 +373,6 @@ export interface RouteTypes {
   confirmPush: {
     request: { params: { stack: string | number; push: string | number }; query?: never; body: Schemas['ConfirmPushRequest'] };
     response: Schemas['GitStack'];
-  };
-  connectDnsZone: {
-    request: { params: { zone: string | number }; query?: never; body: Schemas['DnsConnectRequest'] };
-    response: Schemas['DnsZone'];
   };
   connectStack: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['GitStackRequest'] };
@@ -484,7 +479,7 @@ export interface RouteTypes {
     response: Schemas['Operation'];
   };
   deleteDnsZone: {
-    request: { params: { zone: string | number }; query?: { deleteRecords?: boolean }; body?: never };
+    request: { params: { name: string | number }; query?: { deleteRecords?: boolean }; body?: never };
     response: undefined;
   };
   deleteDrillSchedule: {
@@ -776,6 +771,10 @@ export interface RouteTypes {
   getDiskUsage: {
     request: { params?: never; query?: { host?: string }; body?: never };
     response: Schemas['DiskUsage'];
+  };
+  getDnsZone: {
+    request: { params: { name: string | number }; query?: never; body?: never };
+    response: Schemas['DnsZone'];
   };
   getDrills: {
     request: { params: { stack: string | number }; query?: never; body?: never };
@@ -1349,6 +1348,10 @@ export interface RouteTypes {
     request: { params: { cluster: string | number }; query?: never; body: Schemas['ClusterChange'] };
     response: Schemas['Cluster'];
   };
+  putDnsZone: {
+    request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['DnsZoneChange'] };
+    response: Schemas['DnsZone'] & { isNew: boolean; changed: Array<string> };
+  };
   putDrillSchedule: {
     request: { params: { stack: string | number }; query?: never; body: Schemas['DrillScheduleRequest'] };
     response: Schemas['StackDrills'];
@@ -1582,10 +1585,6 @@ export interface RouteTypes {
     response: { items: Array<Schemas['SelectedApp']>; nextCursor?: string };
     item: Schemas['SelectedApp'];
   };
-  serveDnsZone: {
-    request: { params: { zone: string | number }; query?: never; body?: Schemas['DnsServeRequest'] };
-    response: Schemas['DnsZone'];
-  };
   setAcme: {
     request: { params?: never; query?: never; body: Schemas['AcmeChange'] };
     response: Schemas['AcmeSettings'];
@@ -1800,7 +1799,6 @@ export const routes = {
   collectImages: { method: 'POST', path: '/v1/images/collect', hasBody: true, hasIdempotencyKey: true },
   commitContainer: { method: 'POST', path: '/v1/containers/{container}/commit', hasBody: true },
   confirmPush: { method: 'POST', path: '/v1/stacks/{stack}/git/pushes/{push}/confirm', hasBody: true, hasIdempotencyKey: true },
-  connectDnsZone: { method: 'PUT', path: '/v1/ingress/dns/{zone}/provider', hasBody: true },
   connectStack: { method: 'PUT', path: '/v1/stacks/{stack}/git', hasBody: true },
   controlMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operationId}/{action}', hasBody: true, hasIdempotencyKey: true },
   convertOldCopy: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}/convert', hasBody: true, hasIdempotencyKey: true },
@@ -1827,7 +1825,7 @@ export const routes = {
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
   deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
   deleteDatabase: { method: 'DELETE', path: '/v1/stacks/{stack}/databases/{database}' },
-  deleteDnsZone: { method: 'DELETE', path: '/v1/ingress/dns/{zone}' },
+  deleteDnsZone: { method: 'DELETE', path: '/v1/dns-zones/{name}' },
   deleteDrillSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/drills/schedule' },
   deleteFloatingRange: { method: 'DELETE', path: '/v1/ingress/floating-range' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
@@ -1902,6 +1900,7 @@ export const routes = {
   getDatabase: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}' },
   getDatabaseConnection: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}/connection' },
   getDiskUsage: { method: 'GET', path: '/v1/disk-usage' },
+  getDnsZone: { method: 'GET', path: '/v1/dns-zones/{name}' },
   getDrills: { method: 'GET', path: '/v1/stacks/{stack}/drills' },
   getFile: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/files/{sha256}' },
   getFloatingAddresses: { method: 'GET', path: '/v1/ingress/floating-addresses' },
@@ -2033,6 +2032,7 @@ export const routes = {
   putBuildDefinition: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}', hasBody: true },
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
+  putDnsZone: { method: 'PUT', path: '/v1/dns-zones/{name}', hasBody: true },
   putDrillSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/drills/schedule', hasBody: true },
   putHeartbeat: { method: 'PUT', path: '/v1/settings/heartbeat', hasBody: true },
   putImageBucket: { method: 'PUT', path: '/v1/settings/image-bucket', hasBody: true },
@@ -2090,7 +2090,6 @@ export const routes = {
   scanBackupHostKey: { method: 'POST', path: '/v1/backup-host-key', hasBody: true, hasIdempotencyKey: true },
   scrapeContainer: { method: 'GET', path: '/v1/containers/{container}/scrape' },
   selectApps: { method: 'GET', path: '/v1/app-selection' },
-  serveDnsZone: { method: 'PUT', path: '/v1/ingress/dns/{zone}', hasBody: true },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setBuildWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
   setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },

@@ -60,7 +60,7 @@ export const certificates = {
   'certificates.private-name':
     'Public CAs do not issue certificates for private or reserved names. Use a public name, or give clients the output of `shoal cert ca export`.',
   'certificates.wildcard-needs-dns-zone':
-    'A trusted wildcard certificate needs a DNS zone that Shoal can write to. Add one with `shoal dns serve {domain}`.',
+    'A trusted wildcard certificate needs a DNS zone that Shoal can write to. Add one with `shoal dns set {domain}`.',
   'certificates.wildcard-needs-cname':
     'A trusted wildcard certificate needs a DNS zone that Shoal can write to. Add a DNS zone for {domain}, or make sure that _acme-challenge.{domain} is a CNAME to _acme-challenge.{dnsZone}.',
 } as const;

@@ -1,9 +1,6 @@
 /** English templates for the DNS zones that Shoal keeps up to date at a DNS provider. */
 export const dnsSync = {
-  'dns-sync.connected': 'Connected the DNS zone {zone} to its provider ({provider})',
-  'dns-sync.only-rfc2136': 'Only RFC 2136 takes a server, a key name and an algorithm.',
   'dns-sync.server-invalid': 'RFC 2136 needs the primary server as HOST, HOST:PORT or [IPV6]:PORT.',
-  'dns-sync.key-name-missing': 'RFC 2136 needs the name of the TSIG key.',
   'dns-sync.secret-invalid': 'The TSIG secret must be base64. Give only the secret, not the whole key file.',
   'dns-sync.no-majority':
     'The records at the DNS provider do not change while half of the hosts or more cannot be reached. Start those hosts, or remove them with: shoal host rm HOST',
@@ -12,7 +9,7 @@ export const dnsSync = {
   'dns-sync.conflict':
     '{name} already has the record "{type} {value}", which Shoal did not create and will not change. Delete it at your DNS provider to let Shoal manage the name.',
   'dns-sync.other-mesh':
-    'The records of {name} belong to the mesh {mesh}. If this mesh replaces that one, connect the DNS zone again with shoal dns connect {zone} --take-over {mesh}.',
+    'The records of {name} belong to the mesh {mesh}. If this mesh replaces that one, run: shoal dns set {zone} --take-over {mesh}',
   'dns-sync.delegated':
     '{name} is answered by other name servers, because {delegation} has NS records. Delete them, or add {delegation} as a DNS zone of its own.',
   'dns-sync.name-refused': 'The records of {name} were not changed. {reason}',

@@ -20,12 +20,16 @@ export const dns = {
   'dns.domain-proxy': '{name} resolves to the trusted proxy {addresses}.',
   'dns.domain-lookup-failed':
     "This host's resolvers did not answer for {name}. Check its name servers, and /etc/resolv.conf on the host.",
-  'dns.zone-served': 'Set the name servers of the DNS zone {zone}: {hosts}',
-  'dns.zone-deleted': 'Removed the DNS zone {zone}',
+  'dns.note-cname': 'For a name outside the DNS zone, create a CNAME record with the target {zone}.',
+  'dns.note-bare-domain':
+    'A bare domain such as example.com cannot have a CNAME. Add it as a DNS zone at Cloudflare or with RFC 2136.',
+  'dns.note-domain-inside': 'Routes without a name are served as APP-STACK.{domain}.',
+  'dns.note-domain-outside':
+    'The ingress domain {domain} is outside the DNS zone. Create the record "*.{domain}. CNAME {zone}."',
+  'dns.no-provider-records':
+    'The mesh serves {zone} itself, so it has no records at a provider. Remove it without that option.',
   'dns.zone-problem': 'DNS zone {zone}: {problem}',
-  'dns.zone-not-found': 'The DNS zone {zone} does not exist. List the DNS zones with: shoal dns ls',
   'dns.name-invalid': '"{name}" is not a domain name. Use a name such as apps.example.com, without a wildcard.',
-  'dns.too-many-zones': 'A mesh can have at most {max} DNS zones. Remove one with: shoal dns rm ZONE',
   'dns.zone-overlaps':
     '{zone} overlaps the DNS zone {other}, which the mesh already has. Use that DNS zone, or remove it with: shoal dns rm {other}',
   'dns.too-few-hosts':
@@ -55,12 +59,12 @@ export const dns = {
   'dns.not-authoritative':
     'The server at {address} does not answer for {zone}, although it should be {name} ({host}). Check whether another program uses port 53 on {host}.',
   'dns.server-removed':
-    'The name server {name} ({host}) was removed from the mesh. Choose a replacement, and get the records to change, with: shoal dns serve {zone}',
+    'The name server {name} ({host}) was removed from the mesh. Choose a replacement, and get the records to change, with: shoal dns set {zone}',
   'dns.server-behind-nat':
-    'The name server {name} ({host}) is behind NAT. Choose a replacement with: shoal dns serve {zone}',
+    'The name server {name} ({host}) is behind NAT. Choose a replacement with: shoal dns set {zone}',
   'dns.server-down': 'The name server {name} ({host}) is down. Resolvers use the others until it returns.',
   'dns.too-few-alive':
-    'Only {count} of its {total} name servers {count|is|are} alive. Without any, its names stop resolving. Start {hosts}, or choose other hosts with: shoal dns serve {zone} --name-server HOST',
+    'Only {count} of its {total} name servers {count|is|are} alive. Without any, its names stop resolving. Start {hosts}, or choose other hosts with: shoal dns set {zone} --name-server HOST',
   'dns.private-addresses':
     '{hosts} {hosts|has a private address|have private addresses}, which resolvers and visitors on the internet cannot use. Visitors get private addresses only if no ingress host has a public one. If a host has a public address, set SHOAL_PUBLIC_ADDRESS in its /etc/shoal/env and restart its agent.',
 } as const;

@@ -75,5 +75,5 @@ export const whatif = {
   'whatif.dns-provider':
     'A bare domain cannot have a CNAME. Let Shoal update its records through RFC 2136 or Cloudflare, or use a load balancer.',
   'whatif.dns-name-servers':
-    'Choose name servers that do not fail together, with: shoal dns serve {zone} --name-server HOST',
+    'Choose name servers that do not fail together, with: shoal dns set {zone} --name-server HOST',
 } as const;

@@ -37,7 +37,6 @@ import { volumeCommands } from './storage/volume.ts';
 import { quotaCommands } from './tenancy/quota.ts';
 import { teamCommands } from './tenancy/team-requests.ts';
 import { certificateCommands } from './traffic/certificate.ts';
-import { dnsZoneCommands } from './traffic/dns-zone.ts';
 import { egressCommands } from './traffic/egress.ts';
 import { floatingCommands } from './traffic/floating.ts';
 import { networkCommands } from './traffic/network.ts';
@@ -101,7 +100,6 @@ export const Command = Type.Union([
   ...quotaCommands,
   ...teamCommands,
   ...certificateCommands,
-  ...dnsZoneCommands,
   ...egressCommands,
   ...floatingCommands,
   ...networkCommands,

@@ -32,7 +32,7 @@ export class DelegatedDnsZone implements Disposable {
     await h1.api('PATCH', '/v1/stacks/site', { body: {} });
     await deployed(h1, 'site/web', { replicas: 2, spec: { health: { tcp: { port: 80 } } } });
     await h1.api('POST', `${pathOf('site/web')}/routes`, { body: { host: SITE, targetPort: 80 } });
-    const { out, err } = await runInCluster(cluster, h1.name, ['shoal', 'dns', 'serve', ZONE]);
+    const { out, err } = await runInCluster(cluster, h1.name, ['shoal', 'dns', 'set', ZONE]);
     const zone = new DelegatedDnsZone((await cluster.script('pid', 'registry')).trim());
     try {
       const all = cluster.hosts.map(({ ip }) => ip);

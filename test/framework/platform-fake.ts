@@ -322,11 +322,7 @@ export class FakePlatform implements Platform {
   };
   ingress = {} as Platform['ingress'];
   dnsProviders: Platform['dnsProviders'] = {
-    prepare: async (zone) => ({
-      kind: 'dns-zone.connect',
-      zone,
-      provider: { type: 'cloudflare', encryptedSecret: 'x' },
-    }),
+    checkCredentials: async () => {},
     whenSynced: async () => {},
     deleteRecords: async () => {},
   };
@@ -336,7 +332,13 @@ export class FakePlatform implements Platform {
     detail: 'shop.example.com resolves to the mesh.',
     records: [],
   });
-  dnsZones = { list: (): unknown[] => [] } as Platform['dnsZones'];
+  dnsZones: Platform['dnsZones'] = {
+    list: () => [],
+    statusOf: () => ({ state: 'unchecked', problems: [], addresses: [], nameServers: [], records: [], notes: [] }),
+    check: () => Promise.reject(new Error('the fake checks no DNS zone')),
+    chooseNameServers: () => ({ chosenNameServers: [] }),
+    failures: () => [],
+  };
   withPoolStatus: Platform['withPoolStatus'] = (pools) =>
     pools.map((pool) => ({ ...pool, machines: [], problems: [] }));
   floatingAddresses: Platform['floatingAddresses'] = async () => ({ items: [] });

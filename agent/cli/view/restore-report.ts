@@ -1,11 +1,19 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RestoreReport, UnfinishedItem } from '../../../protocol/schemas/data/offsite-restore.ts';
+import type { DnsRecord } from '../../../protocol/schemas/traffic/dns-zone.ts';
 import type { Api } from '../client/api.ts';
 import type { Session } from '../session.ts';
-import { recordColumns } from './dns-records.ts';
 import { formatBytes, printable } from './format.ts';
 import { PAUSED_WORK, RESUME_HINT } from './restore-pause.ts';
+import type { Column } from './table.ts';
 import { fieldLines, tableLines } from './table.ts';
+
+/** Shows DNS records as in a zone file. */
+const recordColumns: readonly Column<DnsRecord>[] = [
+  { title: 'NAME', cell: ({ name }) => `${name}.` },
+  { title: 'TYPE', cell: ({ type }) => type },
+  { title: 'VALUE', cell: ({ type, value }) => (type === 'NS' ? `${value}.` : value) },
+];
 
 const POLL_MS = 2_000;
 /** A volume and its app are both idle for a moment after the data has arrived. */

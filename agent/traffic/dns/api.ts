@@ -1,7 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import type { NameServerRecord } from '../../../protocol/schemas/traffic/dns.ts';
-import type { DnsProblem, DnsServeRequest, DnsZone } from '../../../protocol/schemas/traffic/dns-zone.ts';
-import type { CatalogApi } from '../../foundation/catalog/api.ts';
+import type { DnsProblem, DnsZone, DnsZoneRecord, DnsZoneValues } from '../../../protocol/schemas/traffic/dns-zone.ts';
 import type { CheckRouteDomain } from './domain-checker.ts';
 import type { ProviderZones } from './providers/provider-zones.ts';
 
@@ -17,12 +15,20 @@ export interface DnsFailure {
 export interface DnsZoneReader {
   /** Returns the zones with the result of their last check. */
   list(): DnsZone[];
-  /** @throws ShoalError not-found */
-  get(zone: string): DnsZone;
+  /** Returns what the last check of a zone has found, and the records that it needs. */
+  statusOf(zone: DnsZoneRecord): Omit<DnsZone, keyof DnsZoneRecord | 'secrets'>;
   /** Checks the delegation now, if the mesh answers for the zone. @throws ShoalError not-found */
   check(zone: string): Promise<DnsZone>;
-  /** @throws ShoalError if a named host is unsuitable, or fewer than two are suitable */
-  chooseNameServers(zone: string, request: DnsServeRequest): NameServerRecord[];
+  /**
+   * Chooses the name servers of a zone. A stored list that no longer fits is repaired, and a list that was just given is refused.
+   *
+   * @throws ShoalError if a named host is unsuitable, or fewer than two are suitable
+   */
+  chooseNameServers(
+    zone: string,
+    list: DnsZoneValues['nameServerHosts'],
+    isListGiven: boolean,
+  ): Pick<DnsZoneRecord, 'chosenNameServers' | 'nameServerHosts'>;
   failures(): DnsFailure[];
 }
 
@@ -32,5 +38,3 @@ export interface DnsApi {
   readonly checkRouteDomain: CheckRouteDomain;
   readonly dnsProviders: Omit<ProviderZones, 'lastCheckOf'>;
 }
-
-export type DnsPlatform = DnsApi & CatalogApi;

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { type DnsChallengeRecord, type DnsZoneRecord, dnsLimits } from '../../../protocol/schemas/traffic/dns.ts';
+import { type DnsChallengeRecord, dnsLimits } from '../../../protocol/schemas/traffic/dns.ts';
+import type { DnsZoneRecord } from '../../../protocol/schemas/traffic/dns-zone.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -101,8 +102,8 @@ export class ChallengePublisher implements ChallengeDnsZones {
   async #propagated(name: string, challenge: DnsChallengeRecord, signal: AbortSignal): Promise<Message | undefined> {
     const { catalog, clock, dnsClient, hosts } = this.#deps;
     const endMs = clock.monotonicMs() + PUBLISH_MS;
-    const zone = catalog.get(dnsZoneRecords.key(name))?.value;
-    if (zone?.provider.type === 'mesh') {
+    const zone = catalog.get(dnsZoneRecords.key({ name }))?.value;
+    if (zone?.provider === 'mesh') {
       const servers = () =>
         describeNameServers(zone, hosts()).map((each) => ({ ...each, isAlive: each.state === 'alive' }));
       return this.#answered(servers, challenge, endMs, signal);

@@ -1,6 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
-import type { DnsZoneRecord } from '../../../protocol/schemas/traffic/dns.ts';
-import type { DnsCheckRecord } from '../../../protocol/schemas/traffic/dns-zone.ts';
+import type { DnsCheckRecord, DnsZoneRecord } from '../../../protocol/schemas/traffic/dns-zone.ts';
 import type { KeyPrefix } from '../../foundation/catalog/core/record-kind.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -11,7 +10,6 @@ import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { describeNameServers, judgeDelegation } from './core/delegation.ts';
 import type { DnsHost } from './core/wanted-addresses.ts';
-import { nameServersOf } from './core/zones.ts';
 import type { DnsClient } from './dns-client.ts';
 import { observeDelegation } from './observe-delegation.ts';
 import { dnsCheckRecords, dnsZoneRecords } from './records.ts';
@@ -38,14 +36,15 @@ export interface DelegationCheckerDeps
 export function checkDelegations(deps: DelegationCheckerDeps): (zone: DnsZoneRecord) => Promise<DnsCheckRecord> {
   const { catalog, steward, view, hostId, clock, dnsClient, hosts } = deps;
   const running = new Map<string, Promise<DnsCheckRecord>>();
-  const zoneNamed = (name: string) => catalog.get(dnsZoneRecords.key(name))?.value;
+  const zoneNamed = (name: string) => catalog.get(dnsZoneRecords.key({ name }))?.value;
   const namesIn = (prefix: KeyPrefix<unknown>) => catalog.keys(prefix).map((key) => key.slice(prefix.length));
   const keys = () => [...namesIn(dnsZoneRecords.prefix()), ...namesIn(dnsCheckRecords.prefix())];
-  const isServedBy = (name: string, id: HostId) => nameServersOf(zoneNamed(name)).some((each) => each.hostId === id);
+  const isServedBy = (name: string, id: HostId) =>
+    zoneNamed(name)?.chosenNameServers.some((each) => each.hostId === id);
 
   function store(name: string, value: DnsCheckRecord | undefined): Promise<void> {
     const key = dnsCheckRecords.key(name);
-    return steward.change(dnsZoneRecords.key(name), () => {
+    return steward.change(dnsZoneRecords.key({ name }), () => {
       const isOutdated = value !== undefined && value.settingsAt !== zoneNamed(name)?.updatedAt;
       const isStored = canonicalJson(catalog.get(key)?.value ?? null) === canonicalJson(value ?? null);
       return isOutdated || isStored ? [] : [{ key, value }];
@@ -77,13 +76,13 @@ export function checkDelegations(deps: DelegationCheckerDeps): (zone: DnsZoneRec
       watch(deps.hostChanges.status, (id) => keys().filter((name) => isServedBy(name, id))),
     ],
     keys,
-    stewardKey: dnsZoneRecords.key,
+    stewardKey: (name) => dnsZoneRecords.key({ name }),
     requires: ['synced', 'host-records', 'connected', 'resumed'],
     // A name server whose host has just booted needs a moment to listen.
     debounceMs: 10_000,
     async reconcile(name) {
       const zone = zoneNamed(name);
-      if (zone?.provider.type !== 'mesh') return store(name, undefined);
+      if (zone?.provider !== 'mesh') return store(name, undefined);
       const { problems } = await check(zone);
       return { requeueAfterMs: problems.some(({ isWarning }) => !isWarning) ? RECHECK_MS : CHECK_MS };
     },

@@ -12,7 +12,6 @@ import { publicDnsSource } from '../network/extension-points.ts';
 import type { NetworkServices } from '../network/index.ts';
 import type { DnsApi } from './api.ts';
 import { ChallengePublisher } from './challenge-publisher.ts';
-import { dnsCommands } from './commands.ts';
 import { leaveDelayMs } from './core/leave-delay.ts';
 import { readDnsZones } from './core/zones.ts';
 import { checkDelegations } from './delegation-checker.ts';
@@ -23,6 +22,7 @@ import type { DnsProvider } from './providers/dns-provider.ts';
 import { createProviderZones } from './providers/provider-zones.ts';
 import { ZoneSyncer, type ZoneSyncerDeps } from './providers/zone-syncer.ts';
 import { dnsChallengeRecords, dnsCheckRecords, dnsSyncRecords, dnsZoneRecords } from './records.ts';
+import { dnsZoneResource } from './resource.ts';
 import { dnsRoutes } from './routes.ts';
 import { serveZones } from './serve-zones.ts';
 import { createZoneReader } from './zone-reader.ts';
@@ -31,8 +31,8 @@ import { createZoneReader } from './zone-reader.ts';
 const ADDRESSES_EVERY_MS = 10_000;
 
 export const dnsModule = {
-  records: [dnsZoneRecords, dnsChallengeRecords, dnsCheckRecords, dnsSyncRecords],
-  commands: dnsCommands,
+  resources: [dnsZoneResource],
+  records: [dnsChallengeRecords, dnsCheckRecords, dnsSyncRecords],
   routes: [dnsRoutes],
   adds: { publicDnsSource, challengeDnsZones },
 };

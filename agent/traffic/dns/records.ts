@@ -1,16 +1,11 @@
-import { DnsChallengeRecord, DnsZoneRecord } from '../../../protocol/schemas/traffic/dns.ts';
+import { DnsChallengeRecord } from '../../../protocol/schemas/traffic/dns.ts';
 import { DnsSyncRecord } from '../../../protocol/schemas/traffic/dns-sync.ts';
-import { DnsCheckRecord } from '../../../protocol/schemas/traffic/dns-zone.ts';
+import { DnsCheckRecord, dnsZones } from '../../../protocol/schemas/traffic/dns-zone.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
 /** The zones that the mesh serves or keeps up to date. */
-export const dnsZoneRecords = defineRecordKind({
-  name: 'dnszones',
-  schema: DnsZoneRecord,
-  path: (name: string) => name,
-  idOf: (zone) => [zone.name] as const,
-  topics: ['apps', 'hosts'],
-});
+export const dnsZoneRecords = resourceRecords(dnsZones);
 
 /** The status of each zone that a provider answers for. The zone's steward writes it. */
 export const dnsSyncRecords = defineRecordKind({

@@ -7,7 +7,7 @@ import type { PublicDns } from '../network/core/public-dns.ts';
 import type { NetworkServices } from '../network/index.ts';
 import { desiredPublicDns } from './core/desired-public-dns.ts';
 import type { DnsHost } from './core/wanted-addresses.ts';
-import { nameServersOf, readDnsZones } from './core/zones.ts';
+import { readDnsZones } from './core/zones.ts';
 import { dnsChallengeRecords, dnsZoneRecords } from './records.ts';
 
 export interface ServeZonesDeps
@@ -28,7 +28,7 @@ export function serveZones({ catalog, view, hostChanges, network, hostId: self, 
   hostChanges.status.on(() => isServing && network.wake());
   return (served: PublicDns | undefined): PublicDns | undefined => {
     const zones = readDnsZones(catalogViewOf(catalog)).filter((zone) =>
-      nameServersOf(zone).some(({ hostId }) => hostId === self),
+      zone.chosenNameServers.some(({ hostId }) => hostId === self),
     );
     isServing = zones.length > 0 && view.isMember(self);
     if (!isServing) return undefined;

@@ -1,17 +1,18 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
-import type { DnsZoneRecord } from '../../../protocol/schemas/traffic/dns.ts';
-import type { DnsCheckRecord, DnsProblem, DnsZone } from '../../../protocol/schemas/traffic/dns-zone.ts';
+import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import type { DnsCheckRecord, DnsProblem, DnsZone, DnsZoneRecord } from '../../../protocol/schemas/traffic/dns-zone.ts';
+import { dnsZones } from '../../../protocol/schemas/traffic/dns-zone.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { isPrivateIp } from '../../foundation/lib/core/is-private-ip.ts';
+import { notFound } from '../../foundation/resources/core/items.ts';
 import type { RouteTable } from '../ingress/core/route-table.ts';
 import type { DnsFailure, DnsZoneReader } from './api.ts';
 import { chooseNameServers } from './core/choose-name-servers.ts';
 import { delegationRecords, describeNameServers, nameServerProblems, warning } from './core/delegation.ts';
 import { type DnsHost, wantedAddresses } from './core/wanted-addresses.ts';
 import { routeNamesOf } from './core/zone-decisions.ts';
-import { lastCheckOf, nameServersOf, readDnsZones } from './core/zones.ts';
+import { isWithin, lastCheckOf, readDnsZones } from './core/zones.ts';
 import type { ProviderZones } from './providers/provider-zones.ts';
 import { dnsZoneRecords } from './records.ts';
 
@@ -34,6 +35,13 @@ function stateOf(problems: readonly DnsProblem[], isChecked: boolean): DnsZone['
   return problems.length > 0 ? 'warning' : 'ok';
 }
 
+function notesOf(zone: string, domain: string | undefined) {
+  const notes = [msg('dns.note-cname', { zone }), msg('dns.note-bare-domain')];
+  if (domain !== undefined && isWithin(domain, zone)) notes.push(msg('dns.note-domain-inside', { domain }));
+  else if (domain !== undefined) notes.push(msg('dns.note-domain-outside', { domain, zone }));
+  return notes.map((note) => toDetail(note, 1_024));
+}
+
 export function createZoneReader({
   catalog,
   view,
@@ -42,15 +50,9 @@ export function createZoneReader({
   check,
   dnsProviders,
 }: ZoneReaderDeps): DnsZoneReader {
-  function find(name: string): DnsZoneRecord {
-    const zone = catalog.get(dnsZoneRecords.key(name));
-    if (zone === undefined) throw new ShoalError('not-found', msg('dns.zone-not-found', { zone: name }));
-    return zone;
-  }
-
-  function describe(zone: DnsZoneRecord, fresh?: DnsCheckRecord): DnsZone {
+  function statusOf(zone: DnsZoneRecord, fresh?: DnsCheckRecord) {
     const { provider } = zone;
-    const checked = provider.type === 'mesh' ? (fresh ?? lastCheckOf(catalog, zone)) : dnsProviders.lastCheckOf(zone);
+    const checked = provider === 'mesh' ? (fresh ?? lastCheckOf(catalog, zone)) : dnsProviders.lastCheckOf(zone);
     const all = hosts();
     const nameServers = describeNameServers(zone, all);
     const hidden = all.filter(
@@ -60,34 +62,35 @@ export function createZoneReader({
         !hasPublicAddress(host),
     );
     const problems = [...nameServerProblems(zone, all), ...(checked?.problems ?? [])];
-    if (provider.type !== 'mesh' && wantedAddresses(all).length === 0)
-      problems.push(warning(msg('dns-sync.no-addresses')));
+    if (provider !== 'mesh' && wantedAddresses(all).length === 0) problems.push(warning(msg('dns-sync.no-addresses')));
     const state = stateOf(problems, checked !== undefined);
     // This is intended on a LAN, so it leaves the state as it is.
     if (hidden.length > 0)
       problems.push(warning(msg('dns.private-addresses', { hosts: hidden.map(({ name }) => name) })));
     return {
-      name: zone.name,
-      provider: provider.type,
-      ...(provider.type === 'rfc2136' && {
-        rfc2136: { server: provider.server, keyName: provider.keyName, algorithm: provider.algorithm },
-      }),
       state,
       problems,
       addresses: wantedAddresses(all),
       nameServers,
       records: delegationRecords(zone.name, nameServers),
+      notes: provider === 'mesh' ? notesOf(zone.name, routeTable().settings.domain) : [],
     };
+  }
+
+  function describe(zone: DnsZoneRecord, fresh?: DnsCheckRecord): DnsZone {
+    const { encrypted = {}, ...shown } = zone;
+    return { ...shown, secrets: Object.keys(encrypted), ...statusOf(zone, fresh) };
   }
 
   return {
     list: () => readDnsZones(catalog).map((zone) => describe(zone)),
-    get: (name) => describe(find(name)),
+    statusOf,
     async check(name) {
-      const zone = find(name);
-      return describe(zone, zone.provider.type === 'mesh' ? await check(zone) : undefined);
+      const zone = catalog.get(dnsZoneRecords.key({ name }));
+      if (zone === undefined) throw new ShoalError('not-found', notFound(dnsZones, { name }));
+      return describe(zone, zone.provider === 'mesh' ? await check(zone) : undefined);
     },
-    chooseNameServers(zone, request) {
+    chooseNameServers(zone, list, isListGiven) {
       const candidates = hosts().map((host) => ({
         ...host,
         hasPublicAddress: hasPublicAddress(host),
@@ -96,15 +99,21 @@ export function createZoneReader({
           ports?.some(({ host }) => host === 53),
         ),
       }));
-      const current = nameServersOf(catalog.get(dnsZoneRecords.key(zone)));
-      const routeNames = routeNamesOf(routeTable());
-      const chosen = chooseNameServers({ ...request, zone, hosts: candidates, current, routeNames });
-      if (Array.isArray(chosen)) return chosen;
+      const current = catalog.get(dnsZoneRecords.key({ name: zone }))?.chosenNameServers ?? [];
+      const input = { zone, hosts: candidates, current, routeNames: routeNamesOf(routeTable()) };
+      const chosen = chooseNameServers({ ...input, list });
+      if (Array.isArray(chosen)) return { chosenNameServers: chosen };
+      const repaired = isListGiven ? chosen : chooseNameServers(input);
+      if (Array.isArray(repaired))
+        return {
+          chosenNameServers: repaired,
+          nameServerHosts: repaired.map((each) => `${each.hostName}=${each.name}`),
+        };
       throw new ShoalError(chosen.code, chosen.codedDetail, { fieldErrors: chosen.fieldErrors });
     },
     failures: () =>
       readDnsZones(catalog).flatMap((record): DnsFailure[] => {
-        const [zone, hostIds] = [record.name, nameServersOf(record).map(({ hostId }) => hostId)];
+        const [zone, hostIds] = [record.name, record.chosenNameServers.map(({ hostId }) => hostId)];
         const ofHosts = nameServerProblems(record, hosts()).find(isFailure);
         const ofRecords = lastCheckOf(catalog, record)?.problems.find(isFailure);
         return [

@@ -205,6 +205,58 @@ export const zhResources: Readonly<Record<string, Readonly<Record<string, string
   },
 
   // Traffic
+  'dns-zone': {
+    'DNS zone': 'DNS 区域',
+    'Leads the names of your routes only to the hosts that are serving. With fixed DNS records, visitors who get the address of a lost host see errors.':
+      '让路由的名称只指向正在提供服务的主机。如果 DNS 记录固定不变，得到已丢失主机地址的访问者会遇到错误。',
+    'If the mesh serves it, its names stop resolving, unless you have replaced its NS records in the parent zone. At a provider, its records stay, and no longer follow the hosts.':
+      '如果它由网格托管，除非已在父区域中替换其 NS 记录，否则其中的名称将无法解析。在服务商处的记录会保留，但不再随主机变化。',
+    'Also delete the records that Shoal has created at the provider': '同时删除 Shoal 在服务商处创建的记录',
+    'Their names stop resolving.': '这些名称将无法解析。',
+    Provider: '服务商',
+    'The mesh answers for every name in the DNS zone, and has no MX or other records, so use a subdomain. At another provider, Shoal changes only the records that it has created.':
+      '网格会应答 DNS 区域中的所有名称，且没有 MX 等其他记录，因此请使用子域名。在其他服务商处，Shoal 只修改它自己创建的记录。',
+    'This mesh': '本网格',
+    'Name servers': '名称服务器',
+    'At least two, each as HOST or HOST=NAME. Without them, Shoal chooses up to three hosts, as nsN.ZONE. It replaces a removed host only when you save the DNS zone again.':
+      '至少两台，格式为 HOST 或 HOST=NAME。不指定时，Shoal 最多选择三台主机，命名为 nsN.ZONE。只有再次保存 DNS 区域时，才会替换已移除的主机。',
+    'Keep the ingress domain': '保持入口域名不变',
+    'Without this, a new DNS zone becomes the ingress domain if there is none.':
+      '否则，如果尚未设置入口域名，新的 DNS 区域将成为入口域名。',
+    'API token': 'API 令牌',
+    'It needs the permissions Zone Read and DNS Edit for the DNS zone.':
+      '令牌需要此 DNS 区域的 Zone Read 和 DNS Edit 权限。',
+    'Primary server': '主服务器',
+    'HOST or HOST:PORT.': 'HOST 或 HOST:PORT。',
+    'Key name': '密钥名称',
+    Algorithm: '算法',
+    'TSIG secret': 'TSIG 密钥值',
+    'In base64. The key must be allowed to transfer and update the DNS zone.':
+      'base64 格式。该密钥必须有权传送和更新此 DNS 区域。',
+    'Take over from mesh': '接管自网格',
+    'The id of a mesh whose records this one replaces, for example after a restore.':
+      '本网格要接管其记录的网格 ID，例如在恢复之后。',
+    'Served by': '应答方',
+    State: '状态',
+    'Not checked yet': '尚未检查',
+    OK: '正常',
+    Warning: '警告',
+    Failing: '故障',
+    Addresses: '地址',
+    Name: '名称',
+    Host: '主机',
+    alive: '在线',
+    down: '离线',
+    removed: '已移除',
+    'Records that must exist in the parent zone, at your registrar or DNS provider':
+      '父区域中必须有的记录（在域名注册商或 DNS 服务商处创建）',
+    Type: '类型',
+    Value: '值',
+    'Other names': '其他名称',
+    Note: '说明',
+    Problems: '问题',
+    Problem: '问题',
+  },
 
   // Stacks and data
 

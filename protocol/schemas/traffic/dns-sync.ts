@@ -1,8 +1,6 @@
 import Type from 'typebox';
 import { Timestamp } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
-import { requestBody } from '../foundation/request.ts';
-import { Rfc2136Settings, takeOverFrom } from './dns.ts';
 
 export const dnsSyncLimits = { problems: 20, challenges: 256, detailLength: 512 } as const;
 
@@ -23,19 +21,3 @@ export const DnsSyncRecord = Type.Object({
   challenges: Type.Array(Type.String({ maxLength: 43 }), { maxItems: dnsSyncLimits.challenges }),
 });
 export type DnsSyncRecord = Type.Static<typeof DnsSyncRecord>;
-
-export const DnsConnectRequest = requestBody(
-  'DnsConnectRequest',
-  {
-    type: Type.Enum(['rfc2136', 'cloudflare']),
-    ...Type.Partial(Rfc2136Settings).properties,
-    secret: Type.String({
-      pattern: '^[!-~]+$',
-      maxLength: 1_024,
-      description: 'The API token, or the TSIG secret in base64.',
-    }),
-    takeOverFrom,
-  },
-  'RFC 2136 needs `server` and `keyName`. Its default algorithm is hmac-sha256.',
-);
-export type DnsConnectRequest = Type.Static<typeof DnsConnectRequest>;

@@ -45,7 +45,7 @@ async function waitUntilLive(site: Site, commit: string): Promise<void> {
 }
 
 const delegateDomain: Step = async (site, reader) => {
-  const records = recordsIn(await reader.next('dns serve'));
+  const records = recordsIn(await reader.next('dns set'));
   // A user needs longer to create the records than Shoal waits with its first order.
   await eventually('a failed order', async () => assert.match(await site.inspect('shoal event ls'), /order-failed/));
   site.setRecords(records);

@@ -10,7 +10,7 @@ it('connects a zone by RFC 2136, and removes it with its records', async () => {
   await signIn(page, served.url, served.tokens.admin);
   await page.goto(`${served.url}/#/settings?tab=domains`);
   const [dialog, provider] = [page.getByRole('dialog'), served.mesh.dnsProvider];
-  await page.getByRole('button', { name: 'Connect a provider' }).click();
+  await page.getByRole('button', { name: 'Add DNS zone' }).click();
   await dialog.getByLabel('DNS zone', { exact: true }).fill('example.com');
   await dialog.getByLabel('Provider', { exact: true }).selectOption('rfc2136');
   await dialog.getByLabel('Primary server').fill('ns.example.com');
@@ -18,10 +18,9 @@ it('connects a zone by RFC 2136, and removes it with its records', async () => {
   await dialog.getByLabel('TSIG secret').fill(provider.secret);
   expect(await brokenRules(page, 'a new provider')).toEqual([]);
   await dialog.getByRole('button', { name: 'Save' }).click();
-  await dialog.getByText('The records are correct.').waitFor();
-  await page.keyboard.press('Escape');
 
-  const row = page.getByRole('row').filter({ hasText: 'rfc2136' });
+  const row = page.getByRole('row').filter({ hasText: 'ns.example.com' });
+  await row.getByText('OK', { exact: true }).waitFor();
   await row.getByRole('button', { name: 'Edit' }).click();
   expect(await dialog.getByLabel('Primary server').inputValue()).toBe('ns.example.com');
   await page.keyboard.press('Escape');
@@ -29,6 +28,6 @@ it('connects a zone by RFC 2136, and removes it with its records', async () => {
   await row.getByRole('button', { name: 'Delete' }).click();
   await dialog.getByLabel('Also delete the records').check();
   await dialog.getByRole('button', { name: 'Delete' }).click();
-  await page.getByText('No DNS zones').waitFor();
+  await page.getByRole('region', { name: 'DNS zones' }).getByText('None yet').waitFor();
   expect(provider.entries).toEqual([]);
 });

@@ -11,7 +11,7 @@ it('adds a domain with its DNS record and a policy, and serves, checks, changes 
   await signIn(page, served.url, served.tokens.admin);
   const [panel, dialog] = [page.getByRole('region', { name: 'DNS zones' }), page.getByRole('dialog')];
   const click = (within: typeof panel, name: string) => within.getByRole('button', { name, exact: true }).click();
-  const zone = () => served.mesh.host(1).platform.dnsZones.get('apps.example.com');
+  const zone = () => served.mesh.host(1).platform.dnsZones.list()[0] ?? expect.unreachable();
 
   const { platform } = served.mesh.host(1);
   served.mesh.prober.listening = { ports: [9090, 8080], loopbackPorts: [] };
@@ -46,29 +46,26 @@ it('adds a domain with its DNS record and a policy, and serves, checks, changes 
 
   served.mesh.dnsClient.records = [];
   await page.goto(`${served.url}/#/settings?tab=domains`);
-  await click(panel, 'Serve a DNS zone');
+  const details = page.getByRole('region', { name: 'apps.example.com' });
+  await click(panel, 'Add DNS zone');
   await dialog.getByLabel('DNS zone', { exact: true }).fill('apps.example.com');
   await click(dialog, 'Save');
-  await dialog.getByRole('row', { name: /ns3\.apps\.example\.com\. A 203\.0\.113\.3/ }).waitFor();
-  await click(dialog, 'Check now');
-  await dialog.getByText('is not delegated to the mesh').waitFor();
+  await details.getByRole('row', { name: /ns3\.apps\.example\.com\. A 203\.0\.113\.3/ }).waitFor();
+  await details.getByText('is not delegated to the mesh').waitFor();
   expect(await brokenRules(page, 'the records')).toEqual([]);
   served.mesh.dnsClient.records = zone().records;
+  await click(panel, 'Check');
   await click(dialog, 'Check now');
-  await dialog.getByText('The records are correct.').waitFor();
-  await page.keyboard.press('Escape');
-  await page.getByRole('region', { name: 'Ingress settings' }).getByText('apps.example.com').waitFor();
+  await details.getByText('OK', { exact: true }).waitFor();
+  await page.getByRole('region', { name: 'Ingress setting' }).getByText('apps.example.com', { exact: true }).waitFor();
 
   await click(panel, 'Edit');
-  await dialog.getByLabel('Choose the name servers automatically').uncheck();
-  await dialog.getByLabel('h2', { exact: true }).uncheck();
+  for (const host of ['h1', 'h3']) await dialog.getByLabel(host, { exact: true }).check();
   await click(dialog, 'Save');
-  await click(dialog, 'Check now');
-  await dialog.getByText('NS ns2.apps.example.com." at a.registrar.test is out of date').waitFor();
-  await page.keyboard.press('Escape');
+  await details.getByText('NS ns2.apps.example.com." at a.registrar.test is out of date').waitFor();
 
   await click(panel, 'Delete');
   await click(dialog, 'Delete');
-  await panel.getByText('No DNS zones').waitFor();
+  await panel.getByText('None yet').waitFor();
   expect(errors).toEqual([]);
 });

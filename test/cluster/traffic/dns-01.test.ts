@@ -72,8 +72,8 @@ afterAll(async () => {
 it("gets wildcard certificates through the mesh's own DNS, RFC 2136 and a CNAME", async () => {
   await enableAcme(servers.directory);
   expect(await run(`shoal route add shop/web *.wiki.${UPDATED}:80`)).toContain('needs a DNS zone');
-  await run(`shoal dns serve ${OWN} --name-server h1 --name-server h2`);
-  const connect = `shoal dns connect ${UPDATED} --rfc2136 ${knotAddress} --key-name shoal --secret-file -`;
+  await run(`shoal dns set ${OWN} --name-server h1 --name-server h2`);
+  const connect = `shoal dns set ${UPDATED} --server ${knotAddress} --key-name shoal --tsig-secret-file -`;
   await run(connect, servers.secret);
   for (const route of ['80', `wiki.${UPDATED}:80`, '*.shop.example.com:80'])
     await run(`shoal route add shop/web ${route}`);

@@ -17,9 +17,9 @@ it('keeps a zone on Knot up to date while hosts fail and return', { tags: ['long
   await deployed(h1, 'team/web');
   await addRoute(h1, 'team/web', { host: NAME, targetPort: 80 });
 
-  const connect = `shoal dns connect example.com --rfc2136 ${h1.ip}:5300 --key-name shoal --secret-file -`;
-  const { out, err } = await runInCluster(cluster, 'h2', connect.split(' '), knot.secret);
-  expect(out + err).toContain('the records of example.com are correct');
+  const connect = `shoal dns set example.com --server ${h1.ip}:5300 --key-name shoal --tsig-secret-file -`;
+  const { out, err } = await runInCluster(cluster, 'h2', [...connect.split(' '), '--json'], knot.secret);
+  expect(out + err).toMatch(/"state": ?"ok"/);
   await addresses().toEqual([h1.ip, h2.ip, h3.ip]);
   await h2.stop('ingress');
   await addresses().toEqual([h1.ip, h3.ip]);

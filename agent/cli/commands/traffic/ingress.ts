@@ -128,5 +128,5 @@ async function setIngress(session: Session, flags: IngressFlags): Promise<void> 
   if (typeof domain !== 'string') return;
   const dnsZones = (await api.list('listDnsZones').catch(ignoreRefusal)) ?? [];
   if (dnsZones.some(({ name }) => `.${ingress.domain}`.endsWith(`.${name}`))) return;
-  session.suggest(`point *.${ingress.domain} at the ingress hosts, or run: shoal dns serve ${ingress.domain}`);
+  session.suggest(`point *.${ingress.domain} at the ingress hosts, or run: shoal dns set ${ingress.domain}`);
 }

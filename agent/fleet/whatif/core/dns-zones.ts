@@ -1,6 +1,6 @@
-import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns.ts';
+import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { dnsZoneOf, isWithin, lastCheckOf, nameServersOf } from '../../../traffic/dns/core/zones.ts';
+import { dnsZoneOf, isWithin, lastCheckOf } from '../../../traffic/dns/core/zones.ts';
 import type { PublicName } from './state.ts';
 
 /** Matches names such as example.com and example.co.uk. A wrong guess only changes the advice. */
@@ -14,7 +14,7 @@ export function coveringDnsZone(
 ): PublicName['dnsZone'] {
   const dnsZone = dnsZoneOf(dnsZones, name);
   if (dnsZone === undefined || lastCheckOf(view, dnsZone)?.isDelegated === false) return undefined;
-  return { name: dnsZone.name, nameServers: nameServersOf(dnsZone).map(({ hostId }) => hostId) };
+  return { name: dnsZone.name, nameServers: dnsZone.chosenNameServers.map(({ hostId }) => hostId) };
 }
 
 /** Suggests a DNS zone for a name: one that the mesh serves, else the ingress domain, else a new one beside the name. */
@@ -23,7 +23,7 @@ export function suggestDnsZone(
   dnsZones: readonly DnsZoneRecord[],
   domain: string | undefined,
 ): PublicName['suggestedDnsZone'] {
-  const served = dnsZones.filter(({ provider }) => provider.type === 'mesh');
+  const served = dnsZones.filter(({ provider }) => provider === 'mesh');
   const own = dnsZoneOf(served, name);
   if (own !== undefined) return { name: own.name, isServed: true };
   if (BARE_DOMAIN.test(name)) return undefined;

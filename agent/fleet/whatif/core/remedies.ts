@@ -43,10 +43,10 @@ export const updateStandby = (volume: string): Remedy => ({ text: msg('whatif.up
 export function dnsRemedy({ name: route, suggestedDnsZone }: PublicName): Remedy {
   if (suggestedDnsZone === undefined) return { text: msg('whatif.dns-provider') };
   const [{ name: zone, isServed }, [name = route]] = [suggestedDnsZone, route.split('/')];
-  if (isWithin(name, zone)) return { text: msg('whatif.dns-delegate', { zone }), command: `shoal dns serve ${zone}` };
+  if (isWithin(name, zone)) return { text: msg('whatif.dns-delegate', { zone }), command: `shoal dns set ${zone}` };
   return isServed
     ? { text: msg('whatif.dns-cname', { name, zone }) }
-    : { text: msg('whatif.dns-serve', { name, zone }), command: `shoal dns serve ${zone}` };
+    : { text: msg('whatif.dns-serve', { name, zone }), command: `shoal dns set ${zone}` };
 }
 
 export const addNameServer = (zone: string): Remedy => ({ text: msg('whatif.dns-name-servers', { zone }) });

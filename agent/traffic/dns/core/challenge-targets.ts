@@ -12,7 +12,7 @@ export function challengeTargetAt(view: CatalogView, recordName: string) {
   const zone = dnsZoneOf(readDnsZones(view), recordName);
   if (zone === undefined || recordName.length > NAME_LENGTH_MAX || !RECORD_NAME.test(recordName)) return undefined;
   const failures =
-    zone.provider.type === 'mesh'
+    zone.provider === 'mesh'
       ? (view.get(dnsCheckRecords.key(zone.name))?.problems ?? []).filter(({ isWarning }) => !isWarning)
       : [view.get(dnsSyncRecords.key(zone.name))?.error ?? []].flat();
   return { dnsZone: zone.name, recordName, problems: failures.map(fromDetail) };

@@ -1,11 +1,11 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { NameServerRecord } from '../../../../protocol/schemas/traffic/dns.ts';
-import type { DnsServeRequest } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { type Refused, refuse, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { normalizeName } from '../../ingress/core/route-validation.ts';
 import type { DnsHost } from './wanted-addresses.ts';
 
 const DEFAULT_COUNT = 3;
+const POINTER = '/nameServerHosts';
 
 export interface Candidate extends DnsHost {
   readonly hasPublicAddress: boolean;
@@ -14,8 +14,10 @@ export interface Candidate extends DnsHost {
   readonly isPortTaken: boolean;
 }
 
-interface Input extends Pick<DnsServeRequest, 'nameServers'> {
+interface Input {
   readonly zone: string;
+  /** The hosts that the user has named, each as `HOST` or `HOST=NAME`. */
+  readonly list?: readonly string[] | undefined;
   /** Sorted by name. */
   readonly hosts: readonly Candidate[];
   readonly current: readonly NameServerRecord[];
@@ -56,18 +58,19 @@ function chooseHosts({ hosts, current }: Input): Choice[] | Refused {
   return chosen.map((host) => ({ host }));
 }
 
-function findHosts({ hosts, current, nameServers = [] }: Input): Choice[] | Refused {
+function findHosts({ hosts, current, list = [] }: Input): Choice[] | Refused {
   const choices: Choice[] = [];
-  for (const [index, { host: text, name }] of nameServers.entries()) {
-    const at = `/nameServers/${index}/host`;
+  for (const entry of list) {
+    const [, text = '', name] = /^([^=]*)(?:=(.*))?$/s.exec(entry) ?? [];
     const [host, other] = hosts.filter((each) => each.hostId === text || each.name === text);
-    if (host === undefined || other) return refuseField('not-found', at, msg('dns.host-not-found', { host: text }));
+    if (host === undefined || other)
+      return refuseField('not-found', POINTER, msg('dns.host-not-found', { host: text }));
     const isKept = current.some(({ hostId }) => hostId === host.hostId) && !host.isBehindNat;
     const reason = isKept ? undefined : whyUnsuitable(host);
-    if (reason !== undefined) return refuseField('conflict', at, reason);
+    if (reason !== undefined) return refuseField('conflict', POINTER, reason);
     choices.push({ host, name: name === undefined ? undefined : normalizeName(name) });
   }
-  return choices.length < 2 ? refuseField('invalid-request', '/nameServers', msg('dns.too-few-named')) : choices;
+  return choices.length < 2 ? refuseField('invalid-request', POINTER, msg('dns.too-few-named')) : choices;
 }
 
 /**
@@ -76,7 +79,7 @@ function findHosts({ hosts, current, nameServers = [] }: Input): Choice[] | Refu
  */
 export function chooseNameServers(input: Input): NameServerRecord[] | Refused {
   const { zone, current, routeNames } = input;
-  const choices = input.nameServers === undefined ? chooseHosts(input) : findHosts(input);
+  const choices = input.list === undefined ? chooseHosts(input) : findHosts(input);
   if (!Array.isArray(choices)) return choices;
   const given = new Set(choices.map(({ name }) => name));
   const named = choices.map(({ host, name }) => ({

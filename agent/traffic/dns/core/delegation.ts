@@ -1,13 +1,14 @@
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { type DnsZoneRecord, dnsLimits } from '../../../../protocol/schemas/traffic/dns.ts';
+import { dnsLimits } from '../../../../protocol/schemas/traffic/dns.ts';
 import type {
   DnsCheckRecord,
   DnsProblem,
   DnsRecord,
+  DnsZoneRecord,
   NameServer,
 } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import type { DnsHost } from './wanted-addresses.ts';
-import { isWithin, nameServersOf } from './zones.ts';
+import { isWithin } from './zones.ts';
 
 const DETAIL_LENGTH = 512;
 
@@ -21,7 +22,7 @@ export const addressRecord = (name: string, address: string): DnsRecord =>
     : { name, type: 'A', value: address };
 
 export const describeNameServers = (zone: DnsZoneRecord, hosts: readonly DnsHost[]): NameServer[] =>
-  nameServersOf(zone).map((server) => {
+  zone.chosenNameServers.map((server) => {
     const host = hosts.find(({ hostId }) => hostId === server.hostId);
     if (host === undefined) return { ...server, addresses: [], state: 'removed' };
     return { ...server, hostName: host.name, addresses: [...host.addresses], state: host.isAlive ? 'alive' : 'down' };

@@ -1,5 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import type { DnsChallengeRecord, DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns.ts';
+import type { DnsChallengeRecord } from '../../../../protocol/schemas/traffic/dns.ts';
+import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import type { PublicDns } from '../../network/core/public-dns.ts';
 import { describeNameServers } from './delegation.ts';
 import { type DnsHost, offeredHosts } from './wanted-addresses.ts';

@@ -1,10 +1,10 @@
 import { DNS_TTL_SECONDS } from '../../../../protocol/dns-ttl.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import type { DnsProviderRecord, DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns.ts';
+import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { type DnsHost, offeredHosts } from './wanted-addresses.ts';
 
 /** The TTL, plus the time that an address takes to leave all name servers. Cloudflare's shortest TTL is 60 s. */
-const EXPIRY_SECONDS: Readonly<Record<DnsProviderRecord['type'], number>> = {
+const EXPIRY_SECONDS: Readonly<Record<DnsZoneRecord['provider'], number>> = {
   mesh: DNS_TTL_SECONDS + 5,
   rfc2136: DNS_TTL_SECONDS + 15,
   cloudflare: 60 + 15,
@@ -17,5 +17,5 @@ const EXPIRY_SECONDS: Readonly<Record<DnsProviderRecord['type'], number>> = {
 export function leaveDelayMs(hostId: HostId, zones: readonly DnsZoneRecord[], hosts: readonly DnsHost[]): number {
   const alive = offeredHosts(hosts).filter(({ isAlive }) => isAlive);
   if (alive.length < 2 || !alive.some((host) => host.hostId === hostId)) return 0;
-  return 1_000 * Math.max(0, ...zones.map(({ provider }) => EXPIRY_SECONDS[provider.type]));
+  return 1_000 * Math.max(0, ...zones.map(({ provider }) => EXPIRY_SECONDS[provider]));
 }

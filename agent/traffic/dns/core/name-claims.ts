@@ -2,13 +2,13 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { wildcardOf } from '../../certificates/core/names.ts';
 import { normalizeName } from '../../ingress/core/route-validation.ts';
-import { dnsZoneOf, isWithin, nameServersOf, readDnsZones } from './zones.ts';
+import { dnsZoneOf, isWithin, readDnsZones } from './zones.ts';
 
 /** Refuses a route for the name of a name server, which leads to one host only. This also binds mesh admins. */
 export function refuseReservedName(view: CatalogView, host: string | undefined): Refused | undefined {
   if (host === undefined) return undefined;
   const name = normalizeName(host);
-  const isReserved = readDnsZones(view).some((zone) => nameServersOf(zone).some((server) => server.name === name));
+  const isReserved = readDnsZones(view).some((zone) => zone.chosenNameServers.some((server) => server.name === name));
   return isReserved ? refuseField('conflict', '/host', msg('dns.name-reserved', { name })) : undefined;
 }
 

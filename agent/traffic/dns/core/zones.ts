@@ -1,5 +1,4 @@
-import type { DnsZoneRecord, NameServerRecord } from '../../../../protocol/schemas/traffic/dns.ts';
-import type { DnsCheckRecord } from '../../../../protocol/schemas/traffic/dns-zone.ts';
+import type { DnsCheckRecord, DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { nameOf, type RouteTable } from '../../ingress/core/route-table.ts';
 import { dnsCheckRecords, dnsZoneRecords } from '../records.ts';
@@ -7,10 +6,6 @@ import { dnsCheckRecords, dnsZoneRecords } from '../records.ts';
 /** Returns all zones, sorted by name. */
 export const readDnsZones = (view: CatalogView): DnsZoneRecord[] =>
   view.list(dnsZoneRecords.prefix()).map(({ value }) => value);
-
-/** Returns the name servers of a zone, or none unless the mesh answers for it. */
-export const nameServersOf = (zone: DnsZoneRecord | undefined): readonly NameServerRecord[] =>
-  zone?.provider.type === 'mesh' ? zone.provider.nameServers : [];
 
 /** Returns the last check of a zone's delegation, unless the zone has changed since. */
 export function lastCheckOf(view: CatalogView, { name, updatedAt }: DnsZoneRecord): DnsCheckRecord | undefined {

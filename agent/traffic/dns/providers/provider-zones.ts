@@ -1,9 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns.ts';
-import { type DnsConnectRequest, dnsSyncLimits } from '../../../../protocol/schemas/traffic/dns-sync.ts';
-import type { DnsProblem } from '../../../../protocol/schemas/traffic/dns-zone.ts';
+import { dnsSyncLimits } from '../../../../protocol/schemas/traffic/dns-sync.ts';
+import type { DnsProblem, DnsZoneRecord, DnsZoneValues } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
 import type { HostsServices } from '../../../foundation/hosts/index.ts';
@@ -12,10 +10,9 @@ import { warning } from '../core/delegation.ts';
 import { dnsZoneOf, readDnsZones } from '../core/zones.ts';
 import { dnsSyncRecords, dnsZoneRecords } from '../records.ts';
 import { applyChanges } from './apply-changes.ts';
-import { refuseConnection, refuseRequest } from './core/connect-zone.ts';
 import { planChanges, type WantedZone } from './core/plan-changes.ts';
 import type { ProviderAccess } from './dns-provider.ts';
-import { accessOf, purposeOf } from './provider-access.ts';
+import { accessOf, storedAccessOf } from './provider-access.ts';
 import type { ZoneSyncerDeps } from './zone-syncer.ts';
 
 /** How long a request waits for the first update of a zone. */
@@ -51,41 +48,27 @@ export function createProviderZones({ cipher, clock, dnsProvider, meshId, view, 
   }
 
   return {
-    /** Checks that the credentials can create and delete a record, and returns the command that stores them. */
-    async prepare(
-      zone: string,
-      request: DnsConnectRequest,
-      signal: AbortSignal,
-    ): Promise<CommandOf<'dns-zone.connect'>> {
-      const refused = refuseConnection(zone, readDnsZones(catalog)) ?? refuseRequest(request);
-      if (refused) throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
-      const { type, server = '', keyName = '', algorithm = 'hmac-sha256', secret, takeOverFrom } = request;
-      const settings = type === 'rfc2136' ? { type, server, keyName, algorithm } : { type };
-      const access = { ...settings, secret };
+    /** Checks that the credentials can create and delete a record. */
+    async checkCredentials(zone: string, values: DnsZoneValues, signal: AbortSignal): Promise<void> {
       const name = `_shoal-check.${zone}`;
       for (const challenges of [[{ name, value: 'check' }], []])
-        await write(access, { zone, challenges }, (each) => each === name, signal);
-      const encryptedSecret = cipher.encrypt(secret, purposeOf(zone, access));
-      const provider = { ...settings, encryptedSecret, ...(takeOverFrom && { takeOverFrom }) };
-      return { kind: 'dns-zone.connect', zone, provider };
+        await write(accessOf(values), { zone, challenges }, (each) => each === name, signal);
     },
 
     /** Waits a few seconds for the result of a zone's first update. */
     async whenSynced(name: string, signal: AbortSignal): Promise<void> {
       for (let polls = 0; polls < FIRST_SYNC.polls; polls++) {
-        const zone = catalog.get(dnsZoneRecords.key(name));
+        const zone = catalog.get(dnsZoneRecords.key({ name }));
         if (zone === undefined || statusOf(zone) || !(await pause(clock, FIRST_SYNC.periodMs, signal))) return;
       }
     },
 
     /** Deletes the records that this mesh has created in a zone. */
-    async deleteRecords(zone: string, signal: AbortSignal): Promise<void> {
-      const zones = readDnsZones(catalog);
-      const provider = zones.find(({ name }) => name === zone)?.provider;
-      if (provider === undefined || provider.type === 'mesh') return;
+    async deleteRecords(record: DnsZoneRecord, signal: AbortSignal): Promise<void> {
+      const [zone, zones] = [record.name, readDnsZones(catalog)];
       if (!view.conditions().majority) throw new ShoalError('not-ready', msg('dns-sync.no-majority'));
       const isInZone = (name: string) => dnsZoneOf(zones, name)?.name === zone;
-      await write(accessOf(cipher, zone, provider), { zone, challenges: [] }, isInZone, signal);
+      await write(storedAccessOf(cipher, record), { zone, challenges: [] }, isInZone, signal);
     },
 
     /** Returns what is wrong with a zone, or undefined before its first update. */

@@ -1,7 +1,7 @@
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { toDetail } from '../../../../protocol/messages/message.ts';
-import type { DnsZoneRecord, ExternalProviderRecord } from '../../../../protocol/schemas/traffic/dns.ts';
 import { type DnsSyncRecord, dnsSyncLimits } from '../../../../protocol/schemas/traffic/dns-sync.ts';
+import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
@@ -18,7 +18,7 @@ import { applyChanges } from './apply-changes.ts';
 import { type NameChange, type NameProblem, planChanges, type WantedZone } from './core/plan-changes.ts';
 import { publishedNames } from './core/published-names.ts';
 import { type DnsProvider, ProviderError } from './dns-provider.ts';
-import { accessOf } from './provider-access.ts';
+import { storedAccessOf } from './provider-access.ts';
 
 /** How often a zone is read if nothing changes, to repair what someone has deleted. */
 const CHECK_MS = 300_000;
@@ -58,7 +58,7 @@ export class ZoneSyncer {
     this.#deps = deps;
     const { catalog } = deps;
     const keys = () => [
-      ...readDnsZones(catalogViewOf(catalog)).flatMap(({ name, provider }) => (provider.type === 'mesh' ? [] : name)),
+      ...readDnsZones(catalogViewOf(catalog)).flatMap(({ name, provider }) => (provider === 'mesh' ? [] : name)),
       ...catalog.keys(dnsSyncRecords.prefix()).map((key) => key.slice(dnsSyncRecords.prefix().length)),
     ];
     deps.controllers.define({
@@ -70,7 +70,7 @@ export class ZoneSyncer {
         watch(deps.hostChanges.record, keys),
       ],
       keys,
-      stewardKey: dnsZoneRecords.key,
+      stewardKey: (name) => dnsZoneRecords.key({ name }),
       requires: ['synced', 'host-records', 'majority', 'resumed'],
       debounceMs: 500,
       retry: { firstMs: RETRY.firstMs, maxMs: 10_000 },
@@ -81,17 +81,17 @@ export class ZoneSyncer {
 
   async #reconcile(name: string, signal: AbortSignal): Promise<Result> {
     const { catalog, clock } = this.#deps;
-    const zone = catalog.get(dnsZoneRecords.key(name))?.value;
-    if (zone === undefined || zone.provider.type === 'mesh') {
+    const zone = catalog.get(dnsZoneRecords.key({ name }))?.value;
+    if (zone === undefined || zone.provider === 'mesh') {
       this.#attempts.delete(name);
       return this.#store(name, undefined);
     }
-    const wanted = this.#wantedOf(name, zone.provider);
+    const wanted = this.#wantedOf(zone);
     let attempt = this.#attempts.get(name);
     if (attempt?.settingsAt !== zone.updatedAt) attempt = undefined;
     const hasChanged = attempt?.wantedJson !== undefined && attempt.wantedJson !== JSON.stringify(wanted);
     if (attempt === undefined || hasChanged || clock.monotonicMs() >= attempt.untilMs) {
-      attempt = await this.#attempt(zone, zone.provider, wanted, attempt, signal);
+      attempt = await this.#attempt(zone, wanted, attempt, signal);
       this.#attempts.set(name, attempt);
     }
     // A controller that keeps failing raises an alert.
@@ -99,7 +99,7 @@ export class ZoneSyncer {
     return { requeueAfterMs: attempt.untilMs - clock.monotonicMs() };
   }
 
-  #wantedOf(zone: string, { takeOverFrom }: ExternalProviderRecord): WantedZone {
+  #wantedOf({ name: zone, takeOverFrom }: DnsZoneRecord): WantedZone {
     const { catalog, meshId, routeTable, hosts } = this.#deps;
     const zones = readDnsZones(catalogViewOf(catalog));
     const challenges = catalog
@@ -111,17 +111,17 @@ export class ZoneSyncer {
   }
 
   async #attempt(
-    { name, updatedAt: settingsAt }: DnsZoneRecord,
-    provider: ExternalProviderRecord,
+    zone: DnsZoneRecord,
     wanted: WantedZone,
     last: Attempt | undefined,
     signal: AbortSignal,
   ): Promise<Attempt> {
     const { clock, cipher, catalog, dnsProvider } = this.#deps;
+    const { name, updatedAt: settingsAt } = zone;
     const failures = (last?.failures ?? 0) + 1;
     const after = (delayMs: number) => ({ settingsAt, failures, untilMs: clock.monotonicMs() + delayMs });
     try {
-      const access = accessOf(cipher, name, provider);
+      const access = storedAccessOf(cipher, zone);
       const found = await dnsProvider.read(access, name, signal);
       const { changes, unused, conflicts } = planChanges(wanted, found.entries);
       const { due, unusedSinceMs } = this.#unusedOf(name, unused, last);
@@ -166,7 +166,7 @@ export class ZoneSyncer {
     const { catalog, steward } = this.#deps;
     const key = dnsSyncRecords.key(zone);
     const isStored = () => canonicalJson(catalog.get(key)?.value ?? null) === canonicalJson(value ?? null);
-    return steward.change(dnsZoneRecords.key(zone), () => (isStored() ? [] : [{ key, value }]));
+    return steward.change(dnsZoneRecords.key({ name: zone }), () => (isStored() ? [] : [{ key, value }]));
   }
 }
 

@@ -1,95 +1,64 @@
-import type { DnsZone } from '../../../../protocol/schemas/traffic/dns-zone.ts';
+import { dnsZones } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { call } from '../../../api/client.ts';
-import { refresh, useList } from '../../../store/resource.ts';
+import { useHosts } from '../../../store/lists.ts';
+import { refresh } from '../../../store/resource.ts';
+import { setQuery } from '../../../store/router.ts';
 import { dnsText as text } from '../../../text/dns-text.ts';
-import { detailText, t } from '../../../text/text.ts';
-import { openDialog } from '../../../ui/dialog.tsx';
-import { EditAndDelete } from '../../../ui/edit-and-delete.tsx';
-import { IfAllowed } from '../../../ui/if-allowed.tsx';
-import { Empty, Panel } from '../../../ui/panel.tsx';
-import { ResourceView } from '../../../ui/resource-view.tsx';
-import { Status } from '../../../ui/status.tsx';
-import { type Column, Table } from '../../../ui/table.tsx';
-import { CheckZoneDialog, ServeZoneDialog } from './dns-dialogs.tsx';
-import { ConnectZoneDialog, DisconnectZoneDialog } from './dns-provider-dialogs.tsx';
+import { CheckField } from '../../../ui/check-field.tsx';
+import { ActionDialog } from '../../../ui/dialog.tsx';
+import { TextField } from '../../../ui/text-field.tsx';
+import type { ControlProps } from '../resources/field-controls.tsx';
+import { ResourcePanel } from '../resources/resource-panel.tsx';
+import { DialogButton } from '../users/parts.tsx';
 
-const tones = { unchecked: 'idle', ok: 'ok', warning: 'warn', failing: 'bad' } as const;
+/** Lists the DNS zones, and shows the records and problems of the one that the URL selects. */
+export const DnsPanel = () => (
+  <ResourcePanel
+    kind={dnsZones}
+    controls={{ nameServerHosts: NameServerFields }}
+    buttons={({ name }) => (
+      <DialogButton label={text('check')}>
+        <ActionDialog title={name} action={text('checkNow')} onSubmit={() => check(name)}>
+          <p>{text('checkHint')}</p>
+        </ActionDialog>
+      </DialogButton>
+    )}
+  />
+);
 
-/** Lists the DNS zones, and lets the user serve, check and remove them. */
-export function DnsPanel() {
-  const result = useList('listDnsZones', { keyOf: ({ name }) => name });
-  const actions = (
-    <IfAllowed permission="ingress.set">
-      <button type="button" onClick={() => openDialog(() => <ServeZoneDialog />)}>
-        {text('serve')}
-      </button>
-      <button type="button" onClick={() => openDialog(() => <ConnectZoneDialog />)}>
-        {text('connect')}
-      </button>
-    </IfAllowed>
-  );
-  return (
-    <ResourceView of={result}>
-      {(zones) => (
-        <Panel title={text('title')} isFlush actions={actions}>
-          {zones.length === 0 ? (
-            <Empty title={text('none')}>{text('purpose')}</Empty>
-          ) : (
-            <Table caption={text('title')} columns={columns()} items={zones} keyOf={({ name }) => name} />
-          )}
-        </Panel>
-      )}
-    </ResourceView>
-  );
+async function check(name: string): Promise<void> {
+  await call('checkDnsZone', { params: { name } });
+  refresh('listDnsZones');
+  setQuery({ [dnsZones.name]: name });
 }
 
-const columns = (): readonly Column<DnsZone>[] => [
-  { label: text('zone'), cell: ({ name }) => name },
-  {
-    label: text('servedBy'),
-    cell: ({ nameServers, provider }) => nameServers.map(({ hostName }) => hostName).join(', ') || provider,
-  },
-  { label: text('addresses'), cell: ({ addresses }) => <span class="mono wrap">{addresses.join(', ')}</span> },
-  { label: t('column.state'), cell: ({ state }) => <Status tone={tones[state]}>{text(state)}</Status> },
-  {
-    label: t('ingress.problem'),
-    cell: ({ problems: [first] }) => <span class="wrap">{first ? detailText(first) : '–'}</span>,
-  },
-  {
-    label: t('column.actions'),
-    isActions: true,
-    cell: (zone) => (
-      <>
-        <button type="button" onClick={() => openDialog(() => <CheckZoneDialog zone={zone} />)}>
-          {text('check')}
-        </button>
-        {zone.provider !== 'mesh' ? (
-          <IfAllowed permission="ingress.set">
-            <button type="button" onClick={() => openDialog(() => <ConnectZoneDialog zone={zone} />)}>
-              {t('action.edit')}
-            </button>
-            <button
-              type="button"
-              class="danger"
-              onClick={() => openDialog(() => <DisconnectZoneDialog zone={zone.name} />)}
-            >
-              {t('action.delete')}
-            </button>
-          </IfAllowed>
-        ) : (
-          <EditAndDelete
-            edits="ingress.set"
-            edit={() => <ServeZoneDialog zone={zone} />}
-            deletes="ingress.set"
-            title={`${t('action.delete')}: ${zone.name}`}
-            description={text('deleteMesh')}
-            onDelete={async () => {
-              await call('deleteDnsZone', { params: { zone: zone.name } });
-              refresh('listDnsZones');
-            }}
-          />
-        )}
-      </>
-    ),
-  },
-];
+/** Chooses hosts, and optionally the name of each in DNS. A host that has been removed stays listed until the user unchecks it. */
+function NameServerFields({ draft, onDraft }: ControlProps) {
+  const { value: hosts = [] } = useHosts();
+  const entries = (draft.nameServerHosts ?? '').split('\n').filter(Boolean);
+  const chosen = new Map(entries.map((entry) => [entry.replace(/=.*/, ''), entry.replace(/^[^=]*=?/, '')]));
+  const set = (host: string, name: string | undefined) => {
+    const kept = entries.filter((entry) => entry.replace(/=.*/, '') !== host);
+    const added = name === undefined ? [] : [name === '' ? host : `${host}=${name}`];
+    onDraft({ nameServerHosts: [...kept, ...added].sort().join('\n') });
+  };
+  return (
+    <div class="column-tight">
+      <strong>{text('nameServers')}</strong>
+      <p class="muted small">{text('nameServersHint')}</p>
+      {[...new Set([...hosts.map(({ name }) => name), ...chosen.keys()])].map((host) => (
+        <div key={host}>
+          <CheckField label={host} isChecked={chosen.has(host)} onCheck={(isOn) => set(host, isOn ? '' : undefined)} />
+          {chosen.has(host) && (
+            <TextField
+              label={text('serverName', host)}
+              placeholder="nsN.ZONE"
+              value={chosen.get(host) ?? ''}
+              onText={(name) => set(host, name.trim())}
+            />
+          )}
+        </div>
+      ))}
+    </div>
+  );
+}

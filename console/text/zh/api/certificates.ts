@@ -55,7 +55,7 @@ export const certificates: Record<keyof typeof english, string> = {
   'certificates.private-name':
     '公共 CA 不为私有或保留域名签发证书。请使用公网域名，或让客户端信任 `shoal cert ca export` 的输出。',
   'certificates.wildcard-needs-dns-zone':
-    '受信任的通配符证书需要一个 Shoal 可写入的 DNS 区域。请用 `shoal dns serve {domain}` 添加。',
+    '受信任的通配符证书需要一个 Shoal 可写入的 DNS 区域。请用 `shoal dns set {domain}` 添加。',
   'certificates.wildcard-needs-cname':
     '受信任的通配符证书需要一个 Shoal 可写入的 DNS 区域。请为 {domain} 添加 DNS 区域，或确认 _acme-challenge.{domain} 是指向 _acme-challenge.{dnsZone} 的 CNAME。',
 };

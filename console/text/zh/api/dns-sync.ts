@@ -1,10 +1,7 @@
 import type { dnsSync as english } from '../../../../protocol/messages/dns-sync.ts';
 
 export const dnsSync: Record<keyof typeof english, string> = {
-  'dns-sync.connected': '已将 DNS 区域 {zone} 连接到服务商（{provider}）',
-  'dns-sync.only-rfc2136': '只有 RFC 2136 接受服务器、密钥名称和算法。',
   'dns-sync.server-invalid': 'RFC 2136 需要主服务器，格式为 HOST、HOST:PORT 或 [IPV6]:PORT。',
-  'dns-sync.key-name-missing': 'RFC 2136 需要 TSIG 密钥的名称。',
   'dns-sync.secret-invalid': 'TSIG 密钥值必须是 base64。请只提供密钥值，而不是整个密钥文件。',
   'dns-sync.no-majority':
     '当一半或更多的主机无法连接时，DNS 服务商处的记录不会改变。请启动这些主机，或将其移除：shoal host rm HOST',
@@ -12,7 +9,7 @@ export const dnsSync: Record<keyof typeof english, string> = {
   'dns-sync.conflict':
     '{name} 已有记录“{type} {value}”。它不是 Shoal 创建的，Shoal 不会修改它。请在 DNS 服务商处删除它，以便 Shoal 管理此域名。',
   'dns-sync.other-mesh':
-    '{name} 的记录属于网格 {mesh}。如果本网格取代了该网格，请用 shoal dns connect {zone} --take-over {mesh} 重新连接此 DNS 区域。',
+    '{name} 的记录属于网格 {mesh}。如果本网格取代了该网格，请运行：shoal dns set {zone} --take-over {mesh}',
   'dns-sync.delegated':
     '{name} 由其他域名服务器应答，因为 {delegation} 有 NS 记录。请删除这些记录，或将 {delegation} 添加为单独的 DNS 区域。',
   'dns-sync.name-refused': '{name} 的记录未被修改。{reason}',

@@ -18,12 +18,13 @@ export const dns: Record<keyof typeof english, string> = {
   'dns.domain-proxy': '{name} 解析到受信任的代理 {addresses}。',
   'dns.domain-lookup-failed':
     '本主机的解析器没有应答 {name}。请检查该域名的名称服务器，以及主机上的 /etc/resolv.conf。',
-  'dns.zone-served': '设置 DNS 区域 {zone} 的名称服务器：{hosts}',
-  'dns.zone-deleted': '删除 DNS 区域 {zone}',
+  'dns.note-cname': '对于 DNS 区域之外的名称，请创建目标为 {zone} 的 CNAME 记录。',
+  'dns.note-bare-domain': 'example.com 这样的根域名不能使用 CNAME。请通过 Cloudflare 或 RFC 2136 将其添加为 DNS 区域。',
+  'dns.note-domain-inside': '没有名称的路由以 APP-STACK.{domain} 提供服务。',
+  'dns.note-domain-outside': '入口域名 {domain} 在此 DNS 区域之外。请创建记录“*.{domain}. CNAME {zone}.”',
+  'dns.no-provider-records': '{zone} 由网格自己托管，在服务商处没有记录。请不带该选项删除它。',
   'dns.zone-problem': 'DNS 区域 {zone}：{problem}',
-  'dns.zone-not-found': 'DNS 区域 {zone} 不存在。列出所有 DNS 区域：shoal dns ls',
   'dns.name-invalid': '“{name}”不是域名。请使用 apps.example.com 这样的名称，且不含通配符。',
-  'dns.too-many-zones': '一个网格最多有 {max} 个 DNS 区域。请删除一个：shoal dns rm ZONE',
   'dns.zone-overlaps': '{zone} 与网格已有的 DNS 区域 {other} 重叠。请使用该 DNS 区域，或将其删除：shoal dns rm {other}',
   'dns.too-few-hosts':
     '一个 DNS 区域需要两台名称服务器，而合适的主机只有 {count} 台。名称服务器必须在线、未排空、不在 NAT 之后，且没有容器发布 53 端口。添加主机：shoal host add',
@@ -51,11 +52,11 @@ export const dns: Record<keyof typeof english, string> = {
   'dns.not-authoritative':
     '{address} 上的服务器应为 {name}（{host}），但它不应答 {zone}。请检查 {host} 上是否有其他程序占用 53 端口。',
   'dns.server-removed':
-    '名称服务器 {name}（{host}）已从网格中移除。选择替代主机并查看要更改的记录：shoal dns serve {zone}',
-  'dns.server-behind-nat': '名称服务器 {name}（{host}）位于 NAT 之后。选择替代主机：shoal dns serve {zone}',
+    '名称服务器 {name}（{host}）已从网格中移除。选择替代主机并查看要更改的记录：shoal dns set {zone}',
+  'dns.server-behind-nat': '名称服务器 {name}（{host}）位于 NAT 之后。选择替代主机：shoal dns set {zone}',
   'dns.server-down': '名称服务器 {name}（{host}）已离线。在它恢复之前，解析器会使用其他名称服务器。',
   'dns.too-few-alive':
-    '{total} 台名称服务器中只有 {count} 台在线，全部离线后其名称将无法解析。请启动 {hosts}，或选择其他主机：shoal dns serve {zone} --name-server HOST',
+    '{total} 台名称服务器中只有 {count} 台在线，全部离线后其名称将无法解析。请启动 {hosts}，或选择其他主机：shoal dns set {zone} --name-server HOST',
   'dns.private-addresses':
     '{hosts} 使用私有地址，互联网上的解析器和访客无法访问。只有在所有入口主机都没有公网地址时，访客才会得到私有地址。如果主机有公网地址，请在其 /etc/shoal/env 中设置 SHOAL_PUBLIC_ADDRESS 并重启代理。',
 };

@@ -66,5 +66,5 @@ export const whatif = {
   'whatif.dns-serve': '让网格托管 {zone} 这样的 DNS 区域，并将 {name} 设为指向它的 CNAME。',
   'whatif.dns-cname': '将 {name} 的地址记录替换为指向 {zone} 的 CNAME，该 DNS 区域由网格托管。',
   'whatif.dns-provider': '根域名不能使用 CNAME。请让 Shoal 通过 RFC 2136 或 Cloudflare 更新其记录，或使用负载均衡器。',
-  'whatif.dns-name-servers': '请选择不会同时故障的名称服务器：shoal dns serve {zone} --name-server HOST',
+  'whatif.dns-name-servers': '请选择不会同时故障的名称服务器：shoal dns set {zone} --name-server HOST',
 };

@@ -307,9 +307,10 @@ describe('the restore of a mesh', () => {
       await deployed(old, 1, deployOf('web', 1, { allowWorkers: true, constraints }));
       expect((await lossOf(old, { host: 'h3' })).findings[0]?.command).toBe('shoal host add --worker');
       await old.run(1, {
-        kind: 'dns-zone.serve',
-        zone,
-        nameServers: old.host(1).platform.dnsZones.chooseNameServers(zone, {}),
+        kind: 'dns-zone.put',
+        name: zone,
+        provider: 'mesh',
+        ...old.host(1).platform.dnsZones.chooseNameServers(zone, undefined, false),
       });
       for (const host of [`web.${zone}`, 'example.com'])
         await old.run(1, { kind: 'route.put', stack: 'team', app: 'web', host, targetPort: 80 });

@@ -56,7 +56,7 @@ it("says why a name keeps the mesh's CA, without failing doctor", async () => {
   expect(await doctorOn(`old.${ZONE}`)).toEqual([expect.stringMatching(/^warn .*shoal cert acme enable/)]);
   await cli('cert acme enable --email ops@example.com');
   expect(await addRoute('shop.lan')).toContain('private or reserved');
-  expect(await addRoute('*.example.org')).toContain('shoal dns serve example.org');
+  expect(await addRoute('*.example.org')).toContain('shoal dns set example.org');
   const files = { 'compose.yaml': 'services: {web: {image: "test:1", x-shoal: {routes: ["blog.lan:80"]}}}' };
   expect(await cli('up blog', { files })).toMatch(/note: blog\.lan: .*private or reserved/);
   await issued(`old.${ZONE}`, 'http-01');
@@ -64,13 +64,13 @@ it("says why a name keeps the mesh's CA, without failing doctor", async () => {
 });
 
 it('falls back to HTTP-01 until the zone is delegated, and then shares one wildcard without waiting', async () => {
-  await cli(`dns serve ${ZONE}`);
+  await cli(`dns set ${ZONE}`);
   await cli('route add shop/web 80');
   await failed(`*.${ZONE}`);
   expect(await doctorOn(`*.${ZONE}`)).toEqual([expect.stringMatching(/^warn .*is not delegated/)]);
   await issued(`web-shop.${ZONE}`, 'http-01');
 
-  dnsClient.records = mesh.host(1).platform.dnsZones.get(ZONE).records;
+  dnsClient.records = mesh.host(1).platform.dnsZones.list()[0]?.records ?? [];
   // The CA's resolver still has the failure, so an order would fail again, and double the delay.
   const attempts = ordersFor(`*.${ZONE}`).length;
   await cli(`dns check ${ZONE}`);
@@ -113,7 +113,7 @@ it('follows a CNAME to the challenge name of a zone, but not to a name of others
 });
 
 it("reports a provider's refusal and the CA's error, and retries when the zone is saved again", async () => {
-  const connect = () => cli(`dns connect ${AT_PROVIDER} --cloudflare --secret-file -`, { input: dnsProvider.secret });
+  const connect = () => cli(`dns set ${AT_PROVIDER} --api-token-file -`, { input: dnsProvider.secret });
   await connect();
   acme.passesChallenge = () => false;
   dnsProvider.secret = 'cm90YXRlZA==';

@@ -21,7 +21,7 @@ it('ends a drain without waiting while there is no zone', async () => {
 });
 
 it('ends a drain only when the TTL has passed, and does not wait again in the shutdown', async () => {
-  await cli('dns serve apps.example.com');
+  await cli('dns set apps.example.com');
   await mesh.until('h3 to be offered', () => isOffered(3) === true && runsOn(3));
   const id = await drain(mesh, 1, 3);
   await mesh.until('h3 to leave the answers', () => isOffered(3) === false);

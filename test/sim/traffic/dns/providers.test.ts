@@ -11,18 +11,18 @@ import { startStackCli } from '../../../framework/stack-cli.ts';
 const { mesh, cli, fails, json } = await startStackCli(3, { hasPublicAddresses: true });
 const provider = mesh.dnsProvider;
 const [ZONE, SHOP] = ['example.com', 'shop.example.com'];
-const CONNECT = `dns connect ${ZONE} --rfc2136 ns.example.com --key-name shoal --secret-file -`;
-const steward = mesh.stewardOf(dnsZoneRecords.key(ZONE));
+const CONNECT = `dns set ${ZONE} --server ns.example.com --key-name shoal --tsig-secret-file -`;
+const steward = mesh.stewardOf(dnsZoneRecords.key({ name: ZONE }));
 const ALL = [1, 2, 3];
 
-const connect = (flags = '') => cli(CONNECT + flags, { input: provider.secret });
+const connect = () => cli(CONNECT, { input: provider.secret });
 const leadsTo = (name: string, hosts: readonly number[], deadlineMs?: number) =>
   mesh.until(
     `${name} to lead to ${hosts}`,
     () => `${provider.valuesOf(name)}` === `${hosts.map((host) => `203.0.113.${host}`)}`,
     deadlineMs,
   );
-const zoneOn = (host = 1) => mesh.host(host).platform.dnsZones.get(ZONE);
+const zoneOn = (host = 1) => mesh.host(host).platform.dnsZones.list()[0] ?? expect.unreachable();
 const alerts = () => JSON.stringify(mesh.host(1).platform.alerts());
 const removeRoute = (name: string) =>
   cli(
@@ -55,10 +55,10 @@ it('creates the records of routes, and reports a name that is taken', async () =
   await cli(`ingress set --domain apps.${ZONE}`);
   provider.entries.push({ name: `www.${ZONE}`, type: 'CNAME', value: 'old.invalid' });
   for (const name of [ZONE, SHOP, `www.${ZONE}`, 'example.org']) await cli(`route add shop/web ${name}:80`);
-  expect(await connect()).toMatch(/warn www\.example\.com already has .*Delete it at your DNS provider/);
+  expect(await connect()).toMatch(/warning +www\.example\.com already has .*Delete it at your DNS provider/);
   for (const name of [ZONE, SHOP, `*.apps.${ZONE}`]) await leadsTo(name, ALL);
   expect(provider.entries).toHaveLength(10);
-  const stored = mesh.host(1).services.catalog.get(dnsZoneRecords.key(ZONE));
+  const stored = mesh.host(1).services.catalog.get(dnsZoneRecords.key({ name: ZONE }));
   expect(JSON.stringify([stored, await json('dns ls'), await json('event ls')])).not.toContain(provider.secret);
   expect(await cli(`route show www.${ZONE}`)).toMatch(
     /dns: www\.example\.com already has the record "CNAME old\.invalid"/,
@@ -130,7 +130,7 @@ it('backs off while the provider is down, honours Retry-After, and raises an ale
   await mesh.advance(330_000);
   expect(alerts()).toContain('ns cannot be reached');
   expect(provider.requests - before).toBeLessThan(12);
-  expect(await fails(`dns check ${ZONE}`)).toContain('FAIL ns cannot be reached');
+  expect(await fails(`dns check ${ZONE}`)).toMatch(/failing +ns cannot be reached/);
   expect(await fails(`dns rm ${ZONE} --yes --delete-records`)).toContain('ns cannot be reached');
 
   provider.failure = new ProviderError('rate-limited', msg('dns-sync.rate-limited', { server: 'ns' }), 100_000);
@@ -154,17 +154,20 @@ it('changes nothing after a restore until it is resumed and told to take over', 
   await write(1, outsidePauseRecord.key(), undefined);
   await mesh.until('the advice', () => JSON.stringify(zoneOn()).includes('--take-over old'));
   expect(provider.entries).toEqual(entries);
-  await connect(' --take-over old');
+  expect(await fails(`dns set ${ZONE} --server evil.example.org`)).toContain('--tsig-secret-file');
+  await cli(`dns set ${ZONE} --take-over old`);
   await leadsTo(SHOP, [1, 2]);
 });
 
 it('keeps the records when the zone is removed, unless it is told to delete them', async () => {
-  expect(await cli(`dns rm ${ZONE} --yes`)).toContain('its records stay');
+  expect(await fails(`dns rm ${ZONE}`)).toContain('its records stay');
+  await cli(`dns rm ${ZONE} --yes`);
   await mesh.advance(2_000);
   expect(provider.valuesOf(SHOP)).toHaveLength(2);
   const foreign = { name: `mail.${ZONE}`, type: 'A', value: '198.51.100.1' };
   provider.entries.push(foreign);
-  expect(await connect()).toContain('are correct');
+  await connect();
+  expect(await cli(`dns check ${ZONE}`)).toContain('are correct');
   await cli(`dns rm ${ZONE} --yes --delete-records`);
   await mesh.advance(5_000);
   expect(provider.entries).toEqual([foreign]);

@@ -8,7 +8,7 @@ import { startStackCli } from '../../../framework/stack-cli.ts';
 const { mesh, cli, fails, json } = await startStackCli(5, { hasPublicAddresses: true });
 const ZONE = 'apps.example.com';
 
-const zoneOn = (host: number): DnsZone => mesh.host(host).platform.dnsZones.get(ZONE);
+const zoneOn = (host: number): DnsZone => mesh.host(host).platform.dnsZones.list()[0] ?? expect.unreachable();
 const serversOf = ({ nameServers }: DnsZone) => nameServers.map(({ name, hostName }) => `${name[2]}:${hostName}`);
 const servedOn = (host: number) => mesh.host(host).dataplane.model?.local.publicDns;
 const offeredBy = (host: number) =>
@@ -32,7 +32,7 @@ it('is recommended for names that would go dark', async () => {
   }
   await mesh.advance(5_000);
   const findings = await nameFindings('h2');
-  expect(findings.find(({ subject }) => subject === 'www.example.com')?.command).toBe(`shoal dns serve ${ZONE}`);
+  expect(findings.find(({ subject }) => subject === 'www.example.com')?.command).toBe(`shoal dns set ${ZONE}`);
   const bare = findings.find(({ subject }) => subject === 'example.com');
   expect([bare?.command, bare?.remedy.detail]).toEqual([undefined, expect.stringContaining('RFC 2136')]);
 });
@@ -41,7 +41,7 @@ it('spreads the name servers over zones, prints the records, and becomes the dom
   for (const [host, zone] of ['a', 'a', 'b', 'b', 'c'].entries())
     await cli(`host set h${host + 1} --label zone=${zone}`);
   await cli('route add shop/web 80');
-  const output = await cli('dns serve Apps.example.com.');
+  const output = await cli(`dns set ${ZONE}`);
   expect(output).toMatch(/^apps\.example\.com\. +NS +ns2\.apps\.example\.com\.$/m);
   expect(output).toMatch(/^ns2\.apps\.example\.com\. +A +203\.0\.113\.3$/m);
   expect(output).toContain('a CNAME record with the target apps.example.com.');
@@ -78,7 +78,8 @@ it('covers its names and their aliases in predictions, unless the name servers a
   expect((await nameFindings('zone=a')).map(({ detail }) => detail)).toContain(
     `www.example.com goes dark, because no name server of ${ZONE} is left`,
   );
-  expect(serversOf(await json(`dns serve ${ZONE}`))).toEqual(['1:h1', '2:h3', '3:h5']);
+  const { updatedAt } = zoneOn(1);
+  expect(await json(`dns set ${ZONE}`)).toMatchObject({ changed: [], updatedAt });
 });
 
 it("refuses a team's names that are not its own", async () => {
@@ -98,7 +99,7 @@ it("refuses a team's names that are not its own", async () => {
   expect(await refusal(`NS1.${ZONE}`)).toContain('name of a name server');
   expect(await fails(add(`ns1.${ZONE}`))).toContain('name of a name server');
   await cli(add(`*.blue.${ZONE}`), { user: 'developer' });
-  await fails('dns serve blue.example.com', { user: 'developer' });
+  await fails('dns set blue.example.com', { user: 'developer' });
 });
 
 it('refuses bad zones and name servers', async () => {
@@ -113,7 +114,7 @@ it('refuses bad zones and name servers', async () => {
     [`${ZONE} --name-server h1 --name-server h2=www.example.com`, 'name of a route'],
     [`${ZONE} --name-server h1 --name-server h2=`, 'not a domain name'],
   ])
-    expect(await fails(`dns serve ${line}`)).toContain(reason);
+    expect(await fails(`dns set ${line}`)).toContain(reason);
   expect(await json('dns ls')).toEqual([before]);
 });
 
@@ -163,18 +164,29 @@ it('replaces a removed name server only on request, under the same name', async 
   await cli('host rm h3 --force --yes');
   await mesh.until('two NS records', () => servedOn(5)?.zones[0]?.nameServers.length === 2);
   expect(await cli('status')).toContain('(h3) was removed from the mesh');
-  const output = await cli(`dns serve ${ZONE}`);
+  const output = await cli(`dns set ${ZONE}`);
   expect(serversOf(zoneOn(1))).toEqual(['1:h1', '2:h4', '3:h5']);
-  expect(output.match(/^FAIL.*/gm)).toEqual([
+  expect(output).toContain('Served by: h1, h4, h5');
+  expect(output.match(/^failing .*/gm)).toEqual([
     expect.stringContaining('A 203.0.113.4" is missing'),
     expect.stringContaining('A 203.0.113.3" at a.registrar.test is out of date'),
   ]);
 });
 
+it('repairs a stored list of name servers, and refuses the same list if it is given', async () => {
+  const named = `dns set ${ZONE} --name-server h1 --name-server h2=dns.example.org`;
+  expect(await json(named)).toMatchObject({ nameServerHosts: ['h1', 'h2=dns.example.org'] });
+  expect((await json(named)).changed).toEqual([]);
+  await cli('host rm h2 --force --yes');
+  expect(await fails(named)).toContain('"h2"');
+  expect((await json(`dns set ${ZONE}`)).nameServerHosts).toEqual(['h4=dns.example.org', `h1=ns1.${ZONE}`]);
+});
+
 it('stops serving a removed zone', async () => {
+  expect(await fails(`dns rm ${ZONE} --yes --delete-records`)).toContain('no records at a provider');
   expect(await fails(`dns rm ${ZONE}`)).toContain('stop resolving');
   await cli(`dns rm ${ZONE} --yes`);
   await mesh.until('no name server', () => [1, 4, 5].every((host) => servedOn(host) === undefined));
   expect(alerts()).toEqual([]);
-  expect(await fails(`dns check ${ZONE}`)).toContain('does not exist');
+  expect(await fails(`dns check ${ZONE}`)).toContain('not found');
 });

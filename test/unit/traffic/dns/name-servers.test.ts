@@ -10,7 +10,7 @@ import {
 import { desiredPublicDns } from '../../../../agent/traffic/dns/core/desired-public-dns.ts';
 import { wantedAddresses } from '../../../../agent/traffic/dns/core/wanted-addresses.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
-import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns.ts';
+import type { DnsZoneRecord } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 
 const idOf = (number: number) => `H${number}` as HostId;
 const hostsOf = (...changes: Partial<Candidate>[]): Candidate[] =>
@@ -36,7 +36,10 @@ const server = (number: number, name = `ns${number}.a.test`) => ({
 });
 const zoneWith = (...nameServers: ReturnType<typeof server>[]): DnsZoneRecord => ({
   name: 'a.test',
-  provider: { type: 'mesh', nameServers },
+  provider: 'mesh',
+  chosenNameServers: nameServers,
+  createdAt: '',
+  updatedBy: '',
   updatedAt: '',
 });
 
@@ -63,7 +66,7 @@ describe('the choice of name servers', () => {
   it('needs two hosts, which may be private but not behind NAT', () => {
     const hosts = hostsOf({}, { isBehindNat: true });
     expect(choose(hosts)).toBe('dns.too-few-hosts');
-    expect(choose(hosts, { nameServers: [{ host: 'h1' }, { host: 'h2' }] })).toBe('dns.host-behind-nat');
+    expect(choose(hosts, { list: ['h1', 'h2'] })).toBe('dns.host-behind-nat');
     expect(choose(hostsOf({}, { hasPublicAddress: false }))).toBe('ns1:h1 ns2:h2');
   });
 
@@ -73,7 +76,7 @@ describe('the choice of name servers', () => {
       [server(2, 'ns1.a.test'), server(4, 'x.b.test')],
     ];
     expect(choose(hosts, { current })).toBe('ns1:h2 x:h4');
-    expect(choose(hosts, { current, nameServers: [{ host: 'h1' }, { host: 'h2' }] })).toBe('ns1:h2 x:h1');
+    expect(choose(hosts, { current, list: ['h1', 'h2'] })).toBe('ns1:h2 x:h1');
   });
 
   it('skips the name of a route', () => {

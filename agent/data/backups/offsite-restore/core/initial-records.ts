@@ -2,7 +2,7 @@ import { type HostId, ulid } from '../../../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import { offsiteRestoreLimits } from '../../../../../protocol/schemas/data/offsite-restore.ts';
 import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
-import type { DnsZoneRecord } from '../../../../../protocol/schemas/traffic/dns.ts';
+import type { DnsZoneRecord } from '../../../../../protocol/schemas/traffic/dns-zone.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { StackRecord } from '../../../../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
@@ -115,12 +115,12 @@ function changesOf(key: string, json: string, { hash, member, globals, unpinned 
     return deploys && { deploys: { ...deploys, inventory: { ...deploys.inventory, pins: {} } } };
   }
   if (dnsZoneRecords.owns(key)) {
-    const { provider }: DnsZoneRecord = JSON.parse(json);
-    if (provider.type !== 'mesh') return undefined;
+    const { provider, chosenNameServers }: DnsZoneRecord = JSON.parse(json);
+    if (provider !== 'mesh') return undefined;
     // The other name servers count as removed, which raises an alert until the user has replaced them.
-    const [first, ...others] = provider.nameServers;
-    const nameServers = [{ ...first, hostId: member.hostId, hostName: member.name }, ...others];
-    return { provider: { ...provider, nameServers }, updatedAt: member.joinedAt };
+    const [first, ...others] = chosenNameServers;
+    const chosen = [{ ...first, hostId: member.hostId, hostName: member.name }, ...others];
+    return { chosenNameServers: chosen, nameServerHosts: undefined, updatedAt: member.joinedAt };
   }
   if (appRecords.owns(key)) {
     const { deployments }: App = JSON.parse(json);

@@ -81,7 +81,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
     byAdmins,
   ),
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),
-  ...each('buckets bucketobjects dnszones dnschallenges dnschecks dnssyncs', byAdmins),
+  ...each('buckets bucketobjects dnschallenges dnschecks dnssyncs', byAdmins),
   ...each('backuptargets backupstates backuptasks backups backuppages', byAdmins),
   // These are small, and there is one per user or route, or a fixed number.
   ...each('passwords certificates orders hiddenblobs floatingfailures cancellations', byAdmins),
