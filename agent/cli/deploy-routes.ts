@@ -33,7 +33,7 @@ export async function waitForIngress(session: Session, routes: readonly Route[])
     if (idle.length === 0) return;
     if (polls === INGRESS_POLLS)
       return session.info(
-        printableLine(`warning: ${idle.join(', ')} cannot serve the route yet. See: shoal ingress show`),
+        printableLine(`warning: ${idle.join(', ')} cannot serve the route yet. See: shoal route hosts`),
       );
     await delay(INGRESS_POLL_MS, undefined, { signal: session.signal });
   }

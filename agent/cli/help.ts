@@ -43,8 +43,7 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
     route: 'URLs and ports of apps, their policies and access logs',
     dns: 'Public DNS: delegate a DNS zone, or connect a provider',
     cert: "TLS certificates: Let's Encrypt, uploads and the mesh's CA",
-    ingress: 'Default domain, serving hosts and floating addresses',
-    network: 'Private networks and egress rules',
+    network: 'Private networks, egress rules and floating addresses',
   },
   Data: {
     db: 'PostgreSQL, MariaDB, Redis, Valkey and MongoDB',
@@ -55,7 +54,7 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
   },
   Administer: {
     host: 'Add, drain and remove hosts; capacity, clusters and pools',
-    mesh: "Upgrade Shoal; mesh key, console's name and log forwarding",
+    mesh: 'Upgrade Shoal; mesh key and log forwarding',
     setting: 'Settings of the mesh, such as its domain and SMTP server',
     user: 'Users, their second factors and SSH keys',
     team: 'Teams and their quotas',

@@ -1,5 +1,4 @@
 import { parsePortMapping, portRuns } from '../../protocol/port-mapping.ts';
-import type { Constraint } from '../../protocol/schemas/foundation/common.ts';
 import type { PublishedPort } from '../../protocol/schemas/foundation/host.ts';
 import type { NetworkAttachment } from '../../protocol/schemas/traffic/network.ts';
 import type { Affinity, Spread, VersionSpec } from '../../protocol/schemas/workloads/version.ts';
@@ -24,23 +23,6 @@ export const eachLine =
     const found = lines(text).map(read);
     return found.some((one) => one === undefined) ? undefined : found.filter((one) => one !== undefined);
   };
-
-const LABEL = '[a-zA-Z0-9](?:[a-zA-Z0-9._/-]*[a-zA-Z0-9])?';
-const comparison = new RegExp(`^(${LABEL})\\s*(==|!=|>=|<=|>|<)\\s*(.+)$`);
-const membership = new RegExp(`^(${LABEL})\\s+in\\s+\\(?([^()]+)\\)?$`);
-const operators: readonly Constraint['op'][] = ['==', '!=', 'in', '>=', '<=', '>', '<'];
-
-/** Parses a constraint: `zone==a`, `arch!=arm64`, `zone in (a,b)` or `cores>=16`. */
-export function parseConstraint(line: string): Constraint | undefined {
-  const among = membership.exec(line);
-  const [, label, op, list] = among === null ? (comparison.exec(line) ?? []) : [undefined, among[1], 'in', among[2]];
-  const known = operators.find((operator) => operator === op);
-  const values = (list ?? '').split(',').map((value) => value.trim());
-  return label === undefined || known === undefined || values.includes('') ? undefined : { label, op: known, values };
-}
-
-export const writeConstraint = ({ label, op, values }: Constraint): string =>
-  op === 'in' ? `${label} in (${values.join(',')})` : `${label}${op}${values.join(',')}`;
 
 export const writeAffinity = ({ rule, app, required }: Affinity): string => `${rule}=${app}${required ? '!' : ''}`;
 

@@ -31,6 +31,8 @@ const en = {
   hasOldUrl: '{app} is still configured with its automatic URL, and may redirect visitors there.',
   useAsUrl: 'Make this the app’s URL',
   enableAcme: 'Get certificates from Let’s Encrypt',
+  retryOrders: 'Retry failed orders',
+  retryOrdersHint: 'Shoal places them again now, instead of waiting for their next attempt.',
 };
 
 const zh: Readonly<Record<keyof typeof en, string>> = {
@@ -63,6 +65,8 @@ const zh: Readonly<Record<keyof typeof en, string>> = {
   hasOldUrl: '{app} 的配置仍使用自动分配的地址，可能会把访客重定向到该地址。',
   useAsUrl: '设为应用的地址',
   enableAcme: '从 Let’s Encrypt 获取证书',
+  retryOrders: '重试失败的申请',
+  retryOrdersHint: 'Shoal 会立即重新申请，而不等待下一次尝试。',
 };
 
 /** Works like `t`, for the domains of apps and stacks. */

@@ -2,17 +2,7 @@ import { language } from './text.ts';
 
 const texts = {
   title: { en: 'Floating addresses', zh: '浮动地址' },
-  about: {
-    en: 'A floating address on the LAN moves to another host when its holder fails. Most clouds do not pass such addresses.',
-    zh: '局域网中的浮动地址会在持有它的主机故障时转移到另一台主机。大多数云平台不支持这类地址。',
-  },
-  range: { en: 'Address range', zh: '地址范围' },
-  rangeHint: {
-    en: 'Unused addresses outside the DHCP range. Leave empty to remove the range',
-    zh: 'DHCP 范围之外的空闲地址。留空则删除地址范围',
-  },
-  selector: { en: 'Hosts that may hold them', zh: '可持有地址的主机' },
-  selectorHint: { en: 'Leave empty for all hosts on the LAN', zh: '留空则为局域网内的所有主机' },
+  none: { en: 'No address is in use', zh: '没有正在使用的地址' },
   take: { en: 'Take an address', zh: '获取地址' },
   target: { en: 'Leads to', zh: '指向' },
   addressHint: { en: 'Leave empty to let Shoal choose', zh: '留空则由 Shoal 选择' },

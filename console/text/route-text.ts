@@ -48,9 +48,8 @@ const en = {
   'fault.selector': 'Give each rule a label and a value',
   'fault.status': 'Use statuses from 400 to 599, 4xx or 5xx',
   'fault.userName': 'Use ASCII characters, without spaces or colons',
-  healthUrl: 'Health URL for load balancers',
   healthUrlHint:
-    'Check it on each host, on any ingress port. It fails as soon as the host is drained or begins to shut down.',
+    'A load balancer can check the health URL on each host, on any ingress port. It fails as soon as the host is drained or begins to shut down.',
   hostHint: 'If empty, Shoal assigns a name or a port',
   idleTimeout: 'Idle timeout',
   idleTimeoutHint: 'How long a request or WebSocket may be silent. If empty: no limit',
@@ -76,15 +75,12 @@ const en = {
   maxBody: 'Maximum body size',
   mean: 'Mean latency',
   noLimit: 'no limit',
-  noTrustedProxies: 'None. X-Forwarded-For from clients is ignored',
   options: 'Options',
   p50: 'p50 latency',
   path: 'Path prefix',
   pathHint: 'Optional, for example /api',
   port: 'Port for clients',
   portHint: 'Default: the container port',
-  proxyPort: 'PROXY protocol port for {scheme}',
-  proxyPortsHint: 'These ports serve what ports 80 and 443 serve, and only to trusted proxies.',
   proxyProtocol: 'PROXY protocol',
   proxyProtocolHint: 'Send the client’s address with the PROXY protocol. The app must expect it',
   rangesHint: 'Addresses or ranges, such as 192.0.2.7 or 10.0.0.0/8',
@@ -114,9 +110,6 @@ const en = {
   stripPrefixHint: 'Remove the path prefix before passing a request on',
   targetPort: 'Container port',
   traffic: 'Traffic in the last minute',
-  trustedProxies: 'Trusted proxies',
-  trustedProxiesHint:
-    'The addresses or ranges of your load balancers. Their X-Forwarded-For and X-Forwarded-Proto headers are used',
 };
 
 const zh: typeof en = {
@@ -166,8 +159,7 @@ const zh: typeof en = {
   'fault.selector': '每条规则都需要标签和值',
   'fault.status': '请使用 400 到 599 的状态码、4xx 或 5xx',
   'fault.userName': '请使用 ASCII 字符，不能包含空格或冒号',
-  healthUrl: '负载均衡器的健康检查 URL',
-  healthUrlHint: '请在每台主机的任一入口端口上检查。主机被排空或开始关机时，检查会立即失败。',
+  healthUrlHint: '负载均衡器可以在每台主机的任一入口端口上检查健康检查 URL。主机被排空或开始关机时，检查会立即失败。',
   hostHint: '留空则由 Shoal 分配域名或端口',
   idleTimeout: '空闲超时',
   idleTimeoutHint: '请求或 WebSocket 可以无数据的时长。留空表示不限制',
@@ -193,15 +185,12 @@ const zh: typeof en = {
   maxBody: '请求正文上限',
   mean: '平均延迟',
   noLimit: '不限制',
-  noTrustedProxies: '无。客户端发送的 X-Forwarded-For 会被忽略',
   options: '选项',
   p50: 'p50 延迟',
   path: '路径前缀',
   pathHint: '可选，例如 /api',
   port: '客户端连接的端口',
   portHint: '默认与容器端口相同',
-  proxyPort: '{scheme} 的 PROXY 协议端口',
-  proxyPortsHint: '这些端口提供与 80 和 443 端口相同的内容，且仅接受受信任代理的连接。',
   proxyProtocol: 'PROXY 协议',
   proxyProtocolHint: '通过 PROXY 协议发送客户端地址。应用必须支持该协议',
   rangesHint: '地址或网段，例如 192.0.2.7 或 10.0.0.0/8',
@@ -231,8 +220,6 @@ const zh: typeof en = {
   stripPrefixHint: '转发请求前去除路径前缀',
   targetPort: '容器端口',
   traffic: '最近一分钟的流量',
-  trustedProxies: '受信任的代理',
-  trustedProxiesHint: '负载均衡器的地址或网段。将采用其 X-Forwarded-For 和 X-Forwarded-Proto 标头',
 };
 
 /** Works like `t`, for the screens of routes and the ingress, which are not part of the first load. */

@@ -16,10 +16,6 @@ const en = {
   replace: 'Replace CA',
   replaceDescription:
     'Browsers, including this one, the CLI and Docker cannot connect until they trust the new CA. The ACME account key is replaced too.',
-  name: 'Console domain',
-  setName: 'Set domain',
-  nameHint:
-    'The API and the registry serve an uploaded or ACME certificate for this name. Leave it empty to remove it.',
 };
 
 const zh: typeof en = {
@@ -37,9 +33,6 @@ const zh: typeof en = {
   replace: '更换 CA',
   replaceDescription:
     '在信任新的 CA 之前，浏览器（包括当前浏览器）、CLI 和 Docker 都无法连接。ACME 账户密钥也会一并更换。',
-  name: '控制台域名',
-  setName: '设置域名',
-  nameHint: 'API 和镜像仓库会为此域名提供上传的证书或 ACME 证书。留空则移除。',
 };
 
 /** Works like `t`, for the mesh key and HTTPS panels, which are not part of the first load. */

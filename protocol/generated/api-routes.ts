@@ -11,7 +11,6 @@ interface Schemas {
   Alert: Static<typeof import('../schemas/health/alert.ts').Alert>;
   App: Static<typeof import('../schemas/workloads/app.ts').App>;
   AppAddress: Static<typeof import('../schemas/traffic/network.ts').AppAddress>;
-  AppAddressRequest: Static<typeof import('../schemas/traffic/floating.ts').AppAddressRequest>;
   AppChange: Static<typeof import('../schemas/workloads/app.ts').AppChange>;
   AppUsageHistory: Static<typeof import('../schemas/inspection/usage.ts').AppUsageHistory>;
   Audit: Static<typeof import('../schemas/foundation/audit.ts').auditSettings.item>;
@@ -47,7 +46,8 @@ interface Schemas {
   CommitRequest: Static<typeof import('../schemas/inspection/container-files.ts').CommitRequest>;
   CommitResult: Static<typeof import('../schemas/inspection/container-files.ts').CommitResult>;
   ConfirmPushRequest: Static<typeof import('../schemas/stacks/git-stack-requests.ts').ConfirmPushRequest>;
-  ConsoleSettings: Static<typeof import('../schemas/traffic/certificate.ts').ConsoleSettings>;
+  Console: Static<typeof import('../schemas/traffic/certificate.ts').consoleDomain.item>;
+  ConsoleChange: Static<typeof import('../schemas/traffic/certificate.ts').consoleDomain.change>;
   Container: Static<typeof import('../schemas/foundation/host.ts').Container>;
   CopyResult: Static<typeof import('../schemas/inspection/container-files.ts').CopyResult>;
   CreatedAccessToken: Static<typeof import('../schemas/foundation/user.ts').CreatedAccessToken>;
@@ -72,9 +72,10 @@ interface Schemas {
   EgressSettings: Static<typeof import('../schemas/traffic/egress.ts').EgressSettings>;
   Event: Static<typeof import('../schemas/foundation/event.ts').Event>;
   EvictRequest: Static<typeof import('../schemas/foundation/member.ts').EvictRequest>;
+  FloatingAddressRequest: Static<typeof import('../schemas/traffic/floating.ts').FloatingAddressRequest>;
   FloatingAddresses: Static<typeof import('../schemas/traffic/floating.ts').FloatingAddresses>;
-  FloatingRange: Static<typeof import('../schemas/traffic/floating.ts').FloatingRangeSettings>;
-  FloatingRangeRequest: Static<typeof import('../schemas/traffic/floating.ts').FloatingRangeRequest>;
+  FloatingRange: Static<typeof import('../schemas/traffic/floating.ts').floatingRange.item>;
+  FloatingRangeChange: Static<typeof import('../schemas/traffic/floating.ts').floatingRange.change>;
   ForgeWebhookRequest: Static<typeof import('../schemas/data/preview.ts').ForgeWebhookRequest>;
   ForkLimitsChange: Static<typeof import('../schemas/data/fork.ts').ForkLimitsChange>;
   ForkRequest: Static<typeof import('../schemas/data/fork.ts').ForkRequest>;
@@ -486,10 +487,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackDrills'];
   };
-  deleteFloatingRange: {
-    request: { params?: never; query?: never; body?: never };
-    response: undefined;
-  };
   deleteImage: {
     request: { params: { repository: string | number; reference: string | number }; query?: { force?: boolean }; body?: never };
     response: undefined;
@@ -688,17 +685,9 @@ export interface RouteTypes {
   forwardPort: {
     request: { params: { container: string | number }; query: { port: number }; body?: never };
   };
-  getAcme: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['AcmeSettings'];
-  };
   getApp: {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
     response: Schemas['App'];
-  };
-  getAppAddress: {
-    request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
-    response: Schemas['AppAddress'];
   };
   getAppMetrics: {
     request: { params: { stack: string | number; app: string | number }; query?: { since?: string; until?: string; step?: '5s' | '30s' | '5m' | '1h' }; body?: never };
@@ -740,17 +729,9 @@ export interface RouteTypes {
     request: { params?: never; query?: { memoryBytes?: number; cpuMilli?: number; cluster?: string; app?: string }; body?: never };
     response: Schemas['CapacityResponse'];
   };
-  getCertificate: {
-    request: { params: { certificate: string | number }; query?: never; body?: never };
-    response: Schemas['Certificate'];
-  };
   getCluster: {
     request: { params: { cluster: string | number }; query?: never; body?: never };
     response: Schemas['Cluster'];
-  };
-  getConsole: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['ConsoleSettings'];
   };
   getContainer: {
     request: { params: { container: string | number }; query?: never; body?: never };
@@ -813,7 +794,7 @@ export interface RouteTypes {
   };
   getIngress: {
     request: { params?: never; query?: never; body?: never };
-    response: Schemas['Ingress'];
+    response: Schemas['IngressStatus'];
   };
   getJoinArchive: {
     request: { params: { sha256: string | number }; query?: never; body?: never };
@@ -854,10 +835,6 @@ export interface RouteTypes {
   getMetricsTargets: {
     request: { params?: never; query?: { stack?: string; app?: string; direct?: boolean }; body?: never };
     response: Array<Schemas['MetricsTarget']>;
-  };
-  getNetwork: {
-    request: { params: { network: string | number }; query?: { stack?: string }; body?: never };
-    response: Schemas['Network'];
   };
   getNotificationChannel: {
     request: { params: { name: string | number }; query?: { team?: string }; body?: never };
@@ -1010,7 +987,7 @@ export interface RouteTypes {
     item: Schemas['Alert'];
   };
   listAppAddresses: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string }; body?: never };
     response: { items: Array<Schemas['AppAddress']>; nextCursor?: string };
     item: Schemas['AppAddress'];
   };
@@ -1316,6 +1293,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['PreheatRequest'] };
     response: Schemas['Operation'];
   };
+  putAcme: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['AcmeChange'] };
+    response: Schemas['Acme'] & { isNew: boolean; changed: Array<string> };
+  };
   putApp: {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['AppChange'] };
     response: Schemas['App'];
@@ -1348,6 +1329,10 @@ export interface RouteTypes {
     request: { params: { cluster: string | number }; query?: never; body: Schemas['ClusterChange'] };
     response: Schemas['Cluster'];
   };
+  putConsole: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['ConsoleChange'] };
+    response: Schemas['Console'] & { isNew: boolean; changed: Array<string> };
+  };
   putDnsZone: {
     request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['DnsZoneChange'] };
     response: Schemas['DnsZone'] & { isNew: boolean; changed: Array<string> };
@@ -1355,6 +1340,10 @@ export interface RouteTypes {
   putDrillSchedule: {
     request: { params: { stack: string | number }; query?: never; body: Schemas['DrillScheduleRequest'] };
     response: Schemas['StackDrills'];
+  };
+  putFloatingRange: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['FloatingRangeChange'] };
+    response: Schemas['FloatingRange'] & { isNew: boolean; changed: Array<string> };
   };
   putHeartbeat: {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['HeartbeatChange'] };
@@ -1465,12 +1454,8 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Previews'];
   };
-  releaseAppAddress: {
-    request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
-    response: undefined;
-  };
-  releaseIngressAddress: {
-    request: { params?: never; query?: never; body?: never };
+  releaseFloatingAddress: {
+    request: { params?: never; query?: { stack?: string; app?: string }; body?: never };
     response: undefined;
   };
   removeClusterHost: {
@@ -1593,13 +1578,9 @@ export interface RouteTypes {
     request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
     response: Schemas['BuildWebhook'];
   };
-  setConsole: {
-    request: { params?: never; query?: never; body?: Schemas['ConsoleSettings'] };
-    response: Schemas['ConsoleSettings'];
-  };
-  setFloatingRange: {
-    request: { params?: never; query?: never; body: Schemas['FloatingRangeRequest'] };
-    response: Schemas['FloatingRange'];
+  setEgress: {
+    request: { params: { type: 'team' | 'network'; name: string | number }; query?: never; body: Schemas['EgressSettings'] };
+    response: Schemas['EgressSettings'];
   };
   setForkLimits: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['ForkLimitsChange'] };
@@ -1649,10 +1630,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['BuildWebhook'];
   };
-  setTeamEgress: {
-    request: { params: { team: string | number }; query?: never; body: Schemas['EgressSettings'] };
-    response: Schemas['EgressSettings'];
-  };
   signInToRoute: {
     request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body: Schemas['RouteSignInRequest'] };
     response: Schemas['RouteSignIn'];
@@ -1685,12 +1662,8 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number; run: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Run'];
   };
-  takeAppAddress: {
-    request: { params: { stack: string | number; app: string | number }; query?: never; body: Schemas['AppAddressRequest'] };
-    response: Schemas['TakenAddress'];
-  };
-  takeIngressAddress: {
-    request: { params?: never; query?: never; body?: Schemas['IngressAddressRequest'] };
+  takeFloatingAddress: {
+    request: { params?: never; query?: { stack?: string; app?: string }; body?: Schemas['FloatingAddressRequest'] };
     response: Schemas['TakenAddress'];
   };
   testHeartbeat: {
@@ -1827,7 +1800,6 @@ export const routes = {
   deleteDatabase: { method: 'DELETE', path: '/v1/stacks/{stack}/databases/{database}' },
   deleteDnsZone: { method: 'DELETE', path: '/v1/dns-zones/{name}' },
   deleteDrillSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/drills/schedule' },
-  deleteFloatingRange: { method: 'DELETE', path: '/v1/ingress/floating-range' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{name}' },
   deleteMachinePool: { method: 'DELETE', path: '/v1/machine-pools/{name}' },
@@ -1879,9 +1851,7 @@ export const routes = {
   forgetImageBuckets: { method: 'DELETE', path: '/v1/image-storage/previous-buckets' },
   forkStack: { method: 'POST', path: '/v1/stacks/{stack}/forks', hasBody: true, hasIdempotencyKey: true },
   forwardPort: { method: 'GET', path: '/v1/containers/{container}/port-forward' },
-  getAcme: { method: 'GET', path: '/v1/acme' },
   getApp: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}' },
-  getAppAddress: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/address' },
   getAppMetrics: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/metrics' },
   getAppRequests: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/requests' },
   getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
@@ -1892,9 +1862,7 @@ export const routes = {
   getBuildWebhook: { method: 'GET', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
   getCa: { method: 'GET', path: '/v1/ca' },
   getCapacity: { method: 'GET', path: '/v1/capacity' },
-  getCertificate: { method: 'GET', path: '/v1/certificates/{certificate}' },
   getCluster: { method: 'GET', path: '/v1/clusters/{cluster}' },
-  getConsole: { method: 'GET', path: '/v1/console' },
   getContainer: { method: 'GET', path: '/v1/containers/{container}' },
   getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
   getDatabase: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}' },
@@ -1903,7 +1871,7 @@ export const routes = {
   getDnsZone: { method: 'GET', path: '/v1/dns-zones/{name}' },
   getDrills: { method: 'GET', path: '/v1/stacks/{stack}/drills' },
   getFile: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/files/{sha256}' },
-  getFloatingAddresses: { method: 'GET', path: '/v1/ingress/floating-addresses' },
+  getFloatingAddresses: { method: 'GET', path: '/v1/floating-addresses' },
   getGitStack: { method: 'GET', path: '/v1/stacks/{stack}/git' },
   getGrantUses: { method: 'GET', path: '/v1/teams/{team}/grants/{cluster}/uses' },
   getHost: { method: 'GET', path: '/v1/hosts/{host}' },
@@ -1922,7 +1890,6 @@ export const routes = {
   getMeshKey: { method: 'GET', path: '/v1/key' },
   getMetrics: { method: 'GET', path: '/metrics' },
   getMetricsTargets: { method: 'GET', path: '/v1/metrics/targets' },
-  getNetwork: { method: 'GET', path: '/v1/networks/{network}' },
   getNotificationChannel: { method: 'GET', path: '/v1/notification-channels/{name}' },
   getOpenApi: { method: 'GET', path: '/v1/openapi.json' },
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
@@ -2024,6 +1991,7 @@ export const routes = {
   planStackRestore: { method: 'POST', path: '/v1/stacks/{stack}/snapshots/{snapshot}/restore/plan', hasBody: true },
   planStackRollback: { method: 'POST', path: '/v1/stacks/{stack}/rollback/plan', hasBody: true },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
+  putAcme: { method: 'PUT', path: '/v1/settings/acme', hasBody: true },
   putApp: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}', hasBody: true },
   putAudit: { method: 'PUT', path: '/v1/settings/audit', hasBody: true },
   putAutoscaler: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },
@@ -2032,8 +2000,10 @@ export const routes = {
   putBuildDefinition: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}', hasBody: true },
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
+  putConsole: { method: 'PUT', path: '/v1/settings/console', hasBody: true },
   putDnsZone: { method: 'PUT', path: '/v1/dns-zones/{name}', hasBody: true },
   putDrillSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/drills/schedule', hasBody: true },
+  putFloatingRange: { method: 'PUT', path: '/v1/settings/floating-range', hasBody: true },
   putHeartbeat: { method: 'PUT', path: '/v1/settings/heartbeat', hasBody: true },
   putImageBucket: { method: 'PUT', path: '/v1/settings/image-bucket', hasBody: true },
   putImageLimits: { method: 'PUT', path: '/v1/settings/image-limits', hasBody: true },
@@ -2060,8 +2030,7 @@ export const routes = {
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
   rebootHosts: { method: 'POST', path: '/v1/reboots', hasBody: true, hasIdempotencyKey: true },
   refreshPreviews: { method: 'POST', path: '/v1/stacks/{stack}/previews/refresh', hasBody: true, hasIdempotencyKey: true },
-  releaseAppAddress: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/floating-address' },
-  releaseIngressAddress: { method: 'DELETE', path: '/v1/ingress/floating-address' },
+  releaseFloatingAddress: { method: 'DELETE', path: '/v1/floating-addresses' },
   removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}', hasBody: true },
   renewRecoveryCodes: { method: 'PUT', path: '/v1/me/second-factor/recovery-codes', hasBody: true },
@@ -2092,8 +2061,7 @@ export const routes = {
   selectApps: { method: 'GET', path: '/v1/app-selection' },
   setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
   setBuildWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
-  setConsole: { method: 'PUT', path: '/v1/console', hasBody: true },
-  setFloatingRange: { method: 'PUT', path: '/v1/ingress/floating-range', hasBody: true },
+  setEgress: { method: 'PUT', path: '/v1/egress/{type}/{name}', hasBody: true },
   setForkLimits: { method: 'POST', path: '/v1/stacks/{stack}/limits', hasBody: true, hasIdempotencyKey: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
   setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
@@ -2106,7 +2074,6 @@ export const routes = {
   setStack: { method: 'PATCH', path: '/v1/stacks/{stack}', hasBody: true },
   setStackForge: { method: 'PUT', path: '/v1/stacks/{stack}/forge', hasBody: true },
   setStackWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/git/webhook' },
-  setTeamEgress: { method: 'PUT', path: '/v1/teams/{team}/egress', hasBody: true },
   signInToRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },
   startBackupOperation: { method: 'POST', path: '/v1/backup-operations', hasBody: true, hasIdempotencyKey: true },
   startBuild: { method: 'POST', path: '/v1/stacks/{stack}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },
@@ -2115,8 +2082,7 @@ export const routes = {
   startRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
   stopGrantUses: { method: 'POST', path: '/v1/teams/{team}/grants/{cluster}/stop', hasBody: true, hasIdempotencyKey: true },
   stopRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
-  takeAppAddress: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/floating-address', hasBody: true },
-  takeIngressAddress: { method: 'PUT', path: '/v1/ingress/floating-address', hasBody: true },
+  takeFloatingAddress: { method: 'PUT', path: '/v1/floating-addresses', hasBody: true },
   testHeartbeat: { method: 'POST', path: '/v1/settings/heartbeat/test' },
   testNotificationChannel: { method: 'POST', path: '/v1/notification-channels/{name}/test' },
   testSmtp: { method: 'POST', path: '/v1/settings/smtp/test', hasBody: true },

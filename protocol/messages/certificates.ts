@@ -6,11 +6,10 @@ export const certificates = {
     'The proxy cannot load this chain: {reason}. It needs signatures with SHA-256 or better, and RSA keys of at least 2,048 bits. Ask your CA for a new chain.',
   'certificates.uploaded': 'Certificate {name} was uploaded',
   'certificates.deleted': 'Certificate {name} was deleted',
-  'certificates.acme-enabled': 'ACME was enabled',
-  'certificates.acme-disabled': 'ACME was disabled',
+  'certificates.acme-retried': 'Retried the failed ACME orders',
   'certificates.authority-created': "The mesh's certificate authority was created",
   'certificates.authority-conflict':
-    'Both sides of a partition created a certificate authority. The older one, {winner}, replaces {losers}. If you exported the newer one, run `shoal cert ca export` again',
+    'Both sides of a partition created a certificate authority. The older one, {winner}, replaces {losers}. If you exported the newer one, run `shoal cert ca` again',
   'certificates.issued': '{issuer} issued a certificate for {name}, valid until {notAfter}',
   'certificates.order-failed':
     'The certificate order for {name} failed and will be retried at {nextAttemptAt}. {reason}',
@@ -20,8 +19,6 @@ export const certificates = {
     'There is no uploaded certificate named "{name}". Automatic certificates are deleted after their routes are removed.',
   'certificates.too-many-uploads':
     'The mesh already has {max} uploaded certificates, which is the limit. Delete one first.',
-  'certificates.email-required': 'Enabling ACME requires an email address for the account.',
-  'certificates.field-required': 'is required',
   'certificates.not-ready': 'This member has not synced its certificates yet. Try again in a few seconds.',
   // Validation of a certificate and its key
   'certificates.invalid': 'Cannot use the certificate.',
@@ -56,9 +53,9 @@ export const certificates = {
   'certificates.order-pending':
     'A trusted certificate is being ordered, which usually takes less than a minute. `shoal route ls` shows the error if it fails.',
   'certificates.renewal-failed': 'The certificate expires at {notAfter}, and its renewal has failed. {reason}',
-  'certificates.acme-needed': 'For a trusted one, run `shoal cert acme enable --email ADDRESS`.',
+  'certificates.acme-needed': 'For a trusted one, run `shoal setting set acme --email ADDRESS`.',
   'certificates.private-name':
-    'Public CAs do not issue certificates for private or reserved names. Use a public name, or give clients the output of `shoal cert ca export`.',
+    'Public CAs do not issue certificates for private or reserved names. Use a public name, or give clients the output of `shoal cert ca`.',
   'certificates.wildcard-needs-dns-zone':
     'A trusted wildcard certificate needs a DNS zone that Shoal can write to. Add one with `shoal dns set {domain}`.',
   'certificates.wildcard-needs-cname':

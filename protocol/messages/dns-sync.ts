@@ -5,7 +5,7 @@ export const dnsSync = {
   'dns-sync.no-majority':
     'The records at the DNS provider do not change while half of the hosts or more cannot be reached. Start those hosts, or remove them with: shoal host rm HOST',
   'dns-sync.no-addresses':
-    'No ingress host has an address for visitors, so the records stay as they are. Check the hosts with: shoal ingress show',
+    'No ingress host has an address for visitors, so the records stay as they are. Check the hosts with: shoal route hosts',
   'dns-sync.conflict':
     '{name} already has the record "{type} {value}", which Shoal did not create and will not change. Delete it at your DNS provider to let Shoal manage the name.',
   'dns-sync.other-mesh':

@@ -31,7 +31,7 @@ export const forks = {
   'forks.apps-left-out':
     'These apps are neither in the source of "{source}" nor linked databases, and are not copied: {names}.',
   'forks.no-domain':
-    'The fork gets no URL, because the mesh has no domain. A mesh admin can set it with: shoal ingress set --domain DOMAIN',
+    'The fork gets no URL, because the mesh has no domain. A mesh admin can set it with: shoal setting set ingress --domain DOMAIN',
   'forks.source-changed': 'Stack "{source}" or its volumes changed before they were copied. Fork it again.',
   'forks.may-need-secrets':
     'These secrets had random values: {names}. If the app needs one, use: shoal stack fork --secret NAME',

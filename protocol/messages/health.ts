@@ -24,5 +24,5 @@ export const health = {
   'health.not-loaded': 'The proxy cannot load the route',
   'health.proxy-out-of-date': 'The proxy on {host} is out of date, so requests to that host may fail. {reason}',
   'health.more-proxies-out-of-date':
-    '{count} more {count|proxy is|proxies are} out of date. List them: shoal ingress show',
+    '{count} more {count|proxy is|proxies are} out of date. List them: shoal route hosts',
 } as const;

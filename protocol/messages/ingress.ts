@@ -17,7 +17,7 @@ export const ingress = {
   'ingress.tls-name-shared':
     'A TLS route takes all HTTPS traffic for {name}, so only one app can have routes for that name. Remove the route {route} of {app} first: shoal route rm {id}',
   'ingress.proxy-ports-need-trust':
-    'The PROXY protocol is accepted only from trusted proxies, and there are none. Name yours with shoal ingress set --trusted-proxy CIDR.',
+    'The PROXY protocol is accepted only from trusted proxies, and there are none. Name yours with shoal setting set ingress --trusted-proxy CIDR.',
   'ingress.proxy-port-taken': 'Port {port} is already used by a route or for the PROXY protocol. Choose another port.',
   'ingress.not-on-internal':
     'An internal route is reached by the name of its app, so it does not support "{field}". Give only a port, such as 8080.',
@@ -25,6 +25,8 @@ export const ingress = {
     'An HTTP route cannot choose its host port. Use {targetPort} for an assigned port, or tcp/{port}:{targetPort} for a fixed one.',
   'ingress.name-invalid':
     '"{name}" is not a valid host name. Use letters, digits, dashes and dots, as in shop.example.com or *.example.com.',
+  'ingress.selector-invalid': '"{rule}" is not a rule. Use one such as zone==a, zone!=a, zone in (a,b) or cores>=16.',
+  'ingress.no-host-selected': 'No host matches the selector, so no public HTTP route is served.',
   'ingress.domain-invalid':
     '"{domain}" is not a valid domain. Use a name without a wildcard, such as apps.example.com.',
   'ingress.domain-conflict':
@@ -57,12 +59,11 @@ export const ingress = {
   'ingress.route-not-found': '{app} has no route {route}. To list its routes: shoal route ls {app}',
   'ingress.route-set': 'Set the route {route} of {app}',
   'ingress.route-deleted': 'Removed the route {route} of {app}',
-  'ingress.settings-changed': 'Changed the ingress settings',
   'ingress.conflict-lost': 'The route {route} of {app} conflicts with an older route, which wins. {reason}',
   'ingress.conflict-moved':
     '{app} and {winner} were both assigned {what}. {winner} had it first, so the route {route} of {app} gets a new URL',
   'ingress.ports-taken':
-    '{ports|Port|Ports} {ports} {ports|is|are} in use by another program on {host}. Stop that program, or exclude the host: shoal ingress set --selector LABEL==VALUE',
+    '{ports|Port|Ports} {ports} {ports|is|are} in use by another program on {host}. Stop that program, or exclude the host: shoal setting set ingress --selector LABEL==VALUE',
   'ingress.probe-open': '{from} reaches the routes of {host} at {address}, on TCP {ports|port|ports} {ports}',
   'ingress.probe-blocked':
     "{from} cannot reach the routes of {host} at {address}, on TCP {ports|port|ports} {ports}. Allow {ports|it|them} in your cloud's firewall and on {host}, for example with 'ufw allow {port}/tcp' or 'firewall-cmd --add-port={port}/tcp' with and without --permanent. If you restrict access on purpose, allow the mesh's hosts too",

@@ -23,7 +23,6 @@ export const network = {
   'network.app-address-conflict':
     '{app} and {winner} both claimed the app address {lost}. {winner} claimed it first, so {app} now has {address}',
   'network.not-found': 'Network "{name}" does not exist.',
-  'network.default-needs-stack': 'Each stack has its own default network. Name the stack, as in STACK/default.',
   'network.default-undeletable': "A stack's default network cannot be deleted. It is removed with the stack.",
   'network.already-exists': 'Network "{name}" already exists. To change it, delete it and create it again.',
   'network.too-many': 'A mesh can have at most {max} networks. Delete one that you no longer need.',

@@ -37,7 +37,7 @@ export const offsiteRestore = {
   'offsite-restore.no-host': 'No host can run it. Add one with "shoal host add", or label one:',
   'offsite-restore.needs-worker': 'It runs only on a worker. Add one with "shoal host add --worker".',
   'offsite-restore.no-ingress-host':
-    'No host matches the selector of the ingress, so no route is served. See "shoal ingress --help".',
+    'No host matches the selector of the ingress, so no route is served. See "shoal setting show ingress".',
   'offsite-restore.needs-paths':
     'It needs the files in {paths} of its old host. Put them on a host, then run "shoal host set HOST --label {label}=true".',
   'offsite-restore.starting': 'Starting',

@@ -35,9 +35,9 @@ export const policies = {
   'policies.own-proxy-rule':
     'The Compose file of {app} shows an access rule that the route {route} does not apply. Give the route an access policy, or set x-shoal.checkAccessRules to false.',
   'policies.trusts-everyone':
-    'The trusted proxy range {range} is so wide that visitors can claim any address, and so pass the address lists and rate limits of routes. A mesh admin should list only the load balancers, with shoal ingress set --trusted-proxy.',
+    'The trusted proxy range {range} is so wide that visitors can claim any address, and so pass the address lists and rate limits of routes. A mesh admin should list only the load balancers, with shoal setting set ingress --trusted-proxy.',
   'policies.trusts-containers':
-    'The trusted proxy range {range} includes addresses from which containers connect, so they can claim any address, and pass the address lists and rate limits of routes. A mesh admin should list only the load balancers, with shoal ingress set --trusted-proxy.',
+    'The trusted proxy range {range} includes addresses from which containers connect, so they can claim any address, and pass the address lists and rate limits of routes. A mesh admin should list only the load balancers, with shoal setting set ingress --trusted-proxy.',
   'policies.way-macvlan': 'the macvlan network {name}',
   'policies.way-route': 'the route {route}',
   'policies.way-published': 'the published port {port}',

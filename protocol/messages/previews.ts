@@ -1,7 +1,7 @@
 /** Messages about the previews of pull requests. */
 export const previews = {
   'previews.no-domain':
-    "Previews are served under the mesh's domain, and it has none. A mesh admin can set it with: shoal ingress set --domain DOMAIN",
+    "Previews are served under the mesh's domain, and it has none. A mesh admin can set it with: shoal setting set ingress --domain DOMAIN",
   'previews.no-grants':
     'This needs the grant "{privilege}", and a preview has no grants. Remove the setting, or make it depend on a variable.',
   'previews.no-ports':

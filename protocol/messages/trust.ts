@@ -6,8 +6,6 @@ export const trust = {
     'expected a loopback address such as 127.0.0.1:7420. Other machines use HTTPS: see SHOAL_HTTPS_LISTEN',
   'trust.listen-failed':
     'Cannot start the HTTPS server: {reason}. Set SHOAL_HTTPS_LISTEN to another address, or to "off".',
-  'trust.console-name-set': "The console's name was set to {name}",
-  'trust.console-name-removed': "The console's name was removed",
   'trust.ca-replaced': "The mesh's CA was replaced. Clients must trust the new one",
   'trust.key-missing': 'This host has not received the new mesh key yet. Try again, or check "shoal mesh key show".',
   'trust.key-not-shared': 'No other member could store the new mesh key. Check "shoal host ls", then try again.',

@@ -107,8 +107,8 @@ async function addSettings({ mesh, call }: Demo): Promise<void> {
   mesh.dnsClient.records = ['shop', 'docs'].flatMap((name) =>
     addresses.map((value) => ({ name: `${name}.example.com`, type: 'A' as const, value })),
   );
-  await call('setIngress', { body: { domain: 'apps.example.com' } });
-  await call('setAcme', { body: { isEnabled: true, email: 'ops@example.com' } });
+  await call('putIngress', { body: { domain: 'apps.example.com' } });
+  await call('putAcme', { body: { email: 'ops@example.com' } });
   for (const { name, number } of mesh.hosts)
     await call('changeHost', {
       params: { host: name },

@@ -113,7 +113,7 @@ local_shoal() { SHOAL_DATA_DIR=$STATE "$LINK" "$@" --api "$(api_url)" --token-fi
 print_sign_in() {
   say "  console      $(console_url)/"
   ! skips_start || return 0
-  if fingerprint=$(local_shoal cert ca fingerprint); then
+  if fingerprint=$(local_shoal cert ca --fingerprint); then
     say "  CA           $fingerprint   (compare it in your browser, and in shoal login)"
   fi
   # The output of a join often goes to a log, such as cloud-init's.

@@ -132,7 +132,7 @@ check_web_ports() {
     [ -n "$owner" ] || continue
     note "warning: $owner uses port $port, so this host cannot serve routes with a host name there. Other routes are not affected"
     advice='stop and disable it, or move it to another port. Shoal then takes the port by itself.
-      To keep it, serve HTTP routes on other hosts: shoal ingress set --selector LABEL==VALUE'
+      To keep it, serve HTTP routes on other hosts: shoal setting set ingress --selector LABEL==VALUE'
   done
   [ -z "$advice" ] || note "next: $advice"
 }

@@ -543,7 +543,6 @@ export class FakePlatform implements Platform {
   );
   networks = this.#network.networks;
   appAddresses = this.#network.appAddresses;
-  appAddress = this.#network.appAddress;
   teams: Platform['teams'] = (isSelected) => listTeams(this.world, isSelected);
   teamInvitations: Platform['teamInvitations'] = (team) =>
     pendingInvitations(this.world, this.world.context().nowMs, team);

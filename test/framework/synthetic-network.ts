@@ -3,7 +3,7 @@ import type { CertificatesApi } from '../../agent/traffic/certificates/api.ts';
 import { listCertificates } from '../../agent/traffic/certificates/core/certificate-list.ts';
 import { readInventory } from '../../agent/traffic/certificates/core/inventory.ts';
 import { encryptKey, parseCertificate } from '../../agent/traffic/certificates/pem.ts';
-import { acmeRecord, consoleRecord, issuedRecords, orderRecords } from '../../agent/traffic/certificates/records.ts';
+import { acmeRecord, issuedRecords, orderRecords } from '../../agent/traffic/certificates/records.ts';
 import type { IngressReader } from '../../agent/traffic/ingress/api.ts';
 import { servedNames } from '../../agent/traffic/ingress/core/desired-proxy.ts';
 import { LATENCY_BUCKETS_MS } from '../../agent/traffic/ingress/core/proxy-state.ts';
@@ -11,11 +11,7 @@ import { readRouteTable } from '../../agent/traffic/ingress/core/route-table.ts'
 import { createIngressReader, type IngressReaderDeps } from '../../agent/traffic/ingress/ingress-reader.ts';
 import { createPasswordHasher } from '../../agent/traffic/ingress/password-hasher.ts';
 import { appAddressRecords } from '../../agent/traffic/network/records.ts';
-import {
-  type AcmeRecord,
-  type ConsoleSettings,
-  LETS_ENCRYPT_DIRECTORY,
-} from '../../protocol/schemas/traffic/certificate.ts';
+import { type AcmeRecord, LETS_ENCRYPT_DIRECTORY } from '../../protocol/schemas/traffic/certificate.ts';
 import type { SyntheticMesh } from './synthetic-mesh.ts';
 
 const DAY_MS = 86_400_000;
@@ -92,10 +88,6 @@ export const syntheticCertificates = ({ world }: SyntheticMesh): CertificatesApi
     createdAt: inDays(-1),
     notAfter: inDays(3_650),
   }),
-  acme() {
-    const { account: _account, ...settings } = world.get<AcmeRecord>(acmeRecord.key()) ?? { account };
-    return { isEnabled: false, directory: LETS_ENCRYPT_DIRECTORY, ...settings };
-  },
   newAuthority: async () => ({
     id: '0'.repeat(16),
     stored: {
@@ -106,7 +98,6 @@ export const syntheticCertificates = ({ world }: SyntheticMesh): CertificatesApi
       notAfter: inDays(3_650),
     },
   }),
-  console: () => world.get<ConsoleSettings>(consoleRecord.key()) ?? {},
   newAcmeAccount: () => account,
 });
 
@@ -157,7 +148,7 @@ export function addSampleNetwork(mesh: SyntheticMesh): void {
   });
   const names = ['*.media.example.com', 'media.example.com'];
   world.do({ kind: 'certificate.put', certificate: 'media', names, stored: stored('Example CA', 9.5) });
-  world.do({ kind: 'acme.set', isEnabled: true, email: 'ops@example.com', newAccount: account });
+  world.do({ kind: 'acme.put', email: 'ops@example.com', directory: LETS_ENCRYPT_DIRECTORY });
   const settingsAt = world.get<AcmeRecord>(acmeRecord.key())?.updatedAt;
   const issued = (name: string, days: number) => ({
     key: issuedRecords.key('acme', name),

@@ -87,7 +87,7 @@ async function playPhases(run: Run, steps: readonly Step[], { lastPhase, onProgr
 
 async function prepare(run: Run): Promise<void> {
   const { world, layout } = run;
-  await run.require('setIngress', { body: { domain: DOMAIN } });
+  await run.require('putIngress', { body: { domain: DOMAIN } });
   await run.require('putNamespace', { params: { namespace: 'base' }, body: { isPublic: true } });
   for (const tag of ['1', '2'])
     if (!(await world.pushImage('h1', world.adminToken, REPOSITORY, tag))) throw new Error('cannot push the test app');

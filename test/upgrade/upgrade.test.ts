@@ -176,7 +176,7 @@ it('gives two teams a stack with a database, routes, a secret, a cron job and a 
 });
 
 it('serves traffic through every host', async () => {
-  const site = { name: SHOP, cas: await on('h1', 'shoal cert ca export') };
+  const site = { name: SHOP, cas: await on('h1', 'shoal cert ca') };
   traffic = await startVotingTraffic(cluster, site, console.log);
   // curl exits at its first failed request.
   const urls = `http://{${docsUrls().join(',')}}`;
@@ -236,7 +236,7 @@ it('keeps the teams apart', async () => {
 });
 
 it('protects a route from before the upgrade with a password', async () => {
-  await on('h2', `printf hunter2 | ${AS_BLOG} route policy set news.blog.localhost --basic-auth ann --password-stdin`);
+  await on('h2', `printf hunter2 | ${AS_BLOG} route policy news.blog.localhost --basic-auth ann --password-stdin`);
   const status = "curl -s -m 5 -o /dev/null -w '%{http_code}' news.blog.localhost";
   for (const host of HOSTS) await eventually(host, `${status}; ${status} -u ann:hunter2`).toBe('401200');
   await eventually('h1', `${AS_BLOG} route logs blog/news --status 401`).toContain('news.blog.localhost');

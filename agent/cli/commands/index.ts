@@ -6,7 +6,6 @@ import { auditCommands } from './foundation/audit.ts';
 import { changesCommands } from './foundation/changes.ts';
 import { clusterCommands } from './foundation/cluster.ts';
 import { completionCommands } from './foundation/completion.ts';
-import { consoleCommands } from './foundation/console.ts';
 import { contextCommands } from './foundation/context.ts';
 import { eventCommands } from './foundation/event.ts';
 import { hostCommands } from './foundation/host.ts';
@@ -39,7 +38,6 @@ import { volumeCommands } from './storage/volume.ts';
 import { teamCommands } from './tenancy/team.ts';
 import { certificateCommands } from './traffic/certificate.ts';
 import { dnsCommands } from './traffic/dns.ts';
-import { ingressCommands } from './traffic/ingress.ts';
 import { networkCommands } from './traffic/network.ts';
 import { routeCommands } from './traffic/route.ts';
 import { appCommands } from './workloads/app.ts';
@@ -61,7 +59,6 @@ export const commandModules: readonly CommandModule[] = [
   autoscaleCommands,
   routeCommands,
   dnsCommands,
-  ingressCommands,
   containerCommands,
   logsCommands,
   notifyCommands,
@@ -79,7 +76,6 @@ export const commandModules: readonly CommandModule[] = [
   dbCommands,
   networkCommands,
   certificateCommands,
-  consoleCommands,
   keyCommands,
   backupCommands,
   operationCommands,

@@ -1,3 +1,4 @@
+import { parseConstraint as readConstraint } from '../../../protocol/constraints.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { parseAffinity as readAffinity } from '../../../protocol/parse-affinity.ts';
 import { parsePortMapping } from '../../../protocol/port-mapping.ts';
@@ -42,25 +43,13 @@ export function parseScratch(text: string): NonNullable<VersionSpec['scratch']>[
   throw usageError(`invalid scratch directory '${text}': expected [NAME:]/path[:ro]`);
 }
 
-const LABEL = '[a-zA-Z0-9](?:[a-zA-Z0-9._/-]*[a-zA-Z0-9])?';
-const COMPARISON = new RegExp(`^(${LABEL})\\s*(==|!=|>=|<=|>|<)\\s*(.+)$`);
-const MEMBERSHIP = new RegExp(`^(${LABEL})\\s+in\\s+\\(?([^()]+)\\)?$`);
-
-const OPERATORS: readonly Constraint['op'][] = ['==', '!=', 'in', '>=', '<=', '>', '<'];
-
-/** Parses `zone==a`, `zone!=a`, `zone in (a,b)` or `cores>=16`. `==` and `!=` also accept comma-separated values. */
+/** Parses `zone==a`, `zone!=a`, `zone in (a,b)` or `cores>=16`. */
 export function parseConstraint(text: string): Constraint {
-  const comparison = COMPARISON.exec(text.trim());
-  const membership = MEMBERSHIP.exec(text.trim());
-  const [, label, op, list] = comparison ?? [undefined, membership?.[1], 'in', membership?.[2]];
-  const values = (list ?? '').split(',').map((value) => value.trim());
-  const known = OPERATORS.find((operator) => operator === op);
-  if (label === undefined || known === undefined || values.includes('')) {
-    throw usageError(
-      `invalid constraint '${text}': expected a rule such as zone==a, zone!=a, 'zone in (a,b)' or 'cores>=16'`,
-    );
-  }
-  return { label, op: known, values };
+  const constraint = readConstraint(text.trim());
+  if (constraint !== undefined) return constraint;
+  throw usageError(
+    `invalid constraint '${text}': expected a rule such as zone==a, zone!=a, 'zone in (a,b)' or 'cores>=16'`,
+  );
 }
 
 /** Parses `KEY=VALUE`, or `KEY` alone to take the value from the CLI's own environment. */

@@ -1,3 +1,4 @@
+import { writeConstraint } from '../../../protocol/constraints.ts';
 import { partsOf } from '../../../protocol/escapes.ts';
 import type { Memory } from '../../../protocol/memory.ts';
 import type { Constraint } from '../../../protocol/schemas/foundation/common.ts';
@@ -47,12 +48,9 @@ export function printableLog(line: string, hasColor: boolean): string {
 /** Formats a number with its noun: `1 host`, `3 hosts`. */
 export const count = (amount: number, noun: string): string => `${amount} ${noun}${amount === 1 ? '' : 's'}`;
 
-const ruleText = ({ label, op, values }: Constraint): string =>
-  op === 'in' ? `${label} in (${values.join(',')})` : `${label}${op}${values.join(',')}`;
-
 /** Formats the rules that select hosts: `zone==a and cores>=8`. */
 export const selectorText = ({ selector }: { readonly selector: readonly Constraint[] }): string =>
-  selector.map(ruleText).join(' and ') || 'all hosts';
+  selector.map(writeConstraint).join(' and ') || 'all hosts';
 
 /** Formats a memory reservation, and the limit if it differs: `64M`, `64M (no limit)` or `64M (limit 1G)`. */
 export function formatMemory({ memoryBytes, memoryLimitBytes }: Memory): string {

@@ -8,8 +8,7 @@ import { hostItem } from '../../foundation/hosts/host-item.ts';
 import type { HostView, MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { subnetRecords } from '../../foundation/hosts/records.ts';
 import { hostInAddress } from '../../foundation/mesh/core/host-in-address.ts';
-import { isIngressHost } from '../../traffic/ingress/core/route-table.ts';
-import { ingressSettingsRecord } from '../../traffic/ingress/records.ts';
+import { isIngressHost, readIngressSettings } from '../../traffic/ingress/core/route-table.ts';
 import { capacityOf } from '../../traffic/network/core/address-plan.ts';
 import { entryBytesOf } from '../../workloads/placement/core/entry-bytes.ts';
 import { createLedger, totals } from '../../workloads/placement/core/ledger.ts';
@@ -39,7 +38,7 @@ export async function readHosts(deps: WhatIfDeps, needsPorts: boolean, pace: Pac
   const { view, records, hostId: self } = deps;
   const takenPorts = needsPorts ? await deps.takenPorts() : new Map<string, string[]>();
   const routePorts = new Set(deps.routePorts());
-  const ingress = records.get(ingressSettingsRecord.key()) ?? { selector: [] };
+  const ingress = readIngressSettings(records);
   const teamCount = teamCountOf(records);
   const teamOf = (stack: string) => ownerOf(records, 'stack', stack);
   const hosts: LiveHost[] = [];

@@ -1,5 +1,6 @@
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import {
+  type AcmeAccount,
   type AcmeRecord,
   type ChallengeType,
   certificateLimits,
@@ -26,7 +27,7 @@ import {
   settingsAtOf,
 } from './core/renewal.ts';
 import { encryptKey, type KeyedCertificate } from './pem.ts';
-import { issuedRecords, orderRecords, stewardKeyOf } from './records.ts';
+import { acmeAccountRecord, issuedRecords, orderRecords, stewardKeyOf } from './records.ts';
 
 /**
  * The delay between finding that an order is due and placing it. The route and the account's thumbprint reach every proxy in this
@@ -74,7 +75,8 @@ export class AcmeOrders {
     const hlc = this.#deps.catalog.record(orderRecords.key(name))?.hlc;
     const sinceMs = Math.min(hlc ? hlcMs(hlc) : 0, nextMs - backOffMs(order?.attempts ?? 1));
     const steadyNowMs = nowSinceMs(this.#deps.clock, sinceMs);
-    if (acme === undefined || !needsAcmeCertificate(inventory, name)) return this.forget(name);
+    const account = inventory.view.get(acmeAccountRecord.key());
+    if (acme === undefined || account === undefined || !needsAcmeCertificate(inventory, name)) return this.forget(name);
     const hasDnsZones = inventory.dnsZones.length > 0;
     const target = hasDnsZones ? await this.#deps.dnsZones().locate(name) : undefined;
     const dns = target === undefined ? 'none' : target.problems.length > 0 ? 'doubtful' : 'ready';
@@ -91,7 +93,7 @@ export class AcmeOrders {
       this.#waits.delete(name);
       return { requeueAfterMs: Math.min(nextMs - steadyNowMs, hasDnsZones ? DNS_POLL_MS : Infinity) };
     }
-    await this.#attempt(nextAttempt(inventory, name, acme), acme, challenges, target, signal);
+    await this.#attempt(nextAttempt(inventory, name, acme), { ...acme, account }, challenges, target, signal);
   }
 
   forget(name: string): void {
@@ -111,7 +113,7 @@ export class AcmeOrders {
 
   async #attempt(
     order: OrderRecord,
-    settings: AcmeRecord,
+    settings: AcmeRecord & { readonly account: AcmeAccount },
     challenges: readonly ChallengeType[],
     target: ChallengeTarget | undefined,
     signal: AbortSignal,

@@ -1,9 +1,7 @@
 import type {
   AcmeAccount,
-  AcmeSettings,
   Certificate,
   CertificateUpload,
-  ConsoleSettings,
   MeshAuthority,
   StoredCertificate,
 } from '../../../protocol/schemas/traffic/certificate.ts';
@@ -19,8 +17,6 @@ export interface CertificatesApi {
     authority(signal: AbortSignal): Promise<MeshAuthority>;
     /** Generates a CA and encrypts its key. @throws ShoalError not-ready */
     newAuthority(): Promise<{ id: string; stored: StoredCertificate }>;
-    console(): ConsoleSettings;
-    acme(): AcmeSettings;
     /** Generates and encrypts an ACME account key. @throws ShoalError not-ready */
     newAcmeAccount(): AcmeAccount;
   };

@@ -1,8 +1,11 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { acme, consoleDomain } from '../../../protocol/schemas/traffic/certificate.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../foundation/catalog/core/permission.ts';
-import { createAuthority, deleteUpload, putUpload, replaceAuthority, setAcme, setConsole } from './core/decisions.ts';
-import { AUTHORITY_STEWARD_KEY, acmeRecord, consoleRecord, uploadRecords } from './records.ts';
+import { serveResource } from '../../foundation/resources/serve-resource.ts';
+import { createAuthority, deleteUpload, putUpload, replaceAuthority, retryOrders } from './core/decisions.ts';
+import { parseCaBundle } from './pem.ts';
+import { AUTHORITY_STEWARD_KEY, acmeAccountRecord, acmeRecord, uploadRecords } from './records.ts';
 
 const onUpload = {
   resource: meshResource,
@@ -24,30 +27,25 @@ export const certificateCommands = [
     decide: deleteUpload,
     event: ({ certificate: name }) => ({ kind: 'certificate.deleted', message: msg('certificates.deleted', { name }) }),
   }),
-  defineCommand('acme.set', {
+  defineCommand('acme.retry', {
+    action: 'acme.put',
+    route: {
+      id: 'retryAcmeOrders',
+      at: 'POST /v1/acme-retries',
+      on: 'mesh',
+      tag: 'certificates',
+      description: 'Retries the failed ACME orders without further delay.',
+    },
     resource: meshResource,
     stewardKey: () => acmeRecord.key(),
     references: () => [acmeRecord.key()],
-    decide: setAcme,
-    event: ({ isEnabled }) =>
-      isEnabled
-        ? { kind: 'acme.enabled', message: msg('certificates.acme-enabled') }
-        : { kind: 'acme.disabled', message: msg('certificates.acme-disabled') },
-  }),
-  defineCommand('console.set', {
-    resource: meshResource,
-    stewardKey: () => consoleRecord.key(),
-    references: () => [consoleRecord.key()],
-    decide: setConsole,
-    event: ({ name }) => ({
-      kind: 'console.changed',
-      message: name === undefined ? msg('trust.console-name-removed') : msg('trust.console-name-set', { name }),
-    }),
+    decide: retryOrders,
+    event: () => ({ kind: 'acme.retried', message: msg('certificates.acme-retried') }),
   }),
   defineCommand('ca.replace', {
     resource: meshResource,
     stewardKey: () => AUTHORITY_STEWARD_KEY,
-    references: () => [acmeRecord.key()],
+    references: () => [acmeAccountRecord.key()],
     decide: replaceAuthority,
     event: () => ({ kind: 'ca.replaced', message: msg('trust.ca-replaced') }),
   }),
@@ -58,4 +56,17 @@ export const certificateCommands = [
     decide: createAuthority,
     event: () => ({ kind: 'ca.created', message: msg('certificates.authority-created') }),
   }),
+];
+
+export const certificateResources = [
+  serveResource(acme, {
+    topics: ['apps'],
+    prepare({ caPem, ...values }, { before, request }) {
+      // The CA of one server must not be trusted for the next.
+      const isKept = caPem !== undefined && (values.directory === before?.directory || 'caPem' in Object(request.body));
+      const provider = URL.parse(values.directory)?.host ?? values.directory;
+      return { ...values, ...(isKept && { caPem: parseCaBundle(caPem) }), provider };
+    },
+  }),
+  serveResource(consoleDomain, { topics: ['apps'], prepare: ({ domain }) => ({ domain: domain.toLowerCase() }) }),
 ];

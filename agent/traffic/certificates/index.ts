@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { HostId } from '../../../protocol/ids.ts';
-import type { Certificate } from '../../../protocol/schemas/traffic/certificate.ts';
-import { LETS_ENCRYPT_DIRECTORY } from '../../../protocol/schemas/traffic/certificate.ts';
+import type { AcmeAccount, Certificate } from '../../../protocol/schemas/traffic/certificate.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
@@ -19,7 +18,7 @@ import type { Acme } from './acme.ts';
 import { AcmeOrders } from './acme-orders.ts';
 import type { CertificatesApi } from './api.ts';
 import type { CertificateSource } from './certificate-source.ts';
-import { certificateCommands } from './commands.ts';
+import { certificateCommands, certificateResources } from './commands.ts';
 import { listCertificates } from './core/certificate-list.ts';
 import type { Inventory } from './core/inventory.ts';
 import { keyPurposes, readInventory } from './core/inventory.ts';
@@ -31,6 +30,7 @@ import { MeshCa } from './mesh-ca.ts';
 import { encryptKey, generateKey, parseCertificate } from './pem.ts';
 import {
   AUTHORITY_STEWARD_KEY,
+  acmeAccountRecord,
   acmeRecord,
   authorityRecords,
   consoleRecord,
@@ -40,14 +40,15 @@ import {
   stewardKeyOf,
   uploadRecords,
 } from './records.ts';
-import { certificateRoutes, consoleNameRoutes, issuerRoutes } from './routes.ts';
+import { certificateRoutes, issuerRoutes } from './routes.ts';
 import { ServedCertificates } from './served-certificates.ts';
 import type { Signer } from './signer.ts';
 
 export const certificatesModule = {
-  records: [authorityRecords, issuedRecords, uploadRecords, orderRecords, acmeRecord, consoleRecord],
+  resources: certificateResources,
+  records: [authorityRecords, issuedRecords, uploadRecords, orderRecords, acmeAccountRecord],
   commands: certificateCommands,
-  routes: [certificateRoutes, issuerRoutes, consoleNameRoutes],
+  routes: [certificateRoutes, issuerRoutes],
 };
 
 /** What the certificates module needs from outside. */
@@ -73,7 +74,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   let routeNames: readonly string[] = [];
   let domain: string | undefined;
   let names: ReadonlySet<string> = new Set();
-  const consoleNames = () => [catalog.get(consoleRecord.key())?.value.name ?? []].flat();
+  const consoleNames = () => [catalog.get(consoleRecord.key())?.value.domain ?? []].flat();
   const dnsZones = () => deps.extensions.one(challengeDnsZones);
   const inventory = () => readInventory(catalogViewOf(catalog), names, clock.nowMs(), dnsZones().list());
   const served = new ServedCertificates({ ...deps, inventory });
@@ -85,7 +86,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
   const updateNames = (): void => {
     const before = names;
     const canShare =
-      domain !== undefined && catalog.get(acmeRecord.key())?.value.isEnabled && dnsZones().list().length > 0;
+      domain !== undefined && catalog.get(acmeRecord.key()) !== undefined && dnsZones().list().length > 0;
     names = new Set(
       [...routeNames, ...(canShare ? [`*.${domain}`] : [])].filter(isServerName).sort().concat(consoleNames()),
     );
@@ -108,7 +109,7 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
       watch(namesChanged, (changed) => affectedBy([...changed])),
       watch(dnsZonesChanged),
       watchRecords(catalog, [issuedRecords, orderRecords], (key) => affectedBy([nameIn(key)])),
-      watchRecords(catalog, [authorityRecords, uploadRecords, acmeRecord]),
+      watchRecords(catalog, [authorityRecords, uploadRecords, acmeRecord, acmeAccountRecord]),
       watch(deps.cipher.keyAdded),
     ],
     keys: () => [...names, ...[issuedRecords, orderRecords].flatMap((kind) => catalog.keys(kind.prefix()).map(nameIn))],
@@ -132,10 +133,21 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
     requires: ['synced'],
     reconcile: () => meshCa.removeNewerAuthorities(),
   });
+  const lacksAccount = () => catalog.get(acmeRecord.key()) && !catalog.get(acmeAccountRecord.key());
+  controllers.define({
+    name: 'acme-account',
+    watches: [watchRecords(catalog, [acmeRecord, acmeAccountRecord]), watch(deps.cipher.keyAdded)],
+    stewardKey: () => acmeRecord.key(),
+    requires: ['synced'],
+    async reconcile() {
+      const create = () => (lacksAccount() ? [{ key: acmeAccountRecord.key(), value: newAcmeAccount(deps) }] : []);
+      if (lacksAccount()) await deps.steward.change(acmeRecord.key(), create);
+    },
+  });
   controllers.define({
     name: 'served-certificates',
     watches: [
-      watchRecords(catalog, certificatesModule.records),
+      watchRecords(catalog, [...certificatesModule.records, acmeRecord, consoleRecord]),
       watch(namesChanged),
       watch(dnsZonesChanged),
       watch(deps.cipher.keyAdded),
@@ -184,8 +196,13 @@ const fingerprintOf = (certPem: string): string =>
     .update(certPem.replace(/-----[A-Z ]+-----|\s/g, ''), 'base64')
     .digest('hex')}`;
 
+function newAcmeAccount({ cipher }: CertificatesModuleDeps): AcmeAccount {
+  const { keyPem, thumbprint } = generateKey();
+  return { encryptedKey: cipher.encrypt(keyPem, keyPurposes.account), thumbprint };
+}
+
 function createApi(deps: CertificatesModuleDeps, inventory: () => Inventory, meshCa: MeshCa): CertificatesApi {
-  const { catalog, cipher, clock } = deps;
+  const { cipher, clock } = deps;
   return {
     certificates: {
       list: () => listCertificates(inventory()),
@@ -198,17 +215,7 @@ function createApi(deps: CertificatesModuleDeps, inventory: () => Inventory, mes
         return { certPem, fingerprint: fingerprintOf(certPem), subject, createdAt, notAfter };
       },
       newAuthority: () => meshCa.generate(),
-      console: () => catalog.get(consoleRecord.key())?.value ?? {},
-      acme() {
-        const record = catalog.get(acmeRecord.key())?.value;
-        if (record === undefined) return { isEnabled: false, directory: LETS_ENCRYPT_DIRECTORY };
-        const { account: _account, ...settings } = record;
-        return settings;
-      },
-      newAcmeAccount() {
-        const { keyPem, thumbprint } = generateKey();
-        return { encryptedKey: cipher.encrypt(keyPem, keyPurposes.account), thumbprint };
-      },
+      newAcmeAccount: () => newAcmeAccount(deps),
     },
   };
 }

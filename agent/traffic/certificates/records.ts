@@ -1,13 +1,14 @@
-import Type from 'typebox';
 import {
-  AcmeRecord,
+  AcmeAccount,
   AuthorityRecord,
-  ConsoleSettings,
+  acme,
+  consoleDomain,
   IssuedRecord,
   OrderRecord,
   UploadRecord,
 } from '../../../protocol/schemas/traffic/certificate.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
 /** A key cannot contain `*`, and a name cannot start with `_`. */
 const segmentOf = (name: string): string => name.replace('*', '_');
@@ -54,13 +55,9 @@ export const orderRecords = defineRecordKind({
   isDroppedByRestore: true,
 });
 
-export const consoleRecord = defineRecordKind({
-  name: 'settings/console',
-  schema: Type.Object(ConsoleSettings.properties),
-  topics: ['apps'],
-});
-
-export const acmeRecord = defineRecordKind({ name: 'settings/acme', schema: AcmeRecord, topics: ['apps'] });
+export const consoleRecord = resourceRecords(consoleDomain);
+export const acmeRecord = resourceRecords(acme);
+export const acmeAccountRecord = defineRecordKind({ name: 'settings/acme-account', schema: AcmeAccount });
 
 /** The steward of this key issues, orders and deletes the certificates of a name. */
 export const stewardKeyOf = (name: string): string => `certificates/${segmentOf(name)}`;

@@ -4,18 +4,14 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { NAME_PATTERN } from '../../../protocol/names.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import {
-  AcmeChange,
-  AcmeSettings,
   Certificate,
   CertificateUpload,
-  ConsoleSettings,
   MeshAuthority,
   ServerName,
 } from '../../../protocol/schemas/traffic/certificate.ts';
 import { run } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import type { CertificatesPlatform } from './api.ts';
-import { parseCaBundle } from './pem.ts';
 
 const uploadName = new RegExp(NAME_PATTERN);
 const params = Type.Object({ certificate: ServerName });
@@ -35,14 +31,6 @@ export const certificateRoutes = defineRoutes<CertificatesPlatform>('certificate
     item: Certificate,
     handle: () => platform.certificates.list(),
     keyOf: ({ name, source }) => `${name} ${source}`,
-  });
-
-  api.get('/v1/certificates/:certificate', {
-    id: 'getCertificate',
-    needs: ['read', 'mesh'],
-    params,
-    returns: Certificate,
-    handle: (request) => find(request.params.certificate),
   });
 
   api.put('/v1/certificates/:certificate', {
@@ -77,7 +65,7 @@ export const certificateRoutes = defineRoutes<CertificatesPlatform>('certificate
   });
 });
 
-/** Registers the routes for the two issuers: the mesh's CA and ACME. */
+/** Registers the routes for the mesh's CA. */
 export const issuerRoutes = defineRoutes<CertificatesPlatform>('certificates', (api, { platform }) => {
   api.get('/v1/ca', {
     id: 'getCa',
@@ -105,63 +93,6 @@ export const issuerRoutes = defineRoutes<CertificatesPlatform>('certificates', (
         newAccount: certificates.newAcmeAccount(),
       });
       return certificates.authority(request.signal);
-    },
-  });
-
-  api.get('/v1/acme', {
-    id: 'getAcme',
-    needs: ['read', 'mesh'],
-    summary: 'Get the ACME settings',
-    returns: AcmeSettings,
-    handle: () => platform.certificates.acme(),
-  });
-
-  api.put('/v1/acme', {
-    id: 'setAcme',
-    needs: ['acme.set', 'mesh'],
-    summary: 'Configure ACME certificates',
-    description:
-      "Enables or disables ACME. Enabling accepts the provider's terms of service, and retries failed orders without further delay. " +
-      'After disabling, existing certificates are served until they expire.',
-    body: AcmeChange,
-    example: { isEnabled: true, email: 'ops@example.com' },
-    returns: AcmeSettings,
-    async handle(request, reply) {
-      const { caPem, ...change } = request.body;
-      await run(platform, request, reply, {
-        kind: 'acme.set',
-        ...change,
-        ...(caPem === undefined ? {} : { caPem: parseCaBundle(caPem) }),
-        newAccount: platform.certificates.newAcmeAccount(),
-      });
-      return platform.certificates.acme();
-    },
-  });
-});
-
-/** Registers the routes for the console's name. */
-export const consoleNameRoutes = defineRoutes<CertificatesPlatform>('certificates', (api, { platform }) => {
-  api.get('/v1/console', {
-    id: 'getConsole',
-    needs: ['read', 'mesh'],
-    summary: 'Get the DNS name of the console',
-    description: "Returns the console's DNS name, if it has one.",
-    returns: ConsoleSettings,
-    handle: () => platform.certificates.console(),
-  });
-
-  api.put('/v1/console', {
-    id: 'setConsole',
-    needs: ['console.set', 'mesh'],
-    summary: 'Set the DNS name of the console',
-    description:
-      "Sets or removes the console's DNS name. For this name, the API and the registry serve an uploaded or ACME certificate if there is one.",
-    body: ConsoleSettings,
-    example: { name: 'console.example.com' },
-    returns: ConsoleSettings,
-    async handle(request, reply) {
-      await run(platform, request, reply, { kind: 'console.set', ...request.body });
-      return platform.certificates.console();
     },
   });
 });

@@ -16,7 +16,7 @@ import {
 } from './core/inventory.ts';
 import { usesAcme } from './core/renewal.ts';
 import { isSelfSigned } from './pem.ts';
-import { orderRecords } from './records.ts';
+import { acmeAccountRecord, orderRecords } from './records.ts';
 
 export interface ServedCertificatesDeps {
   readonly inventory: () => Inventory;
@@ -58,7 +58,7 @@ export class ServedCertificates {
     const result = { requeueAfterMs: endMs - EXPIRY_MARGIN_MS - inventory.nowMs };
     this.#decrypted = new Map(selected.map((each) => [each.certPem, known.get(each.certPem) ?? this.#decrypt(each)]));
     const certificates = [...this.#decrypted.values()].filter((certificate) => certificate !== undefined);
-    const acmeThumbprint = inventory.acme?.account.thumbprint;
+    const acmeThumbprint = inventory.acme && inventory.view.get(acmeAccountRecord.key())?.thumbprint;
     const isChallengePortNeeded = inventory.names.values().some((name) => usesAcme(inventory, name));
     const acmeTokens = inventory.view
       .list(orderRecords.prefix())

@@ -1,4 +1,4 @@
-import type { IngressSettings } from '../../../protocol/schemas/traffic/route.ts';
+import type { IngressSettings } from '../../../protocol/schemas/traffic/ingress.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { isIngressHost } from '../ingress/core/route-table.ts';
 import type { DnsHost } from './core/wanted-addresses.ts';

@@ -1,5 +1,6 @@
+import type { Detail } from '../../../protocol/messages/message.ts';
+import type { IngressStatus } from '../../../protocol/schemas/traffic/ingress.ts';
 import type {
-  Ingress,
   Route,
   RoutePlan,
   RoutePlanRequest,
@@ -28,8 +29,10 @@ export interface IngressReader {
     request: RouteSignInRequest,
     actor: Actor,
   ): string;
-  /** Returns the settings, and the state of every host. */
-  status(): Promise<Ingress>;
+  /** Asks every host for the state of its proxy. */
+  status(): Promise<IngressStatus>;
+  /** Returns what is wrong with the ingress setting. It asks no other host. */
+  warnings(): Detail[];
 }
 
 /** What the HTTP API uses of the ingress module. */

@@ -1,10 +1,15 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
+import { ingress } from '../../../protocol/schemas/traffic/ingress.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
-import { appResource, meshResource } from '../../foundation/catalog/core/permission.ts';
+import { appResource } from '../../foundation/catalog/core/permission.ts';
+import type { HooksOf } from '../../foundation/resources/serve-resource.ts';
+import { serveResource } from '../../foundation/resources/serve-resource.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
-import { deleteRoute, putRoute, setIngress } from './core/route-decisions.ts';
+import type { IngressApi } from './api.ts';
+import { deleteRoute, putRoute, refuseIngress } from './core/route-decisions.ts';
+import { normalizeName } from './core/route-validation.ts';
 import { ingressSettingsRecord, routeRecords } from './records.ts';
 
 /** One steward decides all routes, so that two apps cannot bind one address at the same time. */
@@ -31,6 +36,7 @@ export const ingressCommands = [
     },
   }),
   defineCommand('route.delete', {
+    route: { id: 'deleteRoute', at: 'DELETE /v1/stacks/:stack/apps/:app/routes/:route', on: 'app', tag: 'ingress' },
     resource: appResource,
     stewardKey,
     references: ({ stack, app, route }) => [routeRecords.key(stack, app, route)],
@@ -40,11 +46,13 @@ export const ingressCommands = [
       return { kind: 'route.deleted', stack, app, message };
     },
   }),
-  defineCommand('ingress.set', {
-    resource: meshResource,
-    stewardKey,
-    references: () => [stewardKey()],
-    decide: setIngress,
-    event: () => ({ kind: 'ingress.set', message: msg('ingress.settings-changed') }),
-  }),
 ];
+
+const hooks: HooksOf<typeof ingress, IngressApi> = {
+  topics: ['apps'],
+  prepare: (values) => (values.domain === undefined ? values : { ...values, domain: normalizeName(values.domain) }),
+  decide: ({ after }, view) => refuseIngress(after, view),
+  present: (settings, { platform }) => settings.map((each) => ({ ...each, warnings: platform.ingress.warnings() })),
+};
+
+export const ingressResource = serveResource(ingress, hooks);

@@ -1,12 +1,7 @@
 import Type from 'typebox';
 import { toDetail } from '../../../protocol/messages/message.ts';
-import {
-  BreakerState,
-  HostPortKey,
-  IngressHost,
-  type RouteRequest,
-  routeLimits,
-} from '../../../protocol/schemas/traffic/route.ts';
+import { IngressHost } from '../../../protocol/schemas/traffic/ingress.ts';
+import { BreakerState, HostPortKey, type RouteRequest, routeLimits } from '../../../protocol/schemas/traffic/route.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { membersOf, queryAllHosts } from '../../foundation/hosts/query-all-hosts.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';

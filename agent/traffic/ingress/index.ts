@@ -20,7 +20,7 @@ import type { CertificatesServices } from '../certificates/index.ts';
 import { networkCheck, networkExtension } from '../network/extension-points.ts';
 import type { NetworkServices } from '../network/index.ts';
 import type { IngressApi } from './api.ts';
-import { ingressCommands } from './commands.ts';
+import { ingressCommands, ingressResource } from './commands.ts';
 import { awaitedPortsOf, isWaking } from './core/awaited-ports.ts';
 import { servedNames } from './core/desired-proxy.ts';
 import { reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
@@ -35,7 +35,7 @@ import { createPortQueries } from './port-queries.ts';
 import type { HttpProxy } from './proxy.ts';
 import { ProxyController } from './proxy-controller.ts';
 import { ProxyHealth } from './proxy-health.ts';
-import { ingressSettingsRecord, routeRecords } from './records.ts';
+import { routeRecords } from './records.ts';
 import { maintainRoutes } from './route-maintenance.ts';
 import { createRouteProbes } from './route-probes.ts';
 import { routeTableCache } from './route-table-cache.ts';
@@ -43,7 +43,8 @@ import { ingressRoutes } from './routes.ts';
 import { TrafficMonitor } from './traffic-monitor.ts';
 
 export const ingressModule = {
-  records: [routeRecords, ingressSettingsRecord],
+  resources: [ingressResource],
+  records: [routeRecords],
   commands: ingressCommands,
   routes: [ingressRoutes],
   adds: {

@@ -218,15 +218,15 @@ export function createIngressReader({
           ...(warnings.length > 0 && { warnings }),
         };
       });
-      const warnings = trustWarnings(
-        catalog,
-        hosts.flatMap(({ address }) => address ?? []),
-      );
-      return {
-        ...settings,
-        hosts,
-        ...(warnings.length > 0 && { warnings: warnings.map((each) => toDetail(each, 1_024)) }),
-      };
+      return { hosts };
+    },
+
+    warnings() {
+      const members = view.members();
+      const isServed = members.some(({ labels }) => isIngressHost(table().settings, labels));
+      const addresses = members.flatMap(({ hostId }) => addressOf(hostId) ?? []);
+      const warnings = [...(isServed ? [] : [msg('ingress.no-host-selected')]), ...trustWarnings(catalog, addresses)];
+      return warnings.map((each) => toDetail(each, 1_024));
     },
   };
 }

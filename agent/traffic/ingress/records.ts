@@ -1,5 +1,7 @@
-import { IngressSettings, RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
+import { ingress } from '../../../protocol/schemas/traffic/ingress.ts';
+import { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
 /** The routes of apps. Two apps that bind one address in a partition write different keys, so both routes are kept. */
 export const routeRecords = defineRecordKind({
@@ -15,8 +17,4 @@ export const routeRecords = defineRecordKind({
 export const routesOfAppKey = (key: string) => routeRecords.prefix(...key.split('/').slice(1));
 
 /** The domain, and the hosts that serve HTTP routes. The steward of this record also decides all routes. */
-export const ingressSettingsRecord = defineRecordKind({
-  name: 'settings/ingress',
-  schema: IngressSettings,
-  topics: ['apps', 'hosts'],
-});
+export const ingressSettingsRecord = resourceRecords(ingress);

@@ -1,10 +1,7 @@
 import Type from 'typebox';
-import { ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
+import { IngressStatus } from '../../../protocol/schemas/traffic/ingress.ts';
 import {
-  Ingress,
-  IngressChange,
   Route,
   RouteId,
   RoutePlan,
@@ -27,7 +24,7 @@ const appParams = Type.Object({ stack: Name, app: AppName });
 const routeParams = Type.Object({ ...appParams.properties, route: RouteId });
 const portsFlag = flag('Also check that a running replica listens on the port of each route. This takes up to 1.5 s.');
 
-/** Registers the API of the apps' routes and of the ingress settings. */
+/** Registers the API of the apps' routes and of the ingress hosts. */
 export const ingressRoutes = defineRoutes<IngressPlatform>('ingress', (api, { platform }) => {
   api.get('/v1/routes', {
     id: 'listRoutes',
@@ -51,23 +48,6 @@ export const ingressRoutes = defineRoutes<IngressPlatform>('ingress', (api, { pl
       const page = pageOfItems(routes, (route) => `${route.stack}/${route.app}/${route.id}`, request.query);
       const items = ports === 'true' ? await platform.ingress.withPortWarnings(page.items) : page.items;
       return { ...page, items: [...(stats === 'true' ? await platform.ingress.withStats(items) : items)] };
-    },
-  });
-
-  api.get(`${path}/:route`, {
-    id: 'getRoute',
-    needs: ['read', 'app'],
-    description: 'Returns a route with its recent traffic and breaker states.',
-    params: routeParams,
-    returns: Route,
-    async handle({ params }) {
-      const found = platform.ingress.routes(params).filter(({ id }) => id === params.route);
-      const [route] = await platform.ingress.withStats(found);
-      if (route !== undefined) return route;
-      throw new ShoalError(
-        'not-found',
-        msg('ingress.route-not-found', { route: params.route, app: `${params.stack}/${params.app}` }),
-      );
     },
   });
 
@@ -134,34 +114,12 @@ export const ingressRoutes = defineRoutes<IngressPlatform>('ingress', (api, { pl
     handle: (request) => ({ url: platform.ingress.signInUrl(request.params, request.body, actorOf(request)) }),
   });
 
-  api.delete(`${path}/:route`, {
-    id: 'deleteRoute',
-    needs: ['route.delete', 'app'],
-    params: routeParams,
-    handle: (request, reply) => run(platform, request, reply, { kind: 'route.delete', ...request.params }),
-  });
-
   api.get('/v1/ingress', {
     id: 'getIngress',
     needs: ['read', 'host'],
-    summary: 'Get the ingress settings and status',
-    description: 'Returns the ingress settings and the state of the proxy on each host. This takes up to 1.5 s.',
-    returns: Ingress,
+    summary: 'Get the status of the ingress hosts',
+    description: 'Returns the state of the proxy on each host. This takes up to 1.5 s.',
+    returns: IngressStatus,
     handle: () => platform.ingress.status(),
-  });
-
-  api.put('/v1/ingress', {
-    id: 'setIngress',
-    needs: ['ingress.set', 'mesh'],
-    summary: 'Change the ingress settings',
-    description:
-      'Sets the domain of routes without a name, the hosts that serve HTTP routes, or the proxies in front of them.',
-    body: IngressChange,
-    example: { domain: 'apps.example.com' },
-    returns: Ingress,
-    async handle(request, reply) {
-      await run(platform, request, reply, { kind: 'ingress.set', ...request.body });
-      return platform.ingress.status();
-    },
   });
 });

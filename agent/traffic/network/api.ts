@@ -5,9 +5,8 @@ import type { CatalogApi } from '../../foundation/catalog/api.ts';
 export interface NetworkApi {
   /** Lists the named networks, then the default network of each stack. */
   networks(): readonly Network[];
-  /** Lists the addresses of all apps, or of those in one stack. */
-  appAddresses(stack?: string): readonly AppAddress[];
-  appAddress(stack: string, app: string): AppAddress | undefined;
+  /** Lists the addresses of all apps, or of those that match a stack and a name. */
+  appAddresses(stack?: string, app?: string): readonly AppAddress[];
   /** Checks this host's network service, and probes every other host through the tunnel. It takes up to 20 seconds. */
   checkNetwork(): Promise<readonly NetworkCheck[]>;
 }

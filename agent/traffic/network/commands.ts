@@ -1,4 +1,5 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { EgressSettings, NetworkExceptions } from '../../../protocol/schemas/traffic/egress.ts';
 import { allowListRecords, teamRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { appResource, type Resource } from '../../foundation/catalog/core/permission.ts';
@@ -24,10 +25,29 @@ export const networkCommands = [
   }),
   defineCommand('network.delete', {
     ...onNetwork,
+    route: {
+      id: 'deleteNetwork',
+      at: 'DELETE /v1/networks/:network',
+      on: 'network',
+      tag: 'networks',
+      description: 'Deletes a network. Fails if a deployed app is on it.',
+    },
     decide: deleteNetwork,
     event: ({ network }) => ({ kind: 'network.deleted', message: msg('network.event-deleted', { name: network }) }),
   }),
   defineCommand('egress.set', {
+    route: {
+      id: 'setEgress',
+      at: 'PUT /v1/egress/:type/:name',
+      on: 'mesh',
+      tag: 'networks',
+      summary: 'Limit the egress of a team or a network',
+      description:
+        "Replaces the destinations that a team's containers and builds, or the containers on a named network, can reach. It also applies to open connections.",
+      body: EgressSettings,
+      example: { allowList: ['10.0.0.0/8'] },
+      returns: EgressSettings,
+    },
     resource: ({ type, name }) => ({ type, [type]: name }),
     // The steward that would delete the team or the network.
     stewardKey: ({ type }) => subjectRecords[type].prefix(),
@@ -42,6 +62,18 @@ export const networkCommands = [
     }),
   }),
   defineCommand('network-exceptions.set', {
+    route: {
+      id: 'setNetworkExceptions',
+      at: 'PUT /v1/stacks/:stack/apps/:app/network-exceptions',
+      on: 'app',
+      tag: 'networks',
+      summary: 'Exempt an app from network rules',
+      description:
+        "Changes an app's exceptions without restarting it. They last until the app is deleted, and are shown with its address.",
+      body: NetworkExceptions,
+      example: { canReachMetadata: true },
+      returns: NetworkExceptions,
+    },
     resource: appResource,
     stewardKey: ({ stack, app }) => appRecords.key(stack, app),
     references: ({ stack, app }) => [appRecords.key(stack, app), exceptionRecords.key(stack, app)],

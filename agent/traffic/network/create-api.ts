@@ -36,14 +36,10 @@ export function createNetworkApi(
   };
   return {
     networks: () => listNetworks(catalog),
-    appAddresses: (stack) =>
+    appAddresses: (stack, app) =>
       catalog
         .list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack))
-        .map(({ value }) => appAddressOf(value)),
-    appAddress(stack, name) {
-      const app = catalog.get(appRecords.key(stack, name));
-      return app && appAddressOf(app);
-    },
+        .flatMap(({ value }) => ((app ?? value.name) === value.name ? appAddressOf(value) : [])),
     checkNetwork: () => diagnostics.run(),
   };
 }

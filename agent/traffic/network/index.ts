@@ -18,7 +18,6 @@ import { checkAttachments } from './core/check-attachments.ts';
 import { createNetworkApi } from './create-api.ts';
 import type { Dataplane } from './dataplane.ts';
 import { DesiredApps } from './desired-apps.ts';
-import { egressRoutes } from './egress-routes.ts';
 import { networkCheck } from './extension-points.ts';
 import { LanContainers } from './lan-containers.ts';
 import { LanLeases } from './lan-leases.ts';
@@ -31,7 +30,7 @@ import { NetworkHealth } from './network-health.ts';
 import { NetworkHosts } from './network-hosts.ts';
 import { PortBinder } from './port-binder.ts';
 import { appAddressRecords, exceptionRecords, lanLeaseRecords, networkRecords } from './records.ts';
-import { appAddressRoutes, networkRoutes } from './routes.ts';
+import { networkRoutes } from './routes.ts';
 import { SubnetAllocator } from './subnet-allocator.ts';
 import { Withdrawals } from './withdrawals.ts';
 import { WorkerSubnets } from './worker-subnets.ts';
@@ -39,7 +38,7 @@ import { WorkerSubnets } from './worker-subnets.ts';
 export const networkModule = {
   records: [networkRecords, subnetRecords, appAddressRecords, lanLeaseRecords, allowListRecords, exceptionRecords],
   commands: networkCommands,
-  routes: [networkRoutes, appAddressRoutes, egressRoutes],
+  routes: [networkRoutes],
   adds: {
     attachmentsValid: commandCheck(...specCommands),
     containerNetwork,

@@ -1,18 +1,15 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
-import { ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
-import { AppAddress, DEFAULT_NETWORK, Network, NetworkRequest } from '../../../protocol/schemas/traffic/network.ts';
+import { AppAddress } from '../../../protocol/schemas/traffic/network.ts';
+import { Network } from '../../../protocol/schemas/traffic/network.ts';
+import { NetworkRequest } from '../../../protocol/schemas/traffic/network.ts';
 import { run } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { inReadableStacks } from '../../foundation/http/permission.ts';
 import type { NetworkPlatform } from './api.ts';
 
-const params = Type.Object({ network: Name });
-const stackQuery = { stack: Type.Optional(Name) };
-
-/** Registers the routes that manage networks. */
+/** Registers the routes that manage networks, and those that show each app's address and endpoints. */
 export const networkRoutes = defineRoutes<NetworkPlatform>('networks', (api, { platform }) => {
   api.list('/v1/networks', {
     id: 'listNetworks',
@@ -21,27 +18,6 @@ export const networkRoutes = defineRoutes<NetworkPlatform>('networks', (api, { p
     item: Network,
     handle: (request) => visibleNetworks(request, platform.networks()),
     keyOf: ({ name, stack }) => (stack === undefined ? name : `${stack}/${name}`),
-  });
-
-  api.get('/v1/networks/:network', {
-    id: 'getNetwork',
-    needs: ['read', 'stack'],
-    description: 'Returns a network. For the default network of a stack, use the name `default` and set `stack`.',
-    params,
-    query: stackQuery,
-    returns: Network,
-    handle(request) {
-      const [{ network: name }, { stack }] = [request.params, request.query];
-      const found = visibleNetworks(request, platform.networks()).find(
-        (network) => network.name === name && network.stack === stack,
-      );
-      if (found !== undefined) return found;
-      if (stack !== undefined)
-        throw new ShoalError('not-found', msg('network.not-found', { name: `${stack}/${name}` }));
-      const message =
-        name === DEFAULT_NETWORK ? msg('network.default-needs-stack') : msg('network.not-found', { name });
-      throw new ShoalError('not-found', message);
-    },
   });
 
   api.post('/v1/networks', {
@@ -58,40 +34,16 @@ export const networkRoutes = defineRoutes<NetworkPlatform>('networks', (api, { p
     },
   });
 
-  api.delete('/v1/networks/:network', {
-    id: 'deleteNetwork',
-    needs: ['network.delete', 'network'],
-    description: 'Deletes a network. Fails if a deployed app is on it.',
-    params,
-    handle: (request, reply) => run(platform, request, reply, { kind: 'network.delete', ...request.params }),
-  });
-});
 
-/** Registers the routes that show each app's address and endpoints. */
-export const appAddressRoutes = defineRoutes<NetworkPlatform>('networks', (api, { platform }) => {
   api.list('/v1/app-addresses', {
     id: 'listAppAddresses',
     needs: ['read', 'stack'],
-    description: "Lists each app's address, networks and endpoints.",
-    query: { ...stackQuery },
-    item: AppAddress,
-    handle: (request) => inReadableStacks(request, platform.appAddresses(request.query.stack)),
-    keyOf: ({ stack, app }) => `${stack}/${app}`,
-  });
-
-  api.get('/v1/stacks/:stack/apps/:app/address', {
-    id: 'getAppAddress',
-    needs: ['read', 'app'],
-    summary: "Get an app's address and endpoints",
     description:
-      "Returns an app's address, networks and endpoints. A host with the container network turned off reports no endpoints.",
-    params: Type.Object({ stack: Name, app: AppName }),
-    returns: AppAddress,
-    handle({ params: names }) {
-      const appAddress = platform.appAddress(names.stack, names.app);
-      if (appAddress === undefined) throw new ShoalError('not-found', msg('apps.app-not-found', names));
-      return appAddress;
-    },
+      "Lists each app's address, networks and endpoints. A host with the container network turned off reports no endpoints.",
+    query: { stack: Type.Optional(Name), app: Type.Optional(AppName) },
+    item: AppAddress,
+    handle: (request) => inReadableStacks(request, platform.appAddresses(request.query.stack, request.query.app)),
+    keyOf: ({ stack, app }) => `${stack}/${app}`,
   });
 });
 

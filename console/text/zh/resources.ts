@@ -257,6 +257,68 @@ export const zhResources: Readonly<Record<string, Readonly<Record<string, string
     Problems: '问题',
     Problem: '问题',
   },
+  ingress: {
+    'ingress setting': '入口设置',
+    'Chooses the domain and the hosts that serve HTTP routes, and names the load balancers in front of them.':
+      '选择提供 HTTP 路由的域名和主机，并指定其前端的负载均衡器。',
+    'Routes without a name lose their subdomain, all hosts serve HTTP routes, and no load balancer is trusted.':
+      '未指定域名的路由将失去其子域名，所有主机都提供 HTTP 路由，且不再信任任何负载均衡器。',
+    Domain: '域名',
+    'Routes without a name are served as APP-STACK.DOMAIN, or else get a port. Point *.DOMAIN at the ingress hosts, or add it as a DNS zone.':
+      '未指定域名的路由使用 APP-STACK.DOMAIN，否则会分配到一个端口。请将 *.DOMAIN 解析到入口主机，或将其添加为 DNS 区域。',
+    'Host selector': '主机选择器',
+    'Only hosts that match, such as role==edge, serve public HTTP routes. Without it, all hosts do, except those behind NAT.':
+      '只有匹配的主机（例如 role==edge）提供公开 HTTP 路由。留空则为 NAT 之后的主机以外的所有主机。',
+    'Trusted proxies': '受信任的代理',
+    'The addresses or ranges of your load balancers. Only their X-Forwarded-For and X-Forwarded-Proto headers are used.':
+      '负载均衡器的地址或网段。只采用它们的 X-Forwarded-For 和 X-Forwarded-Proto 标头。',
+    'PROXY protocol port for HTTP': 'HTTP 的 PROXY 协议端口',
+    'It serves what port 80 serves, and only to trusted proxies.':
+      '提供与 80 端口相同的内容，且仅接受受信任代理的连接。',
+    'PROXY protocol port for HTTPS': 'HTTPS 的 PROXY 协议端口',
+    'It serves what port 443 serves, and only to trusted proxies.':
+      '提供与 443 端口相同的内容，且仅接受受信任代理的连接。',
+    'DNS name that must lead to the hosts': '必须指向主机的 DNS 名称',
+    'Health URL for load balancers': '负载均衡器的健康检查 URL',
+    Warnings: '警告',
+    Problem: '问题',
+  },
+  'floating-range': {
+    'range of floating addresses': '浮动地址范围',
+    'Provides addresses on the LAN that move to another host when their holder fails. Most clouds do not pass such addresses.':
+      '提供局域网中的地址，它们会在持有主机故障时转移到另一台主机。大多数云平台不支持这类地址。',
+    'No floating address can be taken. Release those in use first.': '将无法获取浮动地址。请先释放正在使用的地址。',
+    'Address range': '地址范围',
+    "FIRST-LAST within one /24, or one address. They must be unused addresses on the hosts' LAN, outside the DHCP range.":
+      '同一个 /24 内的 FIRST-LAST，或单个地址。必须是主机局域网中 DHCP 范围之外的空闲地址。',
+    'Hosts that may hold them': '可持有地址的主机',
+    'A rule such as site==office. Without it, all hosts on the LAN may.':
+      '例如 site==office。留空则为局域网内的所有主机。',
+  },
+  acme: {
+    'ACME server': 'ACME 服务器',
+    "Gets and renews certificates for public names, from Let's Encrypt or another ACME server. Each name must reach an ingress host on port 80, or be in one of the mesh's DNS zones. Wildcards need a DNS zone.":
+      '从 Let’s Encrypt 或其他 ACME 服务器为公网域名申请并续期证书。每个域名都必须能通过 80 端口访问到入口主机，或位于网格的某个 DNS 区域中。通配符证书需要 DNS 区域。',
+    'Existing certificates are served until they expire, but are not renewed.':
+      '现有证书会继续使用到过期，但不再续期。',
+    'Email address': '电子邮箱',
+    "The contact address of the account. By saving it, you accept the provider's terms of service.":
+      '账户的联系地址。保存即表示您接受提供方的服务条款。',
+    'Directory URL': '目录 URL',
+    'CA of the ACME server': 'ACME 服务器的 CA',
+    'In PEM format, only for a private server. It is removed when the directory changes, unless you give it again.':
+      'PEM 格式，仅私有服务器需要。更改目录时会被移除，除非再次提供。',
+    'Accepted terms of service': '已接受服务条款的提供方',
+  },
+  console: {
+    'console domain': '控制台域名',
+    'Gives the console, the API and the registry a DNS name. They serve an uploaded or ACME certificate for it, if there is one.':
+      '为控制台、API 和镜像仓库指定 DNS 名称。如果有上传的证书或 ACME 证书，它们会为此域名提供该证书。',
+    "The console, the API and the registry are then served only with certificates from the mesh's CA.":
+      '之后控制台、API 和镜像仓库只使用网格 CA 签发的证书。',
+    Domain: '域名',
+    'Point it at one or more hosts.': '请将它解析到一台或多台主机。',
+  },
 
   // Stacks and data
 

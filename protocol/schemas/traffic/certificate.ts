@@ -1,7 +1,9 @@
 import Type from 'typebox';
+import { field } from '../../resources/fields.ts';
+import { resource, type TypeOf } from '../../resources/resource.ts';
 import { EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
-import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
+import { command, requestBody } from '../foundation/request.ts';
 
 export const certificateLimits = {
   /** Uploaded certificates in one mesh. */
@@ -25,12 +27,6 @@ export const ServerName = Type.String({ pattern: SERVER_NAME_PATTERN, maxLength:
 const Pem = Type.String({ minLength: 1, maxLength: certificateLimits.pemLength });
 const Issuer = Type.String({ maxLength: certificateLimits.issuerLength });
 const Names = Type.Array(ServerName, { minItems: 1, maxItems: certificateLimits.names });
-const Directory = Type.String({
-  pattern: '^https://[^#@\\s]+$',
-  maxLength: 1_024,
-  description: "The https URL of the ACME server's directory.",
-});
-const Email = Type.String({ pattern: '^[^@\\s,?]+@[^@\\s,?]+$', maxLength: 254 });
 const AuthorityId = Type.String({ pattern: '^[0-9a-f]{16}$' });
 const updated = { updatedAt: Timestamp, updatedBy: Type.String({ maxLength: 128 }) };
 
@@ -97,22 +93,13 @@ export const OrderRecord = Type.Object({
 });
 export type OrderRecord = Type.Static<typeof OrderRecord>;
 
-const AcmeAccount = Type.Object({
+/** The mesh's account at any ACME server. It outlives the ACME setting, because servers tie rate limits and CAA records to it. */
+export const AcmeAccount = Type.Object({
   encryptedKey: EncryptedSecret,
   /** The thumbprint of the public key (RFC 7638). */
   thumbprint: Type.String({ pattern: '^[A-Za-z0-9_-]{43}$' }),
 });
 export type AcmeAccount = Type.Static<typeof AcmeAccount>;
-
-export const AcmeRecord = Type.Object({
-  isEnabled: Type.Boolean(),
-  email: Email,
-  directory: Directory,
-  caPem: Type.Optional(Pem),
-  account: AcmeAccount,
-  ...updated,
-});
-export type AcmeRecord = Type.Static<typeof AcmeRecord>;
 
 export const Certificate = Type.Object(
   {
@@ -174,48 +161,57 @@ export const MeshAuthority = Type.Object(
 );
 export type MeshAuthority = Type.Static<typeof MeshAuthority>;
 
-export const AcmeSettings = Type.Object(
-  {
-    isEnabled: Type.Boolean(),
-    email: Type.Optional(Email),
-    directory: Directory,
-    caPem: Type.Optional(Pem),
-    updatedAt: Type.Optional(updated.updatedAt),
-    updatedBy: Type.Optional(updated.updatedBy),
-  },
-  { $id: 'AcmeSettings' },
-);
-export type AcmeSettings = Type.Static<typeof AcmeSettings>;
-
-export const AcmeChange = requestBody(
-  'AcmeChange',
-  {
-    isEnabled: Type.Boolean(),
-    email: Type.Optional(Email),
-    directory: Type.Optional(Directory),
-    caPem: Type.Optional(Type.String({ ...Pem, description: 'The CA certificates of a private ACME server.' })),
-  },
-  `${PARTIAL_UPDATE} Changing \`directory\` also removes the previous \`caPem\`. \`email\` is required the first time.`,
-);
-
-export const ConsoleSettings = requestBody('ConsoleSettings', {
-  name: Type.Optional(
-    Type.String({
-      pattern: '^[a-z0-9][a-z0-9-]*(\\.[a-z0-9-]+)+$',
-      maxLength: 253,
-      description: 'A DNS name of the console, API and registry. Omit it to use only the addresses of the hosts.',
+export const acme = resource('acme', {
+  noun: 'ACME server',
+  purpose:
+    "Gets and renews certificates for public names, from Let's Encrypt or another ACME server. Each name must reach an ingress host on port 80, or be in one of the mesh's DNS zones. Wildcards need a DNS zone.",
+  deletion: 'Existing certificates are served until they expire, but are not renewed.',
+  examples: ['shoal setting set acme --email ops@example.com'],
+  fields: {
+    email: field(Type.String({ pattern: '^[^@\\s,?]+@[^@\\s,?]+$', maxLength: 254 }), {
+      label: 'Email address',
+      help: "The contact address of the account. By saving it, you accept the provider's terms of service.",
+      isRequired: true,
+      example: 'ops@example.com',
     }),
-  ),
+    directory: field(Type.String({ pattern: '^https://[^#@\\s]+$', maxLength: 1_024 }), {
+      label: 'Directory URL',
+      default: LETS_ENCRYPT_DIRECTORY,
+    }),
+    caPem: field(Pem, {
+      label: 'CA of the ACME server',
+      help: 'In PEM format, only for a private server. It is removed when the directory changes, unless you give it again.',
+      isMultiline: true,
+    }),
+  },
+  derived: { provider: Type.Optional(Type.String({ maxLength: 1_024, description: 'The host of the directory.' })) },
+  computed: { provider: { label: 'Accepted terms of service', value: ({ provider }) => provider } },
+  columns: ['email', 'directory'],
 });
-export type ConsoleSettings = Type.Static<typeof ConsoleSettings>;
+export type AcmeRecord = TypeOf<typeof acme, 'record'>;
+
+export const consoleDomain = resource('console', {
+  noun: 'console domain',
+  purpose:
+    'Gives the console, the API and the registry a DNS name. They serve an uploaded or ACME certificate for it, if there is one.',
+  deletion: "The console, the API and the registry are then served only with certificates from the mesh's CA.",
+  examples: ['shoal setting set console --domain shoal.example.com'],
+  fields: {
+    domain: field(Type.String({ pattern: '^[A-Za-z0-9][A-Za-z0-9-]*(\\.[A-Za-z0-9-]+)+$', maxLength: 253 }), {
+      label: 'Domain',
+      help: 'Point it at one or more hosts.',
+      isRequired: true,
+      example: 'shoal.example.com',
+    }),
+  },
+  columns: ['domain'],
+});
 
 export const certificateCommands = [
-  command('console.set', ConsoleSettings.properties),
   command('ca.replace', { id: AuthorityId, stored: StoredCertificate, newAccount: AcmeAccount }),
   command('certificate.put', { certificate: Name, names: Names, stored: StoredCertificate }),
   command('certificate.delete', { certificate: Name }),
-  /** `newAccount` is used only if the mesh has no account yet. */
-  command('acme.set', { ...AcmeChange.properties, newAccount: AcmeAccount }),
+  command('acme.retry', {}),
   /** Proposes a CA. It is stored only if the mesh has none. */
   command('ca.create', { id: AuthorityId, stored: StoredCertificate }),
 ] as const;

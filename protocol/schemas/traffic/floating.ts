@@ -1,17 +1,39 @@
 import Type from 'typebox';
+import { field } from '../../resources/fields.ts';
+import { resource } from '../../resources/resource.ts';
 import { AppName, Constraint, Name, Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
+import { SelectorRules } from './ingress.ts';
 import { Ipv4, Port } from './network.ts';
 
 const PORTS_MAX = 32;
 
-const Selector = Type.Array(Constraint, {
-  maxItems: 16,
-  description: 'The hosts that may hold an address. An empty list selects all hosts on the LAN.',
+export const floatingRange = resource('floating-range', {
+  noun: 'range of floating addresses',
+  purpose:
+    'Provides addresses on the LAN that move to another host when their holder fails. Most clouds do not pass such addresses.',
+  deletion: 'No floating address can be taken. Release those in use first.',
+  isPublic: true,
+  examples: ['shoal setting set floating-range --range 192.168.1.240-192.168.1.249'],
+  fields: {
+    range: field(Type.String({ maxLength: 64 }), {
+      label: 'Address range',
+      help: "FIRST-LAST within one /24, or one address. They must be unused addresses on the hosts' LAN, outside the DHCP range.",
+      isRequired: true,
+      example: '192.168.1.240-192.168.1.249',
+    }),
+    selector: field(SelectorRules, {
+      label: 'Hosts that may hold them',
+      help: 'A rule such as site==office. Without it, all hosts on the LAN may.',
+      example: ['site==office'],
+    }),
+  },
+  columns: ['range', 'selector'],
 });
 
-export const FloatingRange = Type.Object({ first: Ipv4, last: Ipv4, selector: Selector });
+/** The range after it has been parsed. An empty selector selects all hosts on the LAN. */
+const FloatingRange = Type.Object({ first: Ipv4, last: Ipv4, selector: Type.Array(Constraint) });
 export type FloatingRange = Type.Static<typeof FloatingRange>;
 
 const FloatingPort = Type.Object(
@@ -63,10 +85,8 @@ export const FloatingFailure = Type.Object({
 });
 export type FloatingFailure = Type.Static<typeof FloatingFailure>;
 
-export const FloatingRangeSettings = Type.Object(FloatingRange.properties, { $id: 'FloatingRange' });
-
 export const FloatingAddresses = Type.Object(
-  { range: Type.Optional(FloatingRangeSettings), items: Type.Array(FloatingAddress) },
+  { range: Type.Optional(FloatingRange), items: Type.Array(FloatingAddress) },
   { $id: 'FloatingAddresses' },
 );
 export type FloatingAddresses = Type.Static<typeof FloatingAddresses>;
@@ -74,24 +94,18 @@ export type FloatingAddresses = Type.Static<typeof FloatingAddresses>;
 /** The response to taking an address. A host holds it a few seconds later. */
 export const TakenAddress = Type.Object(claimFields, { $id: 'TakenAddress' });
 
-export const FloatingRangeRequest = requestBody('FloatingRangeRequest', {
-  range: Type.String({ maxLength: 64, description: '`FIRST-LAST` within one /24, or one address.' }),
-  selector: Type.Optional(Type.Array(Constraint, { maxItems: 16, description: 'Default: the current selector.' })),
-});
-
 const address = Type.Optional(Type.String({ ...Ipv4, description: 'Default: the current address, or a free one.' }));
-export const IngressAddressRequest = requestBody('IngressAddressRequest', { address });
-export const AppAddressRequest = requestBody('AppAddressRequest', {
-  address,
-  ports: Type.Array(FloatingPort, { minItems: 1, maxItems: PORTS_MAX, description: 'Replaces the list.' }),
+const ports = Type.Array(FloatingPort, {
+  minItems: 1,
+  maxItems: PORTS_MAX,
+  description: 'Replaces the list. An app needs it, and the ingress takes none.',
 });
+export const FloatingAddressRequest = requestBody('FloatingAddressRequest', { address, ports: Type.Optional(ports) });
 
 const app = { stack: Name, app: AppName };
 export const floatingCommands = [
-  command('floating-range.put', FloatingRangeRequest.properties),
-  command('floating-range.delete', {}),
-  command('floating-ingress.put', IngressAddressRequest.properties),
+  command('floating-ingress.put', { address }),
   command('floating-ingress.delete', {}),
-  command('floating-app.put', { ...app, ...AppAddressRequest.properties }),
+  command('floating-app.put', { ...app, address, ports }),
   command('floating-app.delete', app),
 ] as const;

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { NO_TIMEOUT_MS } from '../../limits.ts';
-import { AppName, Constraint, HostIdSchema, Name, StackName, Timestamp } from '../foundation/common.ts';
+import { AppName, Name, StackName, Timestamp } from '../foundation/common.ts';
 import { codedDetail, detailOf } from '../foundation/message.ts';
 import { command, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 import { RoleName } from '../workloads/role.ts';
@@ -8,7 +8,7 @@ import { VersionSpec } from '../workloads/version.ts';
 import { CertificateWarning } from './certificate.ts';
 import { AppEndpoint, Port } from './network.ts';
 import { AwaitedPorts } from './route-health.ts';
-import { AddressRange, policyLimits, RoutePolicy } from './route-policy.ts';
+import { policyLimits, RoutePolicy } from './route-policy.ts';
 
 const closed = { additionalProperties: false } as const;
 
@@ -291,72 +291,6 @@ export const RouteSignIn = Type.Object(
   { $id: 'RouteSignIn' },
 );
 
-const Domain = Type.String({ maxLength: 189, description: 'Routes without a name are served as APP-STACK.DOMAIN.' });
-const Selector = Type.Array(Constraint, {
-  maxItems: 16,
-  description: 'The hosts that serve HTTP routes. An empty list selects all hosts.',
-});
-
-const proxyFields = {
-  trustedProxies: Type.Optional(
-    Type.Array(AddressRange, {
-      maxItems: policyLimits.ranges,
-      description: 'The load balancers whose `X-Forwarded-For`, `X-Forwarded-Proto` and PROXY protocol are believed.',
-    }),
-  ),
-  proxyProtocolPorts: Type.Optional(
-    Type.Object(
-      { http: Type.Optional(Port), https: Type.Optional(Port) },
-      { ...closed, description: 'Ports that serve what 80 and 443 serve, to trusted proxies with the PROXY protocol.' },
-    ),
-  ),
-};
-
-export const IngressSettings = Type.Object({ domain: Type.Optional(Domain), selector: Selector, ...proxyFields });
-export type IngressSettings = Type.Static<typeof IngressSettings>;
-
-export const IngressChange = requestBody(
-  'IngressChange',
-  { domain: Type.Optional(orNull(Domain)), selector: Type.Optional(Selector), ...proxyFields },
-  NULLABLE_UPDATE,
-);
-
-/** The state of the proxy on one host. */
-export const IngressHost = Type.Object(
-  {
-    hostId: HostIdSchema,
-    hostName: Name,
-    address: Type.Optional(Type.String()),
-    /** Whether the selector matches it. Other hosts serve only internal, TCP and UDP routes. */
-    selected: Type.Boolean(),
-    /** `idle`: it has nothing to serve. `off`: its container network is turned off. `failed`: see `detail`. */
-    state: Type.Union([
-      Type.Literal('serving'),
-      Type.Literal('idle'),
-      Type.Literal('starting'),
-      Type.Literal('off'),
-      Type.Literal('failed'),
-      Type.Literal('unreachable'),
-    ]),
-    ...detailFields,
-    warnings: Type.Optional(Type.Array(detailOf(1_024), { description: 'The certificates that its proxy skips.' })),
-  },
-  { $id: 'IngressHost' },
-);
-export type IngressHost = Type.Static<typeof IngressHost>;
-
-export const Ingress = Type.Object(
-  {
-    ...IngressSettings.properties,
-    hosts: Type.Array(IngressHost),
-    warnings: Type.Optional(
-      Type.Array(detailOf(1_024), { description: 'The settings that weaken the policies of routes.' }),
-    ),
-  },
-  { $id: 'Ingress' },
-);
-export type Ingress = Type.Static<typeof Ingress>;
-
 /** A host port such as `tcp/5432`. */
 export const HostPortKey = Type.String({ pattern: '^(tcp|udp)/[0-9]{1,5}$' });
 
@@ -369,5 +303,4 @@ export const routeCommands = [
     usedPorts: Type.Optional(Type.Record(HostPortKey, Name, { maxProperties: 4_096 })),
   }),
   command('route.delete', { stack: Name, app: AppName, route: RouteId }),
-  command('ingress.set', IngressChange.properties),
 ] as const;

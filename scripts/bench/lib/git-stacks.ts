@@ -120,7 +120,7 @@ export async function measurePreview() {
       .map((name) => `${name.toUpperCase()}_IMAGE=127.0.0.1:5000/test/${name}:1\n`)
       .join(''),
   });
-  await host.exec('shoal', 'ingress', 'set', '--domain', 'apps.test');
+  await host.exec('shoal', 'setting', 'set', 'ingress', '--domain', 'apps.test');
   await host.api('PATCH', '/v1/stacks/voting', { body: {} });
   await put(host, '/v1/stacks/voting/secrets/git', { value: gitea.token });
   const auth = { type: 'token', secret: 'git' };

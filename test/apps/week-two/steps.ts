@@ -51,7 +51,7 @@ const delegateDomain: Step = async (site, reader) => {
   site.setRecords(records);
   await reader.next('dns check');
   site.setRecords([[`${SHOP}.`, 'CNAME', `${ZONE}.`]]);
-  await reader.next('route policy set', [
+  await reader.next('route policy', [
     [/Password for ann/, ADMIN_PASSWORD],
     [/Repeat/, ADMIN_PASSWORD],
   ]);

@@ -411,7 +411,7 @@ it('removes the checklist by itself when its last step is done', async () => {
       route.fulfill({ json: { ...(await (await route.fetch()).json()), ...fields } }),
     );
   const checklist = page.getByRole('region', { name: 'Go to production' });
-  await patch('/v1/ingress', { domain: 'example.com' });
+  await patch('/v1/settings', { ingress: { domain: 'example.com' } });
   await patch('/v1/backup-schedule', { schedule: {} });
   await page.reload();
   await checklist.getByText('3 of 4 done').waitFor();

@@ -262,7 +262,7 @@ it("previews a fork's commit once it is approved, with the variables of previews
     title: 'Fix',
     author: 'al',
   });
-  await served.mesh.begin(1, { kind: 'ingress.set', domain: 'apps.test' });
+  await served.mesh.begin(1, { kind: 'ingress.put', domain: 'apps.test' });
   await open('stacks/shop/previews');
   await button('Turn on previews').click();
   await button('Add a variable').click();

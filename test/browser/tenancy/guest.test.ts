@@ -64,7 +64,7 @@ it.each([
   { place: 'network?tab=networks', hides: ['New network', 'Delete'], keeps: [] },
   {
     place: 'network?tab=certificates',
-    hides: ['Upload a certificate', 'Delete', 'Edit', 'Disable ACME'],
+    hides: ['Upload a certificate', 'Delete', 'Edit', 'Retry failed orders'],
     keeps: ['Download the CA'],
   },
   { place: 'settings?tab=domains', hides: ['Edit'], keeps: [] },

@@ -165,7 +165,7 @@ it("shows an app's URLs, app address and names, and the addresses of its contain
   await page.locator('.crumbs').getByText('10.208.0.2').waitFor();
   await visit('apps/shop/web?tab=network');
   const app = await page.getByRole('region', { name: 'Address', exact: true }).innerText();
-  expect(app).toContain(mesh.appAddress('shop', 'web')?.address);
+  expect(app).toContain(mesh.appAddresses('shop', 'web')[0]?.address);
   expect(app).toContain('web.shop.internal');
 });
 
@@ -302,7 +302,7 @@ it('limits the egress of a network, and exempts an app', async () => {
   await button('Edit exceptions').click();
   await field('Send from any address').check();
   await submit('Save');
-  expect(mesh.appAddress('shop', 'web')).toMatchObject({ canUseAnyAddress: true });
+  expect(mesh.appAddresses('shop', 'web')[0]).toMatchObject({ canUseAnyAddress: true });
 });
 
 it('warns about certificates, uploads and deletes one, and downloads the CA', async () => {
@@ -330,11 +330,11 @@ it('warns about certificates, uploads and deletes one, and downloads the CA', as
 
 it('disables and enables ACME', async () => {
   await visit('network?tab=certificates');
-  await button('Disable ACME').click();
-  await submit('Disable ACME');
-  await button('Enable ACME').click();
+  await button('Delete', page.getByRole('region', { name: 'ACME' })).click();
+  await submit('Delete');
+  await button('Set up').click();
   await field('Email address').fill('web@example.com');
-  await submit('Enable ACME');
+  await submit('Save');
   await page.getByRole('region', { name: 'ACME' }).getByText('web@example.com').waitFor();
 });
 
@@ -348,8 +348,8 @@ it("shows each host's proxy, and sets the domain, the selector and the trusted p
   await refused('Save', 'PROXY protocol port for HTTPS', 'trusted');
   await field('Trusted proxies').fill('192.0.2.0/24');
   await submit('Save');
-  const settings = page.getByRole('region', { name: 'Ingress settings' });
-  await expect.poll(() => settings.innerText()).toMatch(/192\.0\.2\.0\/24.+HTTP\s+off.+HTTPS\s+8443/s);
+  const settings = page.getByRole('region', { name: 'Ingress setting' });
+  await expect.poll(() => settings.innerText()).toMatch(/192\.0\.2\.0\/24.+HTTPS\s+8443/s);
   await page.getByText('No host matches the selector').waitFor();
   await visit('apps/shop/web');
   await page.getByRole('link', { name: 'https://web-shop.apps.example.com' }).waitFor();
@@ -357,10 +357,10 @@ it("shows each host's proxy, and sets the domain, the selector and the trusted p
 
 it('sets a range of floating addresses, and takes and releases one for an app', async () => {
   await visit('settings?tab=domains');
-  await button('Address range').click();
-  await field('First address').fill('192.168.1.0/24');
-  await refused('Save', 'First address', 'not a range');
-  await field('First address').fill('192.168.1.240');
+  await button('Set up').click();
+  await field('Address range').fill('192.168.1.0/24');
+  await refused('Save', 'Address range', 'not a range');
+  await field('Address range').fill('192.168.1.240');
   await submit('Save');
   await button('Take an address').click();
   await field('Leads to').selectOption('shop/web');

@@ -42,7 +42,7 @@ describe('a linked PostgreSQL database', { tags: 'long' }, () => {
     await cluster.script('registry');
     await cluster.script('registry', 'push', 'postgres:15');
     await run(
-      'shoal image upstream set docker.io --url http://registry.test:5000; shoal ingress set --domain apps.test',
+      'shoal image upstream set docker.io --url http://registry.test:5000; shoal setting set ingress --domain apps.test',
     );
     await run('shoal db create data/db --engine postgres --version 15 --constraint host==h2');
   });

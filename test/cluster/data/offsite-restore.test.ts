@@ -57,7 +57,7 @@ describe('a mesh that is restored from an SFTP server', { timeout: 300_000 }, ()
     await run('h1', 'shoal host rm h2 --force --yes');
     await cluster.pushImages('postgres');
     await run('h1', 'docker tag shoal-test:1 127.0.0.1:5000/shop/web:1; docker push -q 127.0.0.1:5000/shop/web:1');
-    await run('h1', 'shoal stack deploy shop; shoal cert ca export >mesh-ca.crt');
+    await run('h1', 'shoal stack deploy shop; shoal cert ca >mesh-ca.crt');
     writer = await PostgresWriter.start({ hosts: [cluster.host(1)], app: 'shop/db' });
     await run(
       'h1',

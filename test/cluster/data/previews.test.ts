@@ -60,7 +60,7 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
   it('starts from a stack whose commit has a status', async () => {
     const files = { 'compose.yaml': compose, 'web/Dockerfile': 'FROM team/base:1\nCOPY page /www/\n' };
     const commit = await repository.push('main', { ...files, 'web/page': 'production' });
-    await shoal('ingress set --domain apps.test');
+    await shoal('setting set ingress --domain apps.test');
     await send('PATCH', '/v1/stacks/shop', {});
     await shoal('team set red');
     for (const name of ['stack shop', 'namespace team', 'domain shop.test']) await shoal(`team transfer ${name} red`);

@@ -66,7 +66,7 @@ describe('metrics', { tags: 'long' }, () => {
     await cluster.script('up', '3', '--no-agent', '--no-engine');
     const folder = join(cluster.diskOf(h1), 'prometheus');
     mkdirSync(folder);
-    await shoal('cert', 'ca', 'export', '-o', join(folder, 'ca.crt'));
+    await shoal('cert', 'ca', '-o', join(folder, 'ca.crt'));
     await shoal('token', 'create', 'prometheus', '--mesh-role', 'guest', '--out', join(folder, 'token'));
     for (const name of ['ca.crt', 'token']) chmodSync(join(folder, name), 0o644);
     const access = {

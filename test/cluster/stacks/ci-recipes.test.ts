@@ -79,7 +79,7 @@ beforeAll(async () => {
   settings = {
     SHOAL_TOKEN: readFileSync(join(laptop, 'ci.token'), 'utf8').trim(),
     SHOAL_HOSTS: host.ip,
-    SHOAL_CA_FINGERPRINT: (await host.exec('shoal', 'cert', 'ca', 'fingerprint')).trim(),
+    SHOAL_CA_FINGERPRINT: (await host.exec('shoal', 'cert', 'ca', '--fingerprint')).trim(),
     GITHUB_OUTPUT: 'revision.env',
   };
 });

@@ -66,7 +66,7 @@ describe('the services of examples/voting', () => {
 
   it('serve the default route and a named one on every host, over HTTP and HTTPS', async () => {
     const ca = join(cluster.diskOf(h1), 'ca.pem');
-    await writeFile(ca, await h2.exec('shoal', 'cert', 'ca', 'export'));
+    await writeFile(ca, await h2.exec('shoal', 'cert', 'ca'));
     for (const { ip } of cluster.hosts) {
       const named = ['--cacert', ca, '--resolve', `shop.example.test:443:${ip}`, 'https://shop.example.test/'];
       // A request without a known name gets a self-signed certificate.

@@ -37,7 +37,7 @@ async function serials(): Promise<string[]> {
 }
 
 const enableAcme = (directory: string) =>
-  run(`shoal cert acme enable --email ops@example.com --directory ${directory} --ca-file -`, servers.caPem);
+  run(`shoal setting set acme --email ops@example.com --directory ${directory} --ca-file -`, servers.caPem);
 
 async function issued(count: number): Promise<void> {
   const pattern = new RegExp(`(acme +Pebble.* active .* dns-01 *\\n[^]*?){${count}}`);

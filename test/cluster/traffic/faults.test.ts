@@ -1,10 +1,11 @@
 /** @module-tag long */
+
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
-import type { Ingress } from '../../../protocol/schemas/traffic/route.ts';
+import type { IngressStatus } from '../../../protocol/schemas/traffic/ingress.ts';
 import { containersOf, deployed, pathOf } from '../../framework/deploys.ts';
 import { RealCluster, runInCluster, spawnInCluster } from '../../framework/real-cluster.ts';
 import type { RealHost } from '../../framework/real-host.ts';
@@ -162,7 +163,7 @@ describe('port 80 in use by another program', () => {
     await once(squatter.stderr, 'data');
     await addRoute(h1, 'team/far', { host: 'far.test', targetPort: 8_000 });
     const failed = await waitFor('the failure', async () =>
-      (await h1.api<Ingress>('GET', '/v1/ingress')).body.hosts.find(({ state }) => state === 'failed'),
+      (await h1.api<IngressStatus>('GET', '/v1/ingress')).body.hosts.find(({ state }) => state === 'failed'),
     );
     expect(failed).toMatchObject({ hostName: 'h3', detail: expect.stringMatching(/port 80/i) });
     expect(await waitFor('h1', () => curl(h2, '--header', 'Host: far.test', `http://${h1.ip}/`))).toMatch(/^far /);

@@ -30,7 +30,7 @@ async function servedBy(address: string, among: readonly RealHost[] = cluster.ho
 
 const listedWithStandbys = (address: string, holder: RealHost) =>
   waitFor(`${address} to be listed with two standbys`, async () => {
-    const { items } = (await holder.api<FloatingAddresses>('GET', '/v1/ingress/floating-addresses')).body;
+    const { items } = (await holder.api<FloatingAddresses>('GET', '/v1/floating-addresses')).body;
     const item = items.find((each) => each.address === address);
     return item?.holders.join() === holder.name && item.standbys.length === 2;
   });
@@ -42,9 +42,9 @@ beforeAll(async () => {
   await h1.api('PATCH', '/v1/stacks/team', { body: {} });
   await deployed(h1, 'team/web', { replicas: 3 });
   await addRoute(h1, 'team/web', { host: 'web.test', targetPort: 80 });
-  await h1.exec('shoal', 'ingress', 'floating', 'range', `${ingress}-${service}`);
-  await h1.exec('shoal', 'ingress', 'floating', 'add', 'ingress', '--address', ingress);
-  await h1.exec('shoal', 'ingress', 'floating', 'add', 'team/web', '--port', '53:80');
+  await h1.exec('shoal', 'setting', 'set', 'floating-range', '--range', `${ingress}-${service}`);
+  await h1.exec('shoal', 'network', 'floating', 'set', 'ingress', '--address', ingress);
+  await h1.exec('shoal', 'network', 'floating', 'set', 'team/web', '--port', '53:80');
 }, 600_000);
 afterAll(() => cluster?.down());
 
@@ -96,7 +96,7 @@ it('leaves a host that is drained, and is removed when it is released', async ()
     await servedBy(address, others(holder));
     expect(await holds(holder, address)).toBe(false);
   }
-  for (const target of ['ingress', 'team/web']) await holder.exec('shoal', 'ingress', 'floating', 'rm', target);
+  for (const target of ['ingress', 'team/web']) await holder.exec('shoal', 'network', 'floating', 'rm', target);
   for (const host of cluster.hosts)
     await waitFor('keepalived to end', async () => !(await host.exec('ps', '-eo', 'comm')).includes('keepalived'));
 });

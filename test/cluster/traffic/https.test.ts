@@ -29,7 +29,7 @@ describe('HTTPS on real hosts', () => {
   }
 
   it("serves a new name on every host with a certificate from the mesh's CA", async () => {
-    await cluster.host(1).exec('shoal', 'cert', 'ca', 'export', '-o', '/run/shoal-ca.crt');
+    await cluster.host(1).exec('shoal', 'cert', 'ca', '-o', '/run/shoal-ca.crt');
     for (const host of cluster.hosts) {
       await expect.poll(() => curl(host, ['--cacert', '/run/shoal-ca.crt', '-w', '%{http_code}'])).toBe('200');
     }

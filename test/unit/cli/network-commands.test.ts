@@ -46,23 +46,24 @@ test('an error in a macvlan field names its flag', async () => {
 
 test("a stack's default network is listed and shown as STACK/default", async () => {
   api.list('GET /v1/networks', [{ name: 'lan', macvlan, apps: [] }, shopDefault]);
-  api.json('GET /v1/networks/default', shopDefault);
   expect((await run('network ls')).stdout).toMatch(/lan +macvlan +192\.168\.1\.192\/27 +0\nshop\/default +bridge +2/);
   expect((await run('network show shop/default')).stdout).toMatch(/apps +shop\/db shop\/web/);
-  expect(api.asked('GET /v1/networks/default')[0]?.query.get('stack')).toBe('shop');
+  expect((await run('network show default')).stderr).toContain('STACK/default');
 });
 
 test('app show tells how other containers reach the app', async () => {
   api
     .json('GET /v1/stacks/shop/apps/db', { stack: 'shop', name: 'db', deployments: [] })
     .list('GET /v1/containers', []);
-  api.list('GET /v1/routes', []).json('GET /v1/stacks/shop/apps/db/address', {
-    stack: 'shop',
-    app: 'db',
-    address: '10.216.0.7',
-    networks: [{ name: 'default', aliases: ['postgres'] }],
-    endpoints: [{ address: '10.208.0.2' }, { address: '10.208.2.2', isCanary: true }],
-  });
+  api.list('GET /v1/routes', []).list('GET /v1/app-addresses', [
+    {
+      stack: 'shop',
+      app: 'db',
+      address: '10.216.0.7',
+      networks: [{ name: 'default', aliases: ['postgres'] }],
+      endpoints: [{ address: '10.208.0.2' }, { address: '10.208.2.2', isCanary: true }],
+    },
+  ]);
   const { stdout } = await run('app show shop/db');
   expect(stdout).toMatch(/app address +10\.216\.0\.7\ndns names +db db\.shop db\.shop\.internal\n/);
   expect(stdout).toMatch(/networks +default \(as postgres\)\nendpoints +10\.208\.0\.2, 10\.208\.2\.2 \(canary\)/);

@@ -166,7 +166,6 @@ describe('route policies', () => {
   beforeEach(() => {
     api
       .list('GET /v1/routes', [guarded])
-      .json(`GET ${app}/routes/${named.id}`, guarded)
       .json(`POST ${app}/routes/plan`, { routes: [guarded] })
       .json(`POST ${app}/routes`, guarded);
   });
@@ -184,7 +183,7 @@ describe('route policies', () => {
       ],
     ],
   ])('set %s leaves the rest unchanged', async (flags, policies) => {
-    expect(await route(`policy set a.test ${flags} -q`)).toMatchObject({
+    expect(await route(`policy a.test ${flags} -q`)).toMatchObject({
       exitCode: 0,
       stderr: 'warning: can be bypassed\n',
     });
@@ -200,11 +199,12 @@ describe('route policies', () => {
 
   it('take users from an htpasswd file', async () => {
     const passwordHash = '$apr1$H6uskkkW$IgXLP6ewTrSuBkTrqE8wj/';
-    await route('policy set a.test --path /admin --htpasswd -', `# staff\nal:${passwordHash}\n`);
+    await route('policy a.test --path /admin --htpasswd -', `# staff\nal:${passwordHash}\n`);
     expect(sent()).toEqual(bodyWith(whole, { ...admin, basicAuth: [{ name: 'al', passwordHash }] }));
   });
 
   it.each([
+    ['--clear --allow ::1', 'takes no rules'],
     ['--basic-auth al:secret', 'only a name'],
     ['--basic-auth al', '--password-stdin'],
     ['--htpasswd -', '--htpasswd: -:1'],
@@ -214,7 +214,7 @@ describe('route policies', () => {
     ['--redirect-status 301', '--redirect-status needs --redirect-to'],
     ['--path /admn --no-allow', 'no policy for /admn'],
   ])('refuse %s', async (flags, error) => {
-    const { exitCode, stderr } = await route(`policy set a.test ${flags}`, 'al:secret');
+    const { exitCode, stderr } = await route(`policy a.test ${flags}`, 'al:secret');
     expect([exitCode, stderr, sent()]).toEqual([2, expect.stringContaining(error), []]);
     expect(stderr).not.toContain('secret');
   });
@@ -222,20 +222,9 @@ describe('route policies', () => {
   it('are shown and removed', async () => {
     expect((await route('show a.test')).stdout).toMatch(/policy \/admin +basic auth: al\n/);
     expect((await route('ls')).stdout).toContain('rateLimit,responseHeaders,allow,basicAuth');
-    await route('policy rm a.test --path /admin -y');
+    await route('policy a.test --path /admin --clear -y');
     expect(sent()).toEqual(bodyWith(whole));
   });
-});
-
-it('ingress set changes one PROXY protocol port and keeps the other', async () => {
-  const ingress = { selector: [], hosts: [], proxyProtocolPorts: { http: 81, https: 444 } };
-  api.json('GET /v1/ingress', ingress).json('PUT /v1/ingress', ingress);
-  await shoal(api.url, ['ingress', 'set', '--trusted-proxy', '10.0.0.0/8', '--proxy-protocol-http-port', 'none']);
-  await shoal(api.url, ['ingress', 'set', '--no-trusted-proxies']);
-  expect(api.asked('PUT /v1/ingress').map(({ body }) => body)).toEqual([
-    { trustedProxies: ['10.0.0.0/8'], proxyProtocolPorts: { https: 444 } },
-    { trustedProxies: [] },
-  ]);
 });
 
 it('a spec file lists routes in short form or with settings', async () => {

@@ -167,7 +167,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'network-exceptions.set', stack: 'web', app: 'shop', canReachMetadata: true },
   { kind: 'certificate.put', certificate: 'shop', names: ['shop.example.com'], stored },
   { kind: 'certificate.delete', certificate: 'shop' },
-  { kind: 'acme.set', isEnabled: true, newAccount: { encryptedKey: 'key', thumbprint: 'thumbprint' } },
+  { kind: 'acme.retry' },
   {
     kind: 'release.add',
     archive: {
@@ -202,14 +202,10 @@ export const sampleCommands: readonly AnyCommand[] = [
       sizeBytes: 1,
     },
   },
-  { kind: 'console.set' },
   { kind: 'ca.replace', id: '0123456789abcdef', stored, newAccount: { encryptedKey: 'key', thumbprint: 't' } },
   { kind: 'ca.create', id: '0123456789abcdef', stored },
   { kind: 'route.put', stack: 'web', app: 'shop', targetPort: 8080 },
   { kind: 'route.delete', stack: 'web', app: 'shop', route: '0123456789ab' },
-  { kind: 'ingress.set' },
-  { kind: 'floating-range.put', range: '192.168.1.240-192.168.1.249' },
-  { kind: 'floating-range.delete' },
   { kind: 'floating-ingress.put' },
   { kind: 'floating-ingress.delete' },
   { kind: 'floating-app.put', stack: 'web', app: 'shop', ports: [{ protocol: 'tcp', port: 80, targetPort: 8080 }] },

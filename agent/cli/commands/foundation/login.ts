@@ -30,7 +30,7 @@ interface LoginFlags {
 }
 
 const PASSWORD_MAX_BYTES = 4_096;
-const COMPARE = 'compare it with the output of "shoal cert ca fingerprint" on a member';
+const COMPARE = 'compare it with the output of "shoal cert ca --fingerprint" on a member';
 
 export const loginCommands: CommandModule = {
   add(program, handle) {

@@ -13,7 +13,8 @@ import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import type { DanglingReference } from '../../../../protocol/schemas/tenancy/dangling-reference.ts';
 import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { NetworkCheck } from '../../../../protocol/schemas/traffic/network.ts';
-import type { Ingress, Route } from '../../../../protocol/schemas/traffic/route.ts';
+import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
+import type { IngressStatus } from '../../../../protocol/schemas/traffic/ingress.ts';
 import { backupChecks } from '../../backup-checks.ts';
 import { certificateWarningsOf } from '../../certificate-warnings.ts';
 import { CliError, nextStep } from '../../cli-error.ts';
@@ -259,20 +260,20 @@ const referenceCheck = ({ stack, app, kind, name }: DanglingReference): Check =>
 });
 
 /** Checks the proxies that have something to serve. A host that is down has already failed another check. */
-function ingressChecks({ hosts }: Ingress): Check[] {
+function ingressChecks({ hosts }: IngressStatus): Check[] {
   const checks = hosts
     .filter(({ state }) => state === 'serving' || state === 'failed')
     .map(({ hostName, state, detail }) => ({
       ok: state === 'serving',
       what: `ingress on ${hostName}: ${detail ?? state}`,
-      next: 'shoal ingress show',
+      next: 'shoal route hosts',
     }));
   for (const { detail } of hosts.flatMap(({ warnings = [] }) => warnings))
     checks.push({ ok: false, what: detail, next: 'shoal cert ls' });
   if (hosts.some(({ selected }) => selected)) return checks;
   return [
     ...checks,
-    { ok: false, what: 'no host matches the ingress selector', next: 'shoal ingress set --all-hosts' },
+    { ok: false, what: 'no host matches the ingress selector', next: 'shoal setting set ingress --unset selector' },
   ];
 }
 
@@ -298,7 +299,7 @@ function certificateChecks(routes: readonly Route[], certificates: readonly Cert
   return [
     ...certificateWarningsOf(routes).map(({ kind, text: what }) =>
       kind === 'order-failed'
-        ? { ok: false, what, next: 'fix the cause; to retry at once: shoal cert acme enable' }
+        ? { ok: false, what, next: 'fix the cause; to retry at once: shoal cert retry' }
         : { ok: true, isWarning: true, what },
     ),
     ...others.map(({ name, order }) => ({ ok: true, isWarning: true, what: `${name}: ${order?.detail}` })),

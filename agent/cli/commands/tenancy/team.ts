@@ -8,9 +8,12 @@ import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confir
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { fieldLines } from '../../view/table.ts';
-import { addEgress, formatAllowList } from '../traffic/egress.ts';
+import { formatAllowList } from '../traffic/egress.ts';
 import type { QuotaFlags } from './quota.ts';
-import { addUsageReports, listQuotas, setQuota, withQuotaFlags } from './quota.ts';
+import { addUsageReports } from './quota.ts';
+import { listQuotas } from './quota.ts';
+import { setQuota } from './quota.ts';
+import { withQuotaFlags } from './quota.ts';
 import { addGrant } from './team-grants.ts';
 
 type Args = readonly string[];

@@ -1,6 +1,8 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
-import { usageError } from '../../cli-error.ts';
+import { CliError, usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { readText, writeLocal } from '../../local-file.ts';
@@ -9,36 +11,29 @@ import type { Session } from '../../session.ts';
 import { formatDuration, printable } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
 
-interface AcmeFlags {
-  readonly email?: string;
-  readonly directory?: string;
-  readonly caFile?: string;
-}
-
 const PEM_MAX_BYTES = 32 * 1024;
 /** The list shows this many of a certificate's names. */
 const NAMES_SHOWN = 3;
 
 const SOURCES = `
 Every route with a host name gets a certificate, from the first of these sources:
-  shoal cert add NAME --cert FILE --key FILE   A certificate that you upload
-  shoal cert acme enable --email ADDRESS       Let's Encrypt, for public names
-  shoal cert ca export                         The mesh's own CA, which clients must trust`;
+  shoal cert set NAME --cert-file FILE --key-file FILE   A certificate that you upload
+  shoal setting set acme --email ADDRESS                 Let's Encrypt, for public names
+  shoal cert ca                                          The mesh's own CA, which clients must trust`;
 
 export const certificateCommands: CommandModule = {
   add(program, handle) {
     const cert = program.command('cert').description('Manage TLS certificates').addHelpText('after', SOURCES);
     addCert(cert, handle);
-    addAcme(cert.command('acme').description("Get certificates from Let's Encrypt or another ACME server"), handle);
-    const ca = cert.command('ca').description("Use the mesh's own certificate authority");
+    handle(cert.command('retry').description('Retry the failed ACME orders now'), retryOrders);
     handle(
-      ca
-        .command('export')
-        .description("Print the CA's certificate, for clients to trust")
-        .option('-o, --output <file>', 'Write the certificate to a local file'),
-      exportCa,
+      cert
+        .command('ca')
+        .description("Print the certificate of the mesh's own CA, for clients to trust")
+        .option('-o, --output <file>', 'Write the certificate to a local file')
+        .addOption(new Option('--fingerprint', 'Print only its fingerprint, for shoal login').conflicts('output')),
+      showCa,
     );
-    handle(ca.command('fingerprint').description("Print the CA's fingerprint, for shoal login"), printFingerprint);
   },
   listings: [{ command: 'cert ls', collections: ['certificates'], completes: ['certificate'] }],
 };
@@ -51,33 +46,17 @@ function addCert(cert: Command, handle: Handle): void {
   handle(cert.command('show').description('Show a certificate').argument('<certificate>'), showCertificate);
   handle(
     cert
-      .command('add')
+      .command('set')
       .description('Upload a certificate, or replace the upload with this name')
       .argument('<name>')
-      .requiredOption('--cert <file>', 'The certificate, followed by its intermediate certificates (PEM)')
-      .requiredOption('--key <file>', "Its private key, without a passphrase (PEM; '-' for stdin)"),
-    addCertificate,
+      .requiredOption('--cert-file <file>', 'The certificate, followed by its intermediate certificates (PEM)')
+      .requiredOption('--key-file <file>', "Its private key, without a passphrase (PEM; '-' for stdin)"),
+    setCertificate,
   );
   handle(
     withConfirmFlags(cert.command('rm').description('Remove an uploaded certificate').argument('<certificate>')),
     removeCertificate,
   );
-}
-
-function addAcme(acme: Command, handle: Handle): void {
-  handle(
-    acme
-      .command('enable')
-      .description(
-        "Order certificates for public names, and retry failed orders; accepts the provider's terms of service",
-      )
-      .option('--email <address>', 'Contact address of the account (required the first time)')
-      .option('--directory <url>', "Directory URL of the ACME server (default: unchanged, at first Let's Encrypt)")
-      .option('--ca-file <file>', 'CA certificate of a private ACME server (PEM)'),
-    enableAcme,
-  );
-  handle(acme.command('disable').description('Stop ordering and renewing ACME certificates'), disableAcme);
-  handle(acme.command('show').description('Show the ACME settings'), showAcme);
 }
 
 const shortNames = ({ names }: Certificate): string =>
@@ -110,8 +89,14 @@ async function listCertificates(session: Session): Promise<void> {
 }
 
 async function showCertificate(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const api = await session.api();
-  const found = await api.call('getCertificate', { params: { certificate: positionals(args)[0].toLowerCase() } });
+  const name = positionals(args)[0].toLowerCase();
+  const all = await (await session.api()).list('listCertificates');
+  // An upload wins over an automatic certificate of the same name, and is listed after it.
+  const found = all.findLast((each) => each.name === name);
+  if (found === undefined)
+    throw new CliError(exitCodes.notFound, formatMessage(msg('certificates.not-found', { name })), {
+      next: 'shoal cert ls',
+    });
   if (session.options.json === true) return session.json(found);
   const fields = [
     ['name', found.name],
@@ -131,15 +116,16 @@ async function showCertificate(session: Session, _flags: object, args: readonly 
   session.lines(fieldLines(fields, session.paint));
 }
 
-async function addCertificate(
+async function setCertificate(
   session: Session,
-  flags: { readonly cert: string; readonly key: string },
+  flags: { readonly certFile: string; readonly keyFile: string },
   args: readonly string[],
 ): Promise<void> {
   const certificate = parseName(positionals(args)[0], 'certificate');
-  if (flags.cert === '-' && flags.key === '-') throw usageError('only one of --cert and --key can be read from stdin');
-  const certPem = await readText(session.io.in, flags.cert, PEM_MAX_BYTES);
-  const keyPem = await readText(session.io.in, flags.key, PEM_MAX_BYTES);
+  if (flags.certFile === '-' && flags.keyFile === '-')
+    throw usageError('only one of --cert-file and --key-file can be read from stdin');
+  const certPem = await readText(session.io.in, flags.certFile, PEM_MAX_BYTES);
+  const keyPem = await readText(session.io.in, flags.keyFile, PEM_MAX_BYTES);
   const api = await session.api();
   const { status, body } = await api.send('putCertificate', { params: { certificate }, body: { certPem, keyPem } });
   const result = status === 201 ? 'added' : 'replaced';
@@ -155,54 +141,20 @@ async function removeCertificate(session: Session, flags: ConfirmFlags, args: re
   session.done(`certificate ${certificate} removed`);
 }
 
-async function enableAcme(session: Session, { email, directory, caFile }: AcmeFlags): Promise<void> {
-  const body = {
-    isEnabled: true,
-    ...(email === undefined ? {} : { email }),
-    ...(directory === undefined ? {} : { directory }),
-    ...(caFile === undefined ? {} : { caPem: await readText(session.io.in, caFile, PEM_MAX_BYTES) }),
-  };
-  const api = await session.api();
-  if (email === undefined && (await api.call('getAcme')).email === undefined) {
-    throw usageError('--email is required the first time', 'shoal cert acme enable --email ADDRESS');
-  }
-  const settings = await api.call('setAcme', { body });
-  session.done(`ACME enabled; this accepts the terms of service of ${new URL(settings.directory).host}`, settings);
+async function retryOrders(session: Session): Promise<void> {
+  await (await session.api()).call('retryAcmeOrders');
+  session.done('failed orders are placed again within seconds');
   session.suggest('shoal cert ls');
 }
 
-async function disableAcme(session: Session): Promise<void> {
-  const api = await session.api();
-  const settings = await api.call('setAcme', { body: { isEnabled: false } });
-  session.done('ACME disabled; existing certificates are served until they expire', settings);
-}
-
-async function showAcme(session: Session): Promise<void> {
-  const api = await session.api();
-  const settings = await api.call('getAcme');
-  if (session.options.json === true) return session.json(settings);
-  const fields = [
-    ['state', settings.isEnabled ? 'enabled' : 'disabled'],
-    ['email', settings.email],
-    ['directory', settings.directory],
-    ['ca', settings.caPem === undefined ? '' : 'custom'],
-    ['updated', settings.updatedAt === undefined ? '' : `${settings.updatedAt} by ${settings.updatedBy}`],
-  ] as const;
-  session.lines(fieldLines(fields, session.paint));
-}
-
-async function exportCa(session: Session, { output }: { readonly output?: string }): Promise<void> {
-  const api = await session.api();
-  const authority = await api.call('getCa');
-  if (output !== undefined) {
-    writeLocal(output, authority.certPem);
-    session.done(`CA certificate written to ${output}`, authority);
+async function showCa(
+  session: Session,
+  flags: { readonly output?: string; readonly fingerprint?: boolean },
+): Promise<void> {
+  const authority = await (await session.api()).call('getCa');
+  if (flags.output !== undefined) {
+    writeLocal(flags.output, authority.certPem);
+    session.done(`CA certificate written to ${flags.output}`, authority);
   } else if (session.options.json === true) session.json(authority);
-  else session.print(printable(authority.certPem).trimEnd());
-}
-
-async function printFingerprint(session: Session): Promise<void> {
-  const { fingerprint } = await (await session.api()).call('getCa');
-  if (session.options.json === true) session.json({ fingerprint });
-  else session.print(printable(fingerprint));
+  else session.print(printable(flags.fingerprint ? authority.fingerprint : authority.certPem).trimEnd());
 }

@@ -8,9 +8,8 @@ import { repeatable } from '../../flags/option.ts';
 import { parseApp, parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 
-type Subject = 'team' | 'network';
-
 interface EgressFlags {
+  readonly team?: string;
   readonly allow?: readonly string[];
   readonly denyAll?: boolean;
   readonly allowAll?: boolean;
@@ -21,16 +20,17 @@ interface ExemptFlags {
   readonly anyAddress?: boolean;
 }
 
-/** Adds `egress` to `shoal team` or `shoal network`. */
-export function addEgress(parent: Command, handle: Handle, type: Subject): void {
-  const command = parent
+/** Adds `egress` to `shoal network`. */
+export function addEgress(network: Command, handle: Handle): void {
+  const command = network
     .command('egress')
-    .description(`Replace the list of outside destinations that a ${type} can reach (mesh admins only)`)
-    .argument(`<${type}>`)
+    .description('Replace the list of outside destinations that a network or a team can reach (mesh admins only)')
+    .argument('[network]')
+    .option('--team <team>', "Limit this team's containers and builds, instead of a network")
     .addOption(repeatable('--allow <destination>', 'Address or range, such as 10.0.0.0/8 or 192.0.2.7:443/tcp'))
     .addOption(new Option('--deny-all', 'Allow no destination').conflicts('allow'))
     .addOption(new Option('--allow-all', 'Remove the limit').conflicts(['allow', 'denyAll']));
-  handle(command, (session, flags: EgressFlags, args) => setEgress(session, flags, type, positionals(args)[0]));
+  handle(command, setEgress);
 }
 
 /** Adds `exempt` to `shoal network`. */
@@ -54,10 +54,11 @@ export const formatExceptions = ({ canReachMetadata, canUseAnyAddress }: Network
 
 async function setEgress(
   session: Session,
-  { allow, denyAll, allowAll }: EgressFlags,
-  type: Subject,
-  text: string,
+  { team, allow, denyAll, allowAll }: EgressFlags,
+  [network]: readonly string[],
 ): Promise<void> {
+  if ((team === undefined) === (network === undefined)) throw usageError('expected either a network or --team');
+  const [type, text = ''] = team === undefined ? (['network', network] as const) : (['team', team] as const);
   if (type === 'network' && text.endsWith('/default')) throw usageError(formatMessage(msg('egress.default-network')));
   const name = parseName(text, type);
   if ((allow ?? denyAll ?? allowAll) === undefined)
@@ -66,10 +67,7 @@ async function setEgress(
       `to see the current list: shoal ${type} show ${name}`,
     );
   const body = { allowList: allowAll ? null : (allow ?? []).flatMap((each) => each.split(',')) };
-  const api = await session.api();
-  const result = await (type === 'team'
-    ? api.call('setTeamEgress', { params: { team: name }, body })
-    : api.call('setNetworkEgress', { params: { network: name }, body }));
+  const result = await (await session.api()).call('setEgress', { params: { type, name }, body });
   session.done(`egress of ${type} ${name}: ${formatAllowList(result.allowList) ?? 'not limited'}`, result);
 }
 

@@ -1,14 +1,17 @@
 import { type Command, Option } from 'commander';
 import { appNamesOf } from '../../../../protocol/app-names.ts';
+import { exitCodes } from '../../../../protocol/errors.ts';
 import { localShareOf } from '../../../../protocol/local-share.ts';
 import type { AppAddress, Macvlan, Network, NetworkAttachment } from '../../../../protocol/schemas/traffic/network.ts';
-import { usageError } from '../../cli-error.ts';
+import { DEFAULT_NETWORK } from '../../../../protocol/schemas/traffic/network.ts';
+import { CliError, usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { fieldLines } from '../../view/table.ts';
 import { addEgress, addExempt, formatAllowList, formatExceptions } from './egress.ts';
+import { addFloating } from './floating.ts';
 
 interface CreateFlags {
   readonly description?: string;
@@ -52,8 +55,9 @@ function addNetwork(program: Command, handle: Handle): void {
   handle(show.argument('<network>'), showNetwork);
   const remove = network.command('rm').description('Remove a network that no deployed app uses').argument('<network>');
   handle(withConfirmFlags(remove), removeNetwork);
-  addEgress(network, handle, 'network');
+  addEgress(network, handle);
   addExempt(network, handle);
+  addFloating(network, handle);
 }
 
 const nameOf = ({ name, stack }: Network): string => (stack === undefined ? name : `${stack}/${name}`);
@@ -134,9 +138,12 @@ async function createNetwork(session: Session, flags: CreateFlags, args: readonl
 }
 
 async function showNetwork(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const { stack, ...params } = parseNetwork(positionals(args)[0]);
-  const api = await session.api();
-  const network = await api.call('getNetwork', { params, query: { stack } });
+  const [text] = positionals(args);
+  const network = (await (await session.api()).list('listNetworks')).find((each) => nameOf(each) === text);
+  if (network === undefined) {
+    const hint = text === DEFAULT_NETWORK ? '; the default network of a stack is named STACK/default' : '';
+    throw new CliError(exitCodes.notFound, `network ${text} does not exist${hint}`, { next: 'shoal network ls' });
+  }
   if (session.options.json === true) return session.json(network);
   const { macvlan } = network;
   const fields = [

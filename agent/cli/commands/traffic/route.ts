@@ -25,6 +25,7 @@ import type { ShortHelp } from '../../short-help.ts';
 import { withShortHelp } from '../../short-help.ts';
 import { printableLine } from '../../view/format.ts';
 import { routeColumns, routeLines, routeText } from '../../view/routes.ts';
+import { addRouteHosts } from './route-hosts.ts';
 import { addRouteLogs } from './route-logs.ts';
 import { addRouteUsage } from './route-usage.ts';
 
@@ -76,14 +77,17 @@ const SHORT_HELP: ShortHelp = {
 const POLICY_EXAMPLES = `
 Examples:
   # Admit only the office network to /admin
-  shoal route policy set shop.example.com --path /admin --allow 192.0.2.0/24
+  shoal route policy shop.example.com --path /admin --allow 192.0.2.0/24
 
   # Add a user, and remove another
-  shoal route policy set shop.example.com --basic-auth bob --remove alice
+  shoal route policy shop.example.com --basic-auth bob --remove alice
 
   # Show a maintenance page, and end that
-  shoal route policy set shop.example.com --maintenance
-  shoal route policy set shop.example.com --no-maintenance
+  shoal route policy shop.example.com --maintenance
+  shoal route policy shop.example.com --no-maintenance
+
+  # Remove the policy of /admin
+  shoal route policy shop.example.com --path /admin --clear
 `;
 
 interface PathFlag {
@@ -111,6 +115,7 @@ function addRouteCommands(program: Command, handle: Handle): void {
   handle(selecting(route.command('show').description('Show a route with its options and endpoints')), showRoute);
   addRouteLogs(route, handle, findRoute);
   addRouteUsage(route, handle, findRoute);
+  addRouteHosts(route, handle);
   const add = route
     .command('add')
     .description('Add a route, or update the one with the same address; omitted settings are unchanged')
@@ -156,15 +161,11 @@ function addRouteCommands(program: Command, handle: Handle): void {
     .option('--policy-path <prefix>', 'Apply the following policy flags only to this path (default: the whole route)');
   withShortHelp(add, SHORT_HELP);
   handle(withPolicyFlags(add), addRoute);
-  const policy = route.command('policy').description('Protect a route, or change its requests and responses');
-  const onPolicy = (name: string, description: string): Command =>
-    selecting(policy.command(name).description(description)).option(
-      '--path <prefix>',
-      'Path that the policy covers, such as /admin (default: the whole route)',
-    );
-  const set = onPolicy('set', 'Add or change a policy; omitted settings are unchanged');
-  handle(withPolicyFlags(set).addHelpText('after', POLICY_EXAMPLES), setPolicy);
-  handle(withConfirmFlags(onPolicy('rm', 'Remove a policy with all its rules')), removePolicy);
+  const policy = selecting(route.command('policy'))
+    .description('Protect a route, or change its requests and responses; omitted settings are unchanged')
+    .option('--path <prefix>', 'Path that the policy covers, such as /admin (default: the whole route)')
+    .option('--clear', 'Remove the policy with all its rules');
+  handle(withConfirmFlags(withPolicyFlags(policy)).addHelpText('after', POLICY_EXAMPLES), setPolicy);
   handle(
     withConfirmFlags(selecting(route.command('rm').description('Remove a route; containers keep running'))),
     removeRoute,
@@ -195,8 +196,10 @@ function isNamedBy(route: Route, text: string): boolean {
 }
 
 /** Finds the one route that matches all arguments. */
-async function findRoute(api: Api, args: readonly string[]): Promise<Route> {
-  const matches = (await api.list('listRoutes')).filter((route) => args.every((text) => isNamedBy(route, text)));
+async function findRoute(api: Api, args: readonly string[], query = {}): Promise<Route> {
+  const matches = (await api.list('listRoutes', { query })).filter((route) =>
+    args.every((text) => isNamedBy(route, text)),
+  );
   const [route, ...others] = matches;
   if (route === undefined)
     throw new CliError(exitCodes.notFound, `no route matches '${args.join(' ')}'`, { next: 'shoal route ls' });
@@ -233,7 +236,7 @@ async function noteDomain(session: Session, route: Route): Promise<void> {
 
 async function showRoute(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const api = await session.api();
-  const route = await api.call('getRoute', { params: paramsOf(await findRoute(api, args)) });
+  const route = await findRoute(api, args, { stats: true });
   if (session.options.json === true) return session.json(route);
   session.lines(routeLines(route, session.paint));
   await noteDomain(session, route);
@@ -271,9 +274,15 @@ async function putPolicies(session: Session, route: Route, policies: RoutePolicy
   warnOfBypasses(session, [changed]);
 }
 
-async function setPolicy(session: Session, flags: PolicyFlags & PathFlag, args: readonly string[]): Promise<void> {
+async function setPolicy(
+  session: Session,
+  flags: PolicyFlags & PathFlag & ConfirmFlags & { readonly clear?: boolean },
+  args: readonly string[],
+): Promise<void> {
+  if (flags.clear && hasPolicyFlags(flags)) throw usageError('--clear removes the whole policy, so it takes no rules');
+  if (flags.clear) return removePolicy(session, flags, args);
   if (!hasPolicyFlags(flags))
-    throw usageError('specify at least one setting, such as --allow', 'shoal route policy set --help');
+    throw usageError('specify at least one setting, such as --allow', 'shoal route policy --help');
   const route = await findRoute(await session.api(), args);
   if (route.options === undefined)
     throw usageError(`only HTTP routes have policies, and ${routeText(route)} is not one`);

@@ -34,6 +34,7 @@ import { shortImage } from '../../parse/image.ts';
 import { parseApp, parseDuration, parseReplicas, wholeNumber } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { nextTickText } from '../../view/cron.ts';
+import { ignoreRefusal } from '../../storage-problems.ts';
 import { skippedText } from '../../view/decision.ts';
 import { count, formatAge, printableLine } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
@@ -233,7 +234,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
   const routes = await api.list('listRoutes', { query: name });
   const urls = namedFirst(routes).flatMap((route) => route.urls);
   const problems = routes.flatMap(({ problem }) => problem ?? []);
-  const { item: appAddress } = await api.find('getAppAddress', { params: name });
+  const [appAddress] = (await api.list('listAppAddresses', { query: name }).catch(ignoreRefusal)) ?? [];
   const volumes = await relatedVolumes(session, name);
   const isAutoscaled = app.deployments.some(({ autoscale }) => autoscale);
   const autoscalers = isAutoscaled ? await api.list('listAutoscalers', { query: name }) : undefined;

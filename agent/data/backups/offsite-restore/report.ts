@@ -19,6 +19,7 @@ import { isLeftBehind } from '../../../storage/volumes/core/left-behind.ts';
 import { amountsOf, volumeMove } from '../../../storage/volumes/core/operations.ts';
 import { consoleRecord } from '../../../traffic/certificates/records.ts';
 import { dnsZoneOf } from '../../../traffic/dns/core/zones.ts';
+import { ingressSettingsRecord } from '../../../traffic/ingress/records.ts';
 import { displacingReplicas } from '../../../workloads/apps/core/deploy/displacing.ts';
 import { refusalMessage } from '../../../workloads/apps/core/messages.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
@@ -56,12 +57,13 @@ export async function buildReport(
       const finding = await checkDeployment(deps, app, deployment, signal);
       if (finding !== undefined) unfinished.push(itemOf('app', `${app.stack}/${app.name}`, finding));
     }
-  const { domain, hosts } = await platform.ingress.status();
+  const { hosts } = await platform.ingress.status();
+  const domain = records.get(ingressSettingsRecord.key())?.domain;
   const selected = hosts.filter((host) => host.selected);
   const names = new Set([
     ...(domain === undefined ? [] : [`*.${domain}`]),
     ...platform.ingress.routes({}).flatMap(({ host }) => host ?? []),
-    ...[records.get(consoleRecord.key())?.name ?? []].flat(),
+    ...[records.get(consoleRecord.key())?.domain ?? []].flat(),
   ]);
   if (selected.length === 0)
     unfinished.push(itemOf('ingress', 'ingress', blocked(msg('offsite-restore.no-ingress-host'))));

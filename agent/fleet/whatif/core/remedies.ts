@@ -12,7 +12,10 @@ const word = (text: string): string => (/^[\w./:@=-]+$/.test(text) ? text : shel
 
 export const addHost: Remedy = { text: msg('whatif.add-host'), command: 'shoal host add' };
 export const addMembers: Remedy = { text: msg('whatif.add-members'), command: 'shoal host add' };
-export const allIngressHosts: Remedy = { text: msg('whatif.all-ingress'), command: 'shoal ingress set --all-hosts' };
+export const allIngressHosts: Remedy = {
+  text: msg('whatif.all-ingress'),
+  command: 'shoal setting set ingress --unset selector',
+};
 
 /** Returns how to add a host like those that can run a workload now: in its cluster, and a worker if only workers suit it. */
 function addHostFor({ requirement, selector, deployment: { cluster } }: Workload, { state }: Scenario): Remedy {

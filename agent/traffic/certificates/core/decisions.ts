@@ -1,10 +1,9 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import {
-  type AcmeRecord,
   type AuthorityRecord,
+  acme,
   certificateLimits,
-  LETS_ENCRYPT_DIRECTORY,
   type UploadRecord,
 } from '../../../../protocol/schemas/traffic/certificate.ts';
 import {
@@ -14,7 +13,8 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { acmeRecord, authorityRecords, consoleRecord, uploadRecords } from '../records.ts';
+import { notFound } from '../../../foundation/resources/core/items.ts';
+import { acmeAccountRecord, acmeRecord, authorityRecords, uploadRecords } from '../records.ts';
 import { authoritiesOf } from './inventory.ts';
 
 /** The body is empty because it is stored for retries, and these records contain keys. */
@@ -43,26 +43,11 @@ export function deleteUpload({ certificate: name }: CommandOf<'certificate.delet
   return write(key, undefined);
 }
 
-/** Enables or disables ACME. The account key is created the first time and never changes. */
-export function setAcme(command: CommandOf<'acme.set'>, view: CatalogView, context: DecideContext): Verdict {
-  const key = acmeRecord.key();
-  const before = view.get(key);
-  const email = command.email ?? before?.email;
-  if (email === undefined) {
-    if (!command.isEnabled) return keep(key);
-    const fieldErrors = [{ pointer: '/email', detail: msg('certificates.field-required') }];
-    return refuse('invalid-request', msg('certificates.email-required'), fieldErrors);
-  }
-  const directory = command.directory ?? before?.directory ?? LETS_ENCRYPT_DIRECTORY;
-  const caPem = command.caPem ?? (directory === before?.directory ? before.caPem : undefined);
-  return write(key, {
-    isEnabled: command.isEnabled,
-    email,
-    directory,
-    ...(caPem === undefined ? {} : { caPem }),
-    account: before?.account ?? command.newAccount,
-    ...updated(context),
-  } satisfies AcmeRecord);
+/** Ends the back-off of all orders. An order's back-off counts only for the version of the setting that it was placed with. */
+export function retryOrders(_command: CommandOf<'acme.retry'>, view: CatalogView, context: DecideContext): Verdict {
+  const settings = view.get(acmeRecord.key());
+  if (settings === undefined) return refuse('conflict', notFound(acme));
+  return write(acmeRecord.key(), { ...settings, ...updated(context) });
 }
 
 /** Stores the proposed CA unless the mesh has one. Either way the sender receives the mesh's CA, as the primary record. */
@@ -78,15 +63,12 @@ export function replaceAuthority(command: CommandOf<'ca.replace'>, view: Catalog
   const { id, stored, newAccount } = command;
   const old = authoritiesOf(view);
   const generation = (old[0]?.generation ?? 0) + 1;
-  const acme = view.get(acmeRecord.key());
+  const accountKey = acmeAccountRecord.key();
   const primaryKey = authorityRecords.key(id);
   const writes = [
     ...old.map((authority) => ({ key: authorityRecords.key(authority.id), value: undefined })),
     { key: primaryKey, value: { id, ...stored, generation, createdAt: timestamp(context) } satisfies AuthorityRecord },
-    ...(acme === undefined ? [] : [{ key: acmeRecord.key(), value: { ...acme, account: newAccount } }]),
+    ...(view.get(accountKey) === undefined ? [] : [{ key: accountKey, value: newAccount }]),
   ];
   return { ok: true, writes, body: {}, primaryKey };
 }
-
-export const setConsole = ({ name }: CommandOf<'console.set'>): Verdict =>
-  write(consoleRecord.key(), name === undefined ? {} : { name });

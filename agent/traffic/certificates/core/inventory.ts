@@ -48,7 +48,6 @@ export function readInventory(
   nowMs: number,
   dnsZones: readonly ChallengeDnsZone[] = [],
 ): Inventory {
-  const acme = view.get(acmeRecord.key());
   const uploads = view
     .list(uploadRecords.prefix())
     .map(({ value }) => value)
@@ -60,7 +59,7 @@ export function readInventory(
     names,
     dnsZones,
     authority: authoritiesOf(view)[0],
-    acme: acme?.isEnabled ? acme : undefined,
+    acme: view.get(acmeRecord.key()),
     uploads,
     uploadsByName: new Map(usable.toReversed().flatMap((upload) => upload.names.map((name) => [name, upload]))),
   };

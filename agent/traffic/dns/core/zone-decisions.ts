@@ -1,10 +1,13 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import { isDnsName } from '../../../../protocol/route-syntax.ts';
 import type { DnsZoneRecord, DnsZoneValues } from '../../../../protocol/schemas/traffic/dns-zone.ts';
+import { ingress } from '../../../../protocol/schemas/traffic/ingress.ts';
+import { readSetting } from '../../../foundation/catalog/core/resource-records.ts';
 import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
-import { setIngress } from '../../ingress/core/route-decisions.ts';
+import { refuseIngress } from '../../ingress/core/route-decisions.ts';
 import { nameOf, type RouteTable, readRouteTable } from '../../ingress/core/route-table.ts';
+import { ingressSettingsRecord } from '../../ingress/records.ts';
 import { splitServer } from '../providers/core/zone-text.ts';
 import { isWithin, readDnsZones } from './zones.ts';
 
@@ -67,6 +70,8 @@ export function decideZone(zone: DnsZoneRecord, isNew: boolean, view: CatalogVie
   const refused = refuseZone(zone, view) ?? refuseServers(zone, table);
   if (refused !== undefined) return refused;
   if (!isNew || zone.provider !== 'mesh' || zone.keepDomain || table.settings.domain !== undefined) return [];
-  const domain = setIngress({ kind: 'ingress.set', domain: zone.name }, view);
-  return domain.ok ? domain.writes : domain;
+  const before = readSetting(view, ingress);
+  const { updatedAt, updatedBy } = zone;
+  const value = { ...before, domain: zone.name, createdAt: before.createdAt || updatedAt, updatedAt, updatedBy };
+  return refuseIngress(value, view) ?? [{ key: ingressSettingsRecord.key(), value }];
 }

@@ -1,9 +1,10 @@
 import { isAddressRange } from '../../../../protocol/address-range.ts';
+import { parseConstraint } from '../../../../protocol/constraints.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { formatRoute, isDnsName } from '../../../../protocol/route-syntax.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { IngressSettings, IngressValues } from '../../../../protocol/schemas/traffic/ingress.ts';
 import {
-  type IngressSettings,
   type RoutePlanRequest,
   type RouteRecord,
   type RouteRequest,
@@ -24,7 +25,7 @@ import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { activeApp, readApp } from '../../../workloads/apps/core/apps.ts';
 import { forkOf, previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { versionRecords } from '../../../workloads/apps/records.ts';
-import { ingressSettingsRecord, routeRecords } from '../records.ts';
+import { routeRecords } from '../records.ts';
 import { mergeOptions } from './merge-options.ts';
 import { validatePolicies } from './policy-validation.ts';
 import {
@@ -33,13 +34,14 @@ import {
   conflictOf,
   describeConflict,
   hostPortOf,
+  ingressSettingsOf,
   nameOf,
   proxyProtocolPortsOf,
   type RouteTable,
   readRouteTable,
   settle,
 } from './route-table.ts';
-import { normalizeAddress, normalizeName, validateRoute, whyReserved } from './route-validation.ts';
+import { normalizeAddress, validateRoute, whyReserved } from './route-validation.ts';
 
 /** Maps a port such as `tcp/5432` to the name of a host on which it is in use. */
 export type UsedPorts = Readonly<Record<string, string>>;
@@ -231,33 +233,32 @@ function validateProxies({ trustedProxies = [], proxyProtocolPorts = {} }: Ingre
       whyReserved(port) ??
       (isTaken ? msg('ingress.proxy-port-taken', { port }) : undefined) ??
       (trustedProxies.length === 0 ? msg('ingress.proxy-ports-need-trust') : undefined);
-    if (reason !== undefined) return refuseField('invalid-request', `/proxyProtocolPorts/${scheme}`, reason);
+    const pointer = scheme === 'http' ? '/proxyProtocolHttpPort' : '/proxyProtocolHttpsPort';
+    if (reason !== undefined) return refuseField('invalid-request', pointer, reason);
   }
   return undefined;
 }
 
-/** Changes the ingress settings. A domain is refused if it would give two routes the same name. */
-export function setIngress(command: CommandOf<'ingress.set'>, view: CatalogView): Verdict {
-  const table = readRouteTable(view);
-  const { domain: given, selector, trustedProxies = [], proxyProtocolPorts = {} } = { ...table.settings, ...command };
-  const domain = typeof given === 'string' ? normalizeName(given) : undefined;
+/** Refuses a selector with a rule that cannot be parsed. */
+export function refuseSelector(rules: readonly string[] = []): Refused | undefined {
+  const rule = rules.find((each) => parseConstraint(each) === undefined);
+  return rule === undefined
+    ? undefined
+    : refuseField('invalid-request', '/selector', msg('ingress.selector-invalid', { rule }));
+}
+
+/** Checks new values of the ingress. A domain is refused if it would give two routes the same name. */
+export function refuseIngress(values: IngressValues | undefined, view: CatalogView): Refused | undefined {
+  const [table, settings] = [readRouteTable(view), ingressSettingsOf(values)];
+  const { domain } = settings;
   if (domain !== undefined && !isDnsName(domain))
     return refuseField('invalid-request', '/domain', msg('ingress.domain-invalid', { domain }));
-  const settings: IngressSettings = {
-    ...(domain === undefined ? {} : { domain }),
-    selector,
-    ...(trustedProxies.length === 0 ? {} : { trustedProxies }),
-    ...(Object.keys(proxyProtocolPorts).length === 0 ? {} : { proxyProtocolPorts }),
-  };
-  const invalid = validateProxies(settings, table);
+  const invalid = refuseSelector(values?.selector) ?? validateProxies(settings, table);
   if (invalid !== undefined) return invalid;
   const conflict = [...settle(table.all, settings).conflicts.values()].find(
     ({ route }) => !table.conflicts.has(route.id),
   );
-  if (conflict !== undefined) {
-    const params = { name: conflict.what, ids: [conflict.holder.id, conflict.route.id] };
-    return refuseField('conflict', '/domain', msg('ingress.domain-conflict', params));
-  }
-  const key = ingressSettingsRecord.key();
-  return { ok: true, writes: [{ key, value: settings }], body: settings, primaryKey: key };
+  if (conflict === undefined) return undefined;
+  const params = { name: conflict.what, ids: [conflict.holder.id, conflict.route.id] };
+  return refuseField('conflict', '/domain', msg('ingress.domain-conflict', params));
 }

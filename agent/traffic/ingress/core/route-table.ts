@@ -1,9 +1,11 @@
+import { parseRules } from '../../../../protocol/constraints.ts';
 import { fitsConstraint } from '../../../../protocol/fits-constraint.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { toDnsLabel } from '../../../../protocol/names.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../../../protocol/schemas/foundation/reachability.ts';
-import { type IngressSettings, type RouteRecord, routeLimits } from '../../../../protocol/schemas/traffic/route.ts';
+import type { IngressSettings, IngressValues } from '../../../../protocol/schemas/traffic/ingress.ts';
+import { type RouteRecord, routeLimits } from '../../../../protocol/schemas/traffic/route.ts';
 import type { RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
@@ -60,6 +62,20 @@ export function hostPortOf({ protocol, port, targetPort, assignedPort }: RouteRe
   if (protocol === 'tcp' || protocol === 'udp') return `${protocol}/${port ?? targetPort}`;
   return assignedPort === undefined ? undefined : `tcp/${assignedPort}`;
 }
+
+/** Parses the stored values of the ingress. */
+export function ingressSettingsOf(values: IngressValues = {}): IngressSettings {
+  const { domain, selector, trustedProxies = [], proxyProtocolHttpPort: http, proxyProtocolHttpsPort: https } = values;
+  return {
+    ...(domain !== undefined && { domain }),
+    selector: parseRules(selector),
+    ...(trustedProxies.length > 0 && { trustedProxies }),
+    ...((http ?? https) !== undefined && { proxyProtocolPorts: { ...(http && { http }), ...(https && { https }) } }),
+  };
+}
+
+export const readIngressSettings = (view: CatalogView): IngressSettings =>
+  ingressSettingsOf(view.get(ingressSettingsRecord.key()));
 
 /** Returns the ports on which ingress hosts accept the PROXY protocol. */
 export const proxyProtocolPortsOf = ({ proxyProtocolPorts = {} }: IngressSettings): PortKey[] =>
@@ -126,7 +142,7 @@ export function readRouteTable(view: CatalogView): RouteTable {
   const routes = view
     .list(routeRecords.prefix())
     .flatMap(({ value }) => (view.get(appRecords.key(value.stack, value.app))?.uid === value.appUid ? value : []));
-  return { ...settle(routes, view.get(ingressSettingsRecord.key()) ?? { selector: [] }), teams: teamsOf(view, routes) };
+  return { ...settle(routes, readIngressSettings(view)), teams: teamsOf(view, routes) };
 }
 
 function teamsOf(view: CatalogView, routes: readonly RouteRecord[]): RouteTable['teams'] {

@@ -1,16 +1,18 @@
 import { msg } from '../../../../protocol/messages/message.ts';
+import { floatingRange } from '../../../../protocol/schemas/traffic/floating.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import { appResource, meshResource } from '../../../foundation/catalog/core/permission.ts';
+import { serveResource } from '../../../foundation/resources/serve-resource.ts';
 import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { ingressSettingsRecord } from '../records.ts';
-import { deleteRange, putRange, releaseAddress, takeAddress, takeForApp } from './core/allocation.ts';
+import { refuseNewRange, refuseNoRange, releaseAddress, takeAddress, takeForApp } from './core/allocation.ts';
 import { floatingRangeRecord, floatingRecords } from './records.ts';
 
 /** The steward of the routes also decides all floating addresses, so that two apps cannot take one at the same time. */
 const stewardKey = () => ingressSettingsRecord.key();
 
 const onMesh = {
-  action: 'ingress.set',
+  action: 'ingress.put',
   resource: meshResource,
   stewardKey,
   references: () => [floatingRangeRecord.key(), floatingRecords.key({})],
@@ -27,17 +29,13 @@ const onApp = {
   ],
 };
 
+export const floatingRangeResource = serveResource(floatingRange, {
+  stewardKey: stewardKey(),
+  references: [floatingRecords.key({})],
+  decide: ({ after }, view) => (after === undefined ? refuseNoRange(view) : refuseNewRange(after, view)),
+});
+
 export const floatingCommands = [
-  defineCommand('floating-range.put', {
-    ...onMesh,
-    decide: putRange,
-    event: ({ range }) => ({ kind: 'floating.range-set', message: msg('floating.range-set', { range }) }),
-  }),
-  defineCommand('floating-range.delete', {
-    ...onMesh,
-    decide: (_, view) => deleteRange(view),
-    event: () => ({ kind: 'floating.range-deleted', message: msg('floating.range-deleted') }),
-  }),
   defineCommand('floating-ingress.put', {
     ...onMesh,
     decide: ({ address }, view, context) => takeAddress({ ports: [] }, address, view, context),

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { parseRules } from '../../../../protocol/constraints.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { fitsConstraint } from '../../../../protocol/fits-constraint.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
@@ -19,7 +20,7 @@ import type { NetworkAdapters } from '../../network/index.ts';
 import type { IngressModuleDeps, IngressServices } from '../index.ts';
 import { deleteOrphans } from '../route-maintenance.ts';
 import type { FloatingApi } from './api.ts';
-import { floatingCommands } from './commands.ts';
+import { floatingCommands, floatingRangeResource } from './commands.ts';
 import { type Allocation, readAllocation } from './core/allocation.ts';
 import { describeAddresses } from './core/holders.ts';
 import { parseRange, whyOverlapping, whyUnfit } from './core/range.ts';
@@ -29,7 +30,8 @@ import { reportFailures } from './report-failures.ts';
 import { floatingRoutes } from './routes.ts';
 
 export const floatingModule = {
-  records: [floatingRangeRecord, floatingRecords, floatingFailureRecords],
+  resources: [floatingRangeResource],
+  records: [floatingRecords, floatingFailureRecords],
   commands: floatingCommands,
   routes: [floatingRoutes],
   adds: {
@@ -117,7 +119,7 @@ export function createFloatingModule(deps: FloatingDeps) {
     rangeIsFree: ({ macvlan }) =>
       refuseRange('conflict', '/macvlan/range', macvlan && whyOverlapping(allocation().range, macvlan.range)),
     putRange: async (command, context) => {
-      const [range, selector] = [parseRange(command.range), command.selector ?? allocation().range?.selector ?? []];
+      const [range, selector] = [parseRange(command.range), parseRules(command.selector)];
       const hosts = (await askHosts()).reports.map((report) => ({
         ...report,
         isSelected: selector.every((each) => fitsConstraint(view.host(report.id)?.labels ?? {}, each)),

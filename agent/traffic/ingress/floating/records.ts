@@ -1,5 +1,6 @@
-import { FloatingFailure, FloatingRange, FloatingRecord } from '../../../../protocol/schemas/traffic/floating.ts';
+import { FloatingFailure, FloatingRecord, floatingRange } from '../../../../protocol/schemas/traffic/floating.ts';
 import { defineRecordKind } from '../../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../../foundation/catalog/core/resource-records.ts';
 
 /** Who has a floating address. The ingress has neither field. */
 export type Owner = Pick<FloatingRecord, 'stack' | 'app'>;
@@ -7,11 +8,7 @@ export type Owner = Pick<FloatingRecord, 'stack' | 'app'>;
 /** No stack can have the name `_ingress`. */
 const path = ({ stack, app }: Owner) => (stack === undefined ? '_ingress' : `${stack}/${app}`);
 
-export const floatingRangeRecord = defineRecordKind({
-  name: 'settings/floating',
-  schema: FloatingRange,
-  topics: ['hosts'],
-});
+export const floatingRangeRecord = resourceRecords(floatingRange);
 
 /** The floating addresses in use. Two apps that take one address in a partition write different keys, so both records are kept. */
 export const floatingRecords = defineRecordKind({

@@ -1,36 +1,34 @@
 import Type from 'typebox';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import {
-  AppAddressRequest,
   FloatingAddresses,
-  type FloatingRange,
-  FloatingRangeRequest,
-  FloatingRangeSettings,
+  FloatingAddressRequest,
   type FloatingRecord,
-  IngressAddressRequest,
   TakenAddress,
 } from '../../../../protocol/schemas/traffic/floating.ts';
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
 import { run } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
-import { requires } from '../../../foundation/http/permission.ts';
-import { ref, responses } from '../../../foundation/http/schemas.ts';
+import { invalidField } from '../../../foundation/resources/serve-resource.ts';
 import type { FloatingApi } from './api.ts';
+import type { Owner } from './records.ts';
 
-const [rangePath, ingressPath] = ['/v1/ingress/floating-range', '/v1/ingress/floating-address'];
-const appPath = '/v1/stacks/:stack/apps/:app/floating-address';
-const params = Type.Object({ stack: Name, app: AppName });
-const tags = ['ingress'];
-const taken = { tags, response: responses({ 200: ref(TakenAddress) }) };
-const removed = { tags, response: responses({ 204: Type.Null() }) };
-const takenOf = ({ body }: { readonly body: unknown }) => {
-  const { appUid: _, ...address } = body as FloatingRecord;
-  return address;
-};
+const path = '/v1/floating-addresses';
+const target = { stack: Type.Optional(Name), app: Type.Optional(AppName) };
 
-/** Registers the API of floating addresses and their range. */
+/** Returns the app that a query names, or undefined for the ingress. */
+function appIn({ stack, app }: Owner) {
+  if (stack !== undefined && app !== undefined) return { stack, app };
+  if ((stack ?? app) !== undefined) throw new ShoalError('invalid-request', msg('floating.target-invalid'));
+  return undefined;
+}
+
+/** Registers the API of floating addresses. The commands for the ingress need a mesh admin. */
 export const floatingRoutes = defineRoutes<FloatingApi & CatalogApi>('ingress', (api, { platform }) => {
-  api.get('/v1/ingress/floating-addresses', {
+  api.get(path, {
     id: 'getFloatingAddresses',
     needs: ['read', 'host'],
     description: 'Returns the range, and the addresses in use with the hosts that hold them. This takes up to 1.5 s.',
@@ -44,72 +42,42 @@ export const floatingRoutes = defineRoutes<FloatingApi & CatalogApi>('ingress', 
     },
   });
 
-  api.put(rangePath, {
-    id: 'setFloatingRange',
-    needs: ['ingress.set', 'mesh'],
-    description: "Sets the range of floating addresses. They must be unused addresses on the hosts' LAN.",
-    body: FloatingRangeRequest,
-    example: { range: '192.168.1.240-192.168.1.249' },
-    returns: FloatingRangeSettings,
-    handle: async (request, reply) =>
-      (await run(platform, request, reply, { kind: 'floating-range.put', ...request.body })).body as FloatingRange,
+  api.put(path, {
+    id: 'takeFloatingAddress',
+    needs: ['route.put', 'app'],
+    description:
+      'Gives an app a floating address that leads only to these ports, or changes the one that it has. Without `stack` and `app`, a mesh admin gives the ingress one, which serves all routes.',
+    query: target,
+    body: FloatingAddressRequest,
+    example: { address: '192.168.1.240' },
+    returns: TakenAddress,
+    async handle(request, reply) {
+      const [app, { ports, ...wanted }] = [appIn(request.query), request.body];
+      if (app && !ports) throw invalidField('ports', msg('floating.ports-required'));
+      if (ports && !app) throw invalidField('ports', msg('floating.ports-unused'));
+      const command: Command =
+        app && ports
+          ? { kind: 'floating-app.put', ...app, ...wanted, ports }
+          : { kind: 'floating-ingress.put', ...wanted };
+      const { appUid: _, ...taken } = (await run(platform, request, reply, command)).body as FloatingRecord;
+      return taken;
+    },
   });
 
-  api.app.delete(
-    rangePath,
-    { config: requires('ingress.set', 'mesh'), schema: { operationId: 'deleteFloatingRange', ...removed } },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'floating-range.delete' });
-      return reply.code(204).removeHeader('etag').send();
+  api.delete(path, {
+    id: 'releaseFloatingAddress',
+    needs: ['route.delete', 'app'],
+    description:
+      "Releases an app's floating address. Without `stack` and `app`, a mesh admin releases that of the ingress.",
+    query: target,
+    handle(request, reply) {
+      const app = appIn(request.query);
+      return run(
+        platform,
+        request,
+        reply,
+        app ? { kind: 'floating-app.delete', ...app } : { kind: 'floating-ingress.delete' },
+      );
     },
-  );
-
-  api.app.put(
-    ingressPath,
-    {
-      config: requires('ingress.set', 'mesh'),
-      schema: {
-        operationId: 'takeIngressAddress',
-        description: 'Gives the ingress a floating address, which serves all routes.',
-        body: ref(IngressAddressRequest),
-        ...taken,
-      },
-    },
-    async (request, reply) =>
-      takenOf(await run(platform, request, reply, { kind: 'floating-ingress.put', ...request.body })),
-  );
-
-  api.app.delete(
-    ingressPath,
-    { config: requires('ingress.set', 'mesh'), schema: { operationId: 'releaseIngressAddress', ...removed } },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'floating-ingress.delete' });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
-
-  api.app.put(
-    appPath,
-    {
-      config: requires('route.put', 'app'),
-      schema: {
-        operationId: 'takeAppAddress',
-        description: 'Gives an app a floating address that leads only to these ports, or changes the one that it has.',
-        params,
-        body: ref(AppAddressRequest),
-        ...taken,
-      },
-    },
-    async (request, reply) =>
-      takenOf(await run(platform, request, reply, { kind: 'floating-app.put', ...request.params, ...request.body })),
-  );
-
-  api.app.delete(
-    appPath,
-    { config: requires('route.delete', 'app'), schema: { operationId: 'releaseAppAddress', params, ...removed } },
-    async (request, reply) => {
-      await run(platform, request, reply, { kind: 'floating-app.delete', ...request.params });
-      return reply.code(204).removeHeader('etag').send();
-    },
-  );
+  });
 });

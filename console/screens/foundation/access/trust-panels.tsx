@@ -1,18 +1,18 @@
-import { useState } from 'preact/hooks';
+import { consoleDomain } from '../../../../protocol/schemas/traffic/certificate.ts';
 import { call } from '../../../api/client.ts';
 import { formatDateTime } from '../../../format/time.ts';
 import { linkTo } from '../../../store/link.ts';
 import { refresh, useItem } from '../../../store/resource.ts';
 import { goTo } from '../../../store/router.ts';
-import { language, t } from '../../../text/text.ts';
+import { language } from '../../../text/text.ts';
 import { trustText as text } from '../../../text/trust-text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { Copyable } from '../../../ui/copy-button.tsx';
-import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
+import { openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
-import { TextField } from '../../../ui/text-field.tsx';
+import { ResourcePanel } from '../resources/resource-panel.tsx';
 
 /** Shows the mesh key and the HTTPS settings to mesh admins. */
 export const TrustPanels = () => (
@@ -21,6 +21,7 @@ export const TrustPanels = () => (
       <KeyPanel />
       <HttpsPanel />
     </div>
+    <ResourcePanel kind={consoleDomain} />
   </IfAllowed>
 );
 
@@ -78,53 +79,21 @@ function KeyPanel() {
 }
 
 function HttpsPanel() {
-  const settings = useItem('getConsole', { topics: ['apps'] });
   const authority = useItem('getCa', { topics: ['apps'] });
-  return (
-    <ResourceView of={settings}>
-      {({ name = '' }) => (
-        <Panel
-          title={text('https')}
-          actions={
-            <>
-              <button type="button" onClick={() => openDialog(() => <NameDialog current={name} />)}>
-                {text('setName')}
-              </button>
-              <button type="button" class="danger" onClick={() => openDialog(ReplaceDialog)}>
-                {text('replace')}
-              </button>
-            </>
-          }
-        >
-          <ResourceView of={authority}>
-            {({ fingerprint }) => (
-              <Facts
-                facts={[
-                  [text('name'), name || '–'],
-                  [text('fingerprint'), <Copyable key="ca" value={fingerprint} name={text('fingerprint')} />],
-                ]}
-              />
-            )}
-          </ResourceView>
-        </Panel>
-      )}
-    </ResourceView>
+  const replace = (
+    <button type="button" class="danger" onClick={() => openDialog(ReplaceDialog)}>
+      {text('replace')}
+    </button>
   );
-}
-
-function NameDialog({ current }: { readonly current: string }) {
-  const [name, setName] = useState(current);
-  const save = () =>
-    call('setConsole', { body: { name: name.trim().toLowerCase() || undefined } }).then(() => refresh('getConsole'));
   return (
-    <ActionDialog title={text('setName')} action={t('action.save')} canSubmit onSubmit={save}>
-      <TextField
-        label={text('name')}
-        hint={text('nameHint')}
-        placeholder="shoal.example.com"
-        value={name}
-        onText={setName}
-      />
-    </ActionDialog>
+    <Panel title={text('https')} actions={replace}>
+      <ResourceView of={authority}>
+        {({ fingerprint }) => (
+          <Facts
+            facts={[[text('fingerprint'), <Copyable key="ca" value={fingerprint} name={text('fingerprint')} />]]}
+          />
+        )}
+      </ResourceView>
+    </Panel>
   );
 }

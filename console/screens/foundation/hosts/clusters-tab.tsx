@@ -1,9 +1,10 @@
 import { useState } from 'preact/hooks';
+import { parseConstraint, writeConstraint } from '../../../../protocol/constraints.ts';
 import { isName } from '../../../../protocol/names.ts';
 import type { Cluster } from '../../../../protocol/schemas/foundation/cluster.ts';
 import { call } from '../../../api/client.ts';
 import { edit } from '../../../api/edit.ts';
-import { eachLine, parseConstraint, writeConstraint } from '../../../format/rules.ts';
+import { eachLine } from '../../../format/rules.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useClusters } from '../../../store/lists.ts';
 import { refresh } from '../../../store/resource.ts';

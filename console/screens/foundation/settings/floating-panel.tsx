@@ -1,11 +1,10 @@
 import { parseFloatingPort } from '../../../../protocol/floating-ports.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
-import type { FloatingAddress, FloatingRange } from '../../../../protocol/schemas/traffic/floating.ts';
+import type { FloatingAddress } from '../../../../protocol/schemas/traffic/floating.ts';
 import { call } from '../../../api/client.ts';
 import { FieldReader, words } from '../../../format/field-reader.ts';
-import { pair, route } from '../../../format/row-formats.ts';
-import { eachLine, parseConstraint, writeConstraint } from '../../../format/rules.ts';
+import { route } from '../../../format/row-formats.ts';
 import { useApps } from '../../../store/lists.ts';
 import { can } from '../../../store/permissions.ts';
 import { refresh, useItem } from '../../../store/resource.ts';
@@ -15,55 +14,44 @@ import { detailText, t } from '../../../text/text.ts';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { EditAndDelete } from '../../../ui/edit-and-delete.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
-import { Facts, Panel } from '../../../ui/panel.tsx';
+import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 import { POLL_MS } from '../../traffic/network/display.ts';
 import { useForm } from '../../traffic/network/use-form.ts';
-import { asChoices, ConstraintRows } from '../../workloads/fields/common-rows.tsx';
+import { asChoices } from '../../workloads/fields/common-rows.tsx';
 import { checkPort } from '../../workloads/fields/route-rows.tsx';
 import { LineRows } from '../../workloads/fields/rows.tsx';
 
 const INGRESS = 'ingress';
 const targetOf = ({ stack, app }: FloatingAddress) => (stack ? `${stack}/${app}` : INGRESS);
-const formatRange = (range: FloatingRange | undefined) => (range ? `${range.first}-${range.last}` : '');
-const controlOf = ({ pointer }: { readonly pointer: string }) =>
-  /^\/(range|selector|address|ports)\b/.exec(pointer)?.[1];
+const controlOf = ({ pointer }: { readonly pointer: string }) => /^\/(address|ports)\b/.exec(pointer)?.[1];
 const reload = () => refresh('getFloatingAddresses');
 
-/** Shows the range of floating addresses, and the host that holds each address. */
+/** Shows the host that holds each floating address, if the mesh has a range. */
 export function FloatingPanel() {
+  const take = (
+    <IfAllowed permission="route.put">
+      <button type="button" onClick={() => openDialog(() => <AddressDialog />)}>
+        {floatingText('take')}
+      </button>
+    </IfAllowed>
+  );
   return (
-    <ResourceView of={useItem('getFloatingAddresses', { pollMs: POLL_MS })}>
-      {({ range, items }) => (
-        <Panel
-          title={floatingText('title')}
-          actions={
-            <>
-              <IfAllowed permission="ingress.set">
-                <button type="button" onClick={() => openDialog(() => <RangeDialog range={range} />)}>
-                  {floatingText('range')}
-                </button>
-              </IfAllowed>
-              {range && (
-                <IfAllowed permission="route.put">
-                  <button type="button" onClick={() => openDialog(() => <AddressDialog />)}>
-                    {floatingText('take')}
-                  </button>
-                </IfAllowed>
-              )}
-            </>
-          }
-        >
-          <p class="muted small wrap">{floatingText('about')}</p>
-          {range && <Facts facts={[[floatingText('range'), formatRange(range)]]} />}
-          {items.length > 0 && (
-            <Table caption={floatingText('title')} columns={columns()} items={items} keyOf={targetOf} />
-          )}
-        </Panel>
-      )}
+    <ResourceView of={useItem('getFloatingAddresses', { topics: ['hosts'], pollMs: POLL_MS })}>
+      {({ range, items }) =>
+        (range !== undefined || items.length > 0) && (
+          <Panel title={floatingText('title')} isFlush actions={take}>
+            {items.length === 0 ? (
+              <Empty title={floatingText('none')} />
+            ) : (
+              <Table caption={floatingText('title')} columns={columns()} items={items} keyOf={targetOf} />
+            )}
+          </Panel>
+        )
+      }
     </ResourceView>
   );
 }
@@ -87,63 +75,31 @@ const columns = (): readonly Column<FloatingAddress>[] => [
 ];
 
 function Actions({ item }: { readonly item: FloatingAddress }) {
-  const { stack, app = '', address } = item;
+  const { stack, app, address } = item;
   return (
     <EditAndDelete
-      edits={stack ? 'route.put' : 'ingress.set'}
-      deletes={stack ? 'route.delete' : 'ingress.set'}
+      edits={stack ? 'route.put' : 'ingress.put'}
+      deletes={stack ? 'route.delete' : 'ingress.put'}
       edit={() => <AddressDialog item={item} />}
       title={`${floatingText('release')} ${address}`}
       description={floatingText('releaseHint')}
       onDelete={async () => {
-        await (stack ? call('releaseAppAddress', { params: { stack, app } }) : call('releaseIngressAddress'));
+        await call('releaseFloatingAddress', { query: { stack, app } });
         reload();
       }}
     />
   );
 }
 
-function RangeDialog({ range }: { readonly range: FloatingRange | undefined }) {
-  const { draft, bind, submit } = useForm({
-    range: formatRange(range),
-    selector: range?.selector.map(writeConstraint).join('\n') ?? '',
-  });
-  const reader = new FieldReader();
-  const selector = eachLine(parseConstraint)(draft.selector);
-  if (selector === undefined) reader.refuse('selector', 'selector');
-  const value = { range: range ? draft.range.trim() : reader.required('range', draft.range), selector: selector ?? [] };
-  const send = async (body: typeof value) => {
-    await (body.range === '' ? call('deleteFloatingRange') : call('setFloatingRange', { body }));
-    reload();
-  };
-  const onSubmit = () => submit({ value, faults: reader.faults }, send, controlOf);
-  return (
-    <ActionDialog title={floatingText('title')} action={t('action.save')} onSubmit={onSubmit}>
-      <LineRows
-        isSingle
-        format={pair('-', true)}
-        columns={() => [
-          { key: 'name', label: fieldText('first'), placeholder: '192.168.1.240' },
-          { key: 'value', label: fieldText('last'), placeholder: '192.168.1.249' },
-        ]}
-        label={floatingText('range')}
-        hint={floatingText('rangeHint')}
-        {...bind('range')}
-      />
-      <ConstraintRows label={floatingText('selector')} hint={floatingText('selectorHint')} {...bind('selector')} />
-    </ActionDialog>
-  );
-}
-
 function AddressDialog({ item }: { readonly item?: FloatingAddress }) {
   const { draft, bind, submit } = useForm({
-    target: item ? targetOf(item) : can('ingress.set') ? INGRESS : '',
+    target: item ? targetOf(item) : can('ingress.put') ? INGRESS : '',
     address: item === undefined || item.state === 'conflict' ? '' : item.address,
     ports: item?.ports.map(formatRoute).join('\n') ?? '',
   });
   const reader = new FieldReader();
   const targets = [
-    can('ingress.set')
+    can('ingress.put')
       ? { value: INGRESS, label: floatingText('allRoutes') }
       : { value: '', label: fieldText('select') },
     ...asChoices((useApps().value ?? []).map(({ stack, name }) => `${stack}/${name}`)),
@@ -158,8 +114,7 @@ function AddressDialog({ item }: { readonly item?: FloatingAddress }) {
   });
   const value = draft.address.trim() === '' ? {} : { address: draft.address.trim() };
   const send = async (body: typeof value) => {
-    if (isIngress) await call('takeIngressAddress', { body });
-    else await call('takeAppAddress', { params: { stack, app }, body: { ...body, ports } });
+    await call('takeFloatingAddress', isIngress ? { body } : { query: { stack, app }, body: { ...body, ports } });
     reload();
   };
   const onSubmit = () => submit({ value, faults: reader.faults }, send, controlOf);

@@ -1,22 +1,23 @@
-import type { Ingress, IngressHost } from '../../../../protocol/schemas/traffic/route.ts';
-import { writeConstraint } from '../../../format/rules.ts';
+import type { ResourceKind } from '../../../../protocol/resources/resource.ts';
+import { floatingRange } from '../../../../protocol/schemas/traffic/floating.ts';
+import { type IngressHost, ingress } from '../../../../protocol/schemas/traffic/ingress.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { linkTo } from '../../../store/link.ts';
 import { canReadMesh } from '../../../store/permissions.ts';
 import { useItem } from '../../../store/resource.ts';
 import { routeText } from '../../../text/route-text.ts';
 import { detailText, t } from '../../../text/text.ts';
-import { openDialog } from '../../../ui/dialog.tsx';
-import { IfAllowed } from '../../../ui/if-allowed.tsx';
-import { Labels } from '../../../ui/labels.tsx';
-import { Facts, Panel } from '../../../ui/panel.tsx';
+import { Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { POLL_MS } from '../../traffic/network/display.ts';
+import { ConstraintRows } from '../../workloads/fields/common-rows.tsx';
+import { textOf } from '../resources/cells.tsx';
+import type { Controls } from '../resources/field-controls.tsx';
+import { ResourcePanel } from '../resources/resource-panel.tsx';
 import { DnsPanel } from './dns-panel.tsx';
 import { FloatingPanel } from './floating-panel.tsx';
-import { IngressDialog } from './ingress-dialog.tsx';
 
 const tones: Readonly<Record<IngressHost['state'], Tone>> = {
   serving: 'ok',
@@ -27,53 +28,37 @@ const tones: Readonly<Record<IngressHost['state'], Tone>> = {
   unreachable: 'warn',
 };
 
-/** Shows the ingress settings, and the state of the proxy on each host. */
+/** Returns the control of a setting's `selector`, with the texts of its declaration. */
+const selectorControl = (kind: ResourceKind): Controls => ({
+  selector: ({ draft, onDraft }) => (
+    <ConstraintRows
+      label={textOf(kind, kind.fields.selector?.label ?? '')}
+      hint={textOf(kind, kind.fields.selector?.help ?? '')}
+      value={draft.selector ?? ''}
+      onText={(selector) => onDraft({ selector })}
+    />
+  ),
+});
+const [ingressControls, rangeControls] = [selectorControl(ingress), selectorControl(floatingRange)];
+
+/** Shows the ingress setting, the DNS zones, the floating addresses, and the state of the proxy on each host. */
 export function IngressTab() {
   const result = useItem('getIngress', { pollMs: POLL_MS });
   return (
-    <ResourceView of={result}>
-      {(ingress) => {
-        const { domain, selector, hosts } = ingress;
-        const rules = <Labels labels={selector.map(writeConstraint)} />;
-        return (
-          <div class="column">
-            {!hosts.some(({ selected }) => selected) && (
-              <p class="note" role="status">
-                {t('ingress.noHost')}
-              </p>
-            )}
-            {ingress.warnings?.map((warning) => (
-              <p key={warning.detail} class="note" role="status">
-                {detailText(warning)}
-              </p>
-            ))}
-            <Panel
-              title={t('ingress.settings')}
-              actions={
-                <IfAllowed permission="ingress.set">
-                  <button type="button" onClick={() => openDialog(() => <IngressDialog ingress={ingress} />)}>
-                    {t('action.edit')}
-                  </button>
-                </IfAllowed>
-              }
-            >
-              <Facts
-                facts={[
-                  [t('ingress.domain'), domain ?? t('ingress.noDomain')],
-                  [t('ingress.selector'), selector.length === 0 ? t('ingress.allHosts') : rules],
-                  ...loadBalancerFacts(ingress),
-                ]}
-              />
-            </Panel>
-            {canReadMesh() && <DnsPanel />}
-            <FloatingPanel />
-            <Panel title={t('nav.hosts')} isFlush>
-              <Table caption={t('nav.hosts')} columns={columns()} items={hosts} keyOf={({ hostId }) => hostId} />
-            </Panel>
-          </div>
-        );
-      }}
-    </ResourceView>
+    <div class="column">
+      <ResourcePanel kind={ingress} controls={ingressControls} />
+      {canReadMesh() && <DnsPanel />}
+      <ResourcePanel kind={floatingRange} controls={rangeControls} />
+      <FloatingPanel />
+      <ResourceView of={result}>
+        {({ hosts }) => (
+          <Panel title={t('nav.hosts')} isFlush>
+            <Table caption={t('nav.hosts')} columns={columns()} items={hosts} keyOf={({ hostId }) => hostId} />
+            <p class="panel-body muted small">{routeText('healthUrlHint')}</p>
+          </Panel>
+        )}
+      </ResourceView>
+    </div>
   );
 }
 
@@ -84,20 +69,3 @@ const columns = (): readonly Column<IngressHost>[] => [
   { label: t('column.state'), cell: ({ state }) => <Status tone={tones[state]}>{t(`ingress.state.${state}`)}</Status> },
   { label: t('ingress.problem'), cell: (host) => <span class="wrap">{detailText(host) || '–'}</span> },
 ];
-
-/** Lists what an outside load balancer needs: who is trusted, the PROXY protocol ports, and the health URL. */
-function loadBalancerFacts({ trustedProxies = [], proxyProtocolPorts: ports = {} }: Ingress) {
-  const trusted = trustedProxies.length === 0 ? routeText('noTrustedProxies') : <Labels labels={trustedProxies} />;
-  const health = (
-    <>
-      <code>http://HOST/.well-known/shoal/health</code>
-      <p class="muted small">{routeText('healthUrlHint')}</p>
-    </>
-  );
-  return [
-    [routeText('trustedProxies'), trusted],
-    [routeText('proxyPort', { scheme: 'HTTP' }), ports.http ?? t('route.off')],
-    [routeText('proxyPort', { scheme: 'HTTPS' }), ports.https ?? t('route.off')],
-    [routeText('healthUrl'), health],
-  ] as const;
-}

@@ -27,7 +27,7 @@ export const Checklist = (props: ChecklistProps) =>
   me.value?.role === 'admin' && !isDismissed.value ? <Steps {...props} /> : null;
 
 function Steps({ hostCount }: ChecklistProps) {
-  const { value: ingress } = useItem('getIngress', { topics: ['members'] });
+  const ingress = useItem('getSettings', { topics: ['hosts'] }).value?.ingress;
   const { value: backups } = useItem('getBackupSchedule', { topics: ['volumes'] });
   const { value: channels } = useItem('listNotificationChannels', {});
   const steps = [
@@ -38,7 +38,7 @@ function Steps({ hostCount }: ChecklistProps) {
   ] as const;
   const count = steps.filter(({ isDone }) => isDone).length;
   const isComplete = count === steps.length;
-  // Remember completion, because reading the ingress sends a request to every host.
+  // Remember completion, so that later visits do not load these settings.
   useEffect(() => {
     if (isComplete) dismiss();
   }, [isComplete]);

@@ -46,9 +46,7 @@ function AllowListDialog({ type, of: { name, allowList } }: Props) {
   const entries = text.split(/[\s,]+/).filter(Boolean);
   const invalid = entries.find((entry) => parseDestination(entry) === undefined);
   const save = async () => {
-    const body = { allowList: isLimited ? entries : null };
-    if (type === 'team') await call('setTeamEgress', { params: { team: name }, body });
-    else await call('setNetworkEgress', { params: { network: name }, body });
+    await call('setEgress', { params: { type, name }, body: { allowList: isLimited ? entries : null } });
     refresh(type === 'team' ? 'getTeam' : 'listNetworks');
   };
   return (

@@ -15,25 +15,30 @@ import { ExceptionsPanel } from './exceptions-panel.tsx';
 
 /** Shows how to reach an app: its address, DNS names, routes and endpoints. */
 export function AppNetwork({ app, containers }: { readonly app: AppName; readonly containers: readonly Container[] }) {
-  const result = useItem('getAppAddress', { params: app, topics: ['apps', 'containers', 'hosts'] });
+  const result = useItem('listAppAddresses', {
+    query: { stack: app.stack, app: app.app },
+    topics: ['apps', 'containers', 'hosts'],
+  });
   const hasHttp = useDomains(app).value?.some(({ protocol }) => protocol === 'http');
   const hostNames = new Map(containers.map(({ hostId, hostName }) => [hostId, hostName]));
   return (
     <ResourceView of={result}>
-      {(appAddress) => (
-        <div class="column">
-          <Domains {...app} />
-          {hasHttp && <LazyAccessLog app={app} />}
-          <AddressPanel appAddress={appAddress} containers={containers} />
-          <EndpointsPanel
-            endpoints={appAddress.endpoints.map((one) => ({
-              ...one,
-              hostName: hostNames.get(one.hostId) ?? one.hostId,
-            }))}
-          />
-          {appAddress.networks.length > 0 && <ExceptionsPanel appAddress={appAddress} />}
-        </div>
-      )}
+      {({ items: [appAddress] }) =>
+        appAddress && (
+          <div class="column">
+            <Domains {...app} />
+            {hasHttp && <LazyAccessLog app={app} />}
+            <AddressPanel appAddress={appAddress} containers={containers} />
+            <EndpointsPanel
+              endpoints={appAddress.endpoints.map((one) => ({
+                ...one,
+                hostName: hostNames.get(one.hostId) ?? one.hostId,
+              }))}
+            />
+            {appAddress.networks.length > 0 && <ExceptionsPanel appAddress={appAddress} />}
+          </div>
+        )
+      }
     </ResourceView>
   );
 }

@@ -80,7 +80,7 @@ function CertificateNote({ warning }: { readonly warning: CertificateWarning }) 
   const reason = warning.codedDetail?.params.reason;
   const needsAcme = typeof reason === 'object' && 'code' in reason && reason.code === 'certificates.acme-needed';
   if (warning.kind === 'pending') return <p>{domainText('ordering')}</p>;
-  if (!needsAcme || !can('acme.set')) return <p>{detailText(warning)}</p>;
+  if (!needsAcme || !can('acme.put')) return <p>{detailText(warning)}</p>;
   return (
     <p>
       {domainText('needsAcme')}{' '}

@@ -32,7 +32,7 @@ function ExceptionsDialog({ appAddress }: { readonly appAddress: AppAddress }) {
   const [body, setBody] = useState({ canReachMetadata, canUseAnyAddress });
   const save = async () => {
     await call('setNetworkExceptions', { params: { stack, app }, body });
-    refresh('getAppAddress');
+    refresh('listAppAddresses');
   };
   return (
     <ActionDialog title={egressText('exceptions')} action={t('action.save')} canSubmit onSubmit={save}>

@@ -107,7 +107,8 @@ export function RouteDialog({ stack, app: name, route }: RouteDialogProps) {
 
 /** Appears only if the app declares roles, or the route follows one. */
 function RoleField({ form: { draft, change }, app }: FieldsProps & { readonly app: AppName }) {
-  const { value: appAddress } = useItem('getAppAddress', { params: app, topics: ['apps'] });
+  const query = { stack: app.stack, app: app.app };
+  const appAddress = useItem('listAppAddresses', { query, topics: ['apps'] }).value?.items[0];
   const names = new Set(['', draft.role, ...(appAddress?.roles ?? []).map(({ name }) => name)]);
   if (names.size === 1) return null;
   return (

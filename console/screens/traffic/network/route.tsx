@@ -1,3 +1,4 @@
+import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import {
   NO_TIMEOUT_MS,
@@ -8,11 +9,11 @@ import {
 import { formatBytes, writeDuration } from '../../../../protocol/units.ts';
 import { linkTo } from '../../../store/link.ts';
 import type { AppName } from '../../../store/lists.ts';
-import { useItem } from '../../../store/resource.ts';
+import { useList } from '../../../store/resource.ts';
 import { goTo } from '../../../store/router.ts';
 import { routeText } from '../../../text/route-text.ts';
 import { detailText, t } from '../../../text/text.ts';
-import { Facts, PageHead, Panel } from '../../../ui/panel.tsx';
+import { Empty, Facts, PageHead, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { LazyAccessLog } from '../../inspection/logs/lazy-access-log.tsx';
 import { LazyRouteMetrics } from '../../inspection/metrics/lazy-metrics.tsx';
@@ -28,9 +29,17 @@ import { RouteUrl } from './route-url.tsx';
 
 /** Shows one route with its URLs, traffic, options, policies and endpoints. */
 export function RouteScreen({ stack, app, id }: AppName & { readonly id: string }) {
-  const result = useItem('getRoute', { params: { stack, app, route: id }, pollMs: POLL_MS });
+  const query = { stack, app, stats: true };
+  const { value: routes, problem } = useList('listRoutes', { query, pollMs: POLL_MS, keyOf: (each) => each.id });
+  const found = routes?.find((each) => each.id === id);
+  if (routes !== undefined && found === undefined)
+    return (
+      <Empty
+        title={detailText(toDetail(msg('ingress.route-not-found', { route: id, app: `${stack}/${app}` }), 1_024))}
+      />
+    );
   return (
-    <ResourceView of={result}>
+    <ResourceView of={{ value: found, problem }}>
       {(route) => (
         <>
           <PageHead

@@ -11,7 +11,6 @@ import { replacePolicy } from './policy-draft.ts';
 export async function putRoute({ stack, app }: AppName, body: RouteRequest): Promise<Route> {
   const route = await call('addRoute', { params: { stack, app }, body });
   refresh('listRoutes');
-  refresh('getRoute');
   return route;
 }
 
@@ -36,7 +35,6 @@ export async function savePolicy(route: Route, before: RoutePolicy | undefined, 
   const { host, path, port, internal, targetPort, options } = await currentRoute(route);
   const policies = replacePolicy(options?.policies ?? [], before, after);
   if (policies === undefined) {
-    refresh('getRoute');
     throw editConflict();
   }
   const address = {

@@ -1,3 +1,4 @@
+import { writeConstraint } from '../../../../protocol/constraints.ts';
 import { DEV_LOG } from '../../../../protocol/log-sources.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
@@ -5,7 +6,7 @@ import type { HealthSpec, StoredSpec, Version } from '../../../../protocol/schem
 import { call } from '../../../api/client.ts';
 import { formatCpu } from '../../../format/cpu.ts';
 import { memoryText } from '../../../format/memory.ts';
-import { writeConstraint, writePorts, writeVolume } from '../../../format/rules.ts';
+import { writePorts, writeVolume } from '../../../format/rules.ts';
 import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';
 import { goTo } from '../../../store/router.ts';

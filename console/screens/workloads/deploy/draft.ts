@@ -1,4 +1,5 @@
 import type Type from 'typebox';
+import { parseConstraint, writeConstraint } from '../../../../protocol/constraints.ts';
 import type { ContainerOptions, OptionName } from '../../../../protocol/container-options.ts';
 import { containerOptions, mapOptions, optionNames } from '../../../../protocol/container-options.ts';
 import { isLogFilePath } from '../../../../protocol/log-sources.ts';
@@ -19,13 +20,11 @@ import { parseScratchMount } from '../../../../protocol/volume-mounts.ts';
 import {
   eachLine,
   lines,
-  parseConstraint,
   parseInteger,
   parseNetwork,
   parsePorts,
   parseSpreads,
   writeAffinity,
-  writeConstraint,
   writeNetwork,
   writePorts,
   writeSpread,

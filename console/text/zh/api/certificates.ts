@@ -7,19 +7,16 @@ export const certificates: Record<keyof typeof english, string> = {
     '代理无法加载此证书链：{reason}。签名须使用 SHA-256 或更强的算法，RSA 密钥至少为 2,048 位。请向 CA 申请新的证书链。',
   'certificates.uploaded': '已上传证书 {name}',
   'certificates.deleted': '已删除证书 {name}',
-  'certificates.acme-enabled': '已启用 ACME',
-  'certificates.acme-disabled': '已停用 ACME',
+  'certificates.acme-retried': '重试失败的 ACME 申请',
   'certificates.authority-created': '已创建网格的证书颁发机构',
   'certificates.authority-conflict':
-    '网络分区的两侧各创建了一个证书颁发机构。较早的 {winner} 取代了 {losers}。如果导出过较新的那个，请重新运行 `shoal cert ca export`',
+    '网络分区的两侧各创建了一个证书颁发机构。较早的 {winner} 取代了 {losers}。如果导出过较新的那个，请重新运行 `shoal cert ca`',
   'certificates.issued': '{issuer} 已为 {name} 签发证书，有效期至 {notAfter}',
   'certificates.order-failed': '为 {name} 申请证书失败，将于 {nextAttemptAt} 重试。{reason}',
   // Requests
   'certificates.not-found': '证书“{name}”不存在。',
   'certificates.upload-not-found': '没有名为“{name}”的已上传证书。自动证书会在其路由移除后自动删除。',
   'certificates.too-many-uploads': '网格中已上传的证书已达上限（{max} 个）。请先删除一个。',
-  'certificates.email-required': '启用 ACME 需要为账户提供电子邮件地址。',
-  'certificates.field-required': '为必填项',
   'certificates.not-ready': '此成员尚未同步证书。请几秒后重试。',
   // Validation of a certificate and its key
   'certificates.invalid': '无法使用该证书。',
@@ -51,9 +48,9 @@ export const certificates: Record<keyof typeof english, string> = {
   'certificates.uses-mesh-ca': '证书来自网格的 CA，浏览器默认不信任。{reason}',
   'certificates.order-pending': '正在申请受信任的证书，通常不到一分钟。如果失败，`shoal route ls` 会显示错误。',
   'certificates.renewal-failed': '证书将于 {notAfter} 过期，且续期失败。{reason}',
-  'certificates.acme-needed': '如需受信任的证书，请运行 `shoal cert acme enable --email ADDRESS`。',
+  'certificates.acme-needed': '如需受信任的证书，请运行 `shoal setting set acme --email ADDRESS`。',
   'certificates.private-name':
-    '公共 CA 不为私有或保留域名签发证书。请使用公网域名，或让客户端信任 `shoal cert ca export` 的输出。',
+    '公共 CA 不为私有或保留域名签发证书。请使用公网域名，或让客户端信任 `shoal cert ca` 的输出。',
   'certificates.wildcard-needs-dns-zone':
     '受信任的通配符证书需要一个 Shoal 可写入的 DNS 区域。请用 `shoal dns set {domain}` 添加。',
   'certificates.wildcard-needs-cname':

@@ -24,7 +24,8 @@ export const forks = {
   'forks.ports-left-out': '“{name}”的端口不会发布，因为分叉只能通过 HTTP 路由访问。',
   'forks.route-left-out': '已省略路由 {route}，因为分叉只有指向自身应用的 HTTP 路由。',
   'forks.apps-left-out': '这些应用既不在“{source}”的源文件中，也不是关联的数据库，因此不会被复制：{names}。',
-  'forks.no-domain': '网格没有域名，因此分叉没有 URL。网格管理员可以这样设置：shoal ingress set --domain DOMAIN',
+  'forks.no-domain':
+    '网格没有域名，因此分叉没有 URL。网格管理员可以这样设置：shoal setting set ingress --domain DOMAIN',
   'forks.source-changed': '堆栈“{source}”或其卷在复制之前发生了变化。请重新分叉。',
   'forks.may-need-secrets':
     '这些密钥使用了随机值：{names}。如果应用需要其中某个，请使用：shoal stack fork --secret NAME',

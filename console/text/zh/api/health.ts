@@ -20,5 +20,5 @@ export const health: Record<keyof typeof english, string> = {
   'health.auth-unavailable': '用于验证请求的应用或密钥不可用',
   'health.not-loaded': '代理无法加载该路由',
   'health.proxy-out-of-date': '{host} 上的代理不是最新状态，发往该主机的请求可能失败。{reason}',
-  'health.more-proxies-out-of-date': '另有 {count} 个代理不是最新状态。查看列表：shoal ingress show',
+  'health.more-proxies-out-of-date': '另有 {count} 个代理不是最新状态。查看列表：shoal route hosts',
 };

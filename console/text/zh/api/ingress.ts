@@ -18,13 +18,16 @@ export const ingress: Record<keyof typeof english, string> = {
   'ingress.tls-name-shared':
     'TLS 路由会接管 {name} 的全部 HTTPS 流量，因此该名称的路由只能属于一个应用。请先删除 {app} 的路由 {route}：shoal route rm {id}',
   'ingress.proxy-ports-need-trust':
-    'PROXY 协议只接受来自可信代理的连接，但目前没有可信代理。请用 shoal ingress set --trusted-proxy CIDR 指定。',
+    'PROXY 协议只接受来自可信代理的连接，但目前没有可信代理。请用 shoal setting set ingress --trusted-proxy CIDR 指定。',
   'ingress.proxy-port-taken': '端口 {port} 已被某条路由或 PROXY 协议使用。请选择其他端口。',
   'ingress.not-on-internal': '内部路由通过应用名称访问，因此不支持“{field}”。请只指定端口，例如 8080。',
   'ingress.http-port':
     'HTTP 路由不能指定主机端口。请使用 {targetPort} 自动分配端口，或使用 tcp/{port}:{targetPort} 指定固定端口。',
   'ingress.name-invalid':
     '“{name}”不是有效的域名。请使用字母、数字、连字符和点，例如 shop.example.com 或 *.example.com。',
+  'ingress.selector-invalid':
+    '“{rule}”不是有效的规则。请使用 zone==a、zone!=a、zone in (a,b) 或 cores>=16 这样的规则。',
+  'ingress.no-host-selected': '没有主机匹配选择器，因此不提供任何公开的 HTTP 路由。',
   'ingress.domain-invalid': '“{domain}”不是有效的域名。请使用不含通配符的名称，例如 apps.example.com。',
   'ingress.domain-conflict': '使用此域名后，路由 {ids* 和 } 都会提供 {name}。请先删除其中一个：shoal route rm ID',
   'ingress.path-needs-name': '带路径的路由需要域名，例如 shop.example.com/api:8080。',
@@ -47,12 +50,11 @@ export const ingress: Record<keyof typeof english, string> = {
   'ingress.route-not-found': '{app} 没有路由 {route}。查看其路由：shoal route ls {app}',
   'ingress.route-set': '设置 {app} 的路由 {route}',
   'ingress.route-deleted': '删除 {app} 的路由 {route}',
-  'ingress.settings-changed': '更改入口设置',
   'ingress.conflict-lost': '{app} 的路由 {route} 与更早的路由冲突，以更早的为准。{reason}',
   'ingress.conflict-moved':
     '{app} 和 {winner} 都被分配了 {what}。{winner} 在先，因此 {app} 的路由 {route} 获得了新的 URL',
   'ingress.ports-taken':
-    '{host} 上的端口 {ports} 已被其他程序占用。请停止该程序，或排除此主机：shoal ingress set --selector LABEL==VALUE',
+    '{host} 上的端口 {ports} 已被其他程序占用。请停止该程序，或排除此主机：shoal setting set ingress --selector LABEL==VALUE',
   'ingress.probe-open': '{from} 可以通过 {address} 的 TCP 端口 {ports} 访问 {host} 的路由',
   'ingress.probe-blocked':
     "{from} 无法通过 {address} 的 TCP 端口 {ports} 访问 {host} 的路由。请在云防火墙和 {host} 上放行，例如运行 'ufw allow {port}/tcp' 或 'firewall-cmd --add-port={port}/tcp'（再加上 --permanent 运行一次）。如果是有意限制访问，请同时放行其他主机",

@@ -21,7 +21,6 @@ export const network: Record<keyof typeof english, string> = {
   'network.app-address-conflict':
     '{app} 和 {winner} 都申领了应用地址 {lost}。{winner} 申领在先，因此 {app} 改用 {address}',
   'network.not-found': '网络“{name}”不存在。',
-  'network.default-needs-stack': '每个堆栈都有自己的默认网络。请指明堆栈，例如 STACK/default。',
   'network.default-undeletable': '堆栈的默认网络不能删除，它随堆栈一起删除。',
   'network.already-exists': '网络“{name}”已存在。如需修改，请删除后重新创建。',
   'network.too-many': '一个网格最多可有 {max} 个网络。请删除不再需要的网络。',

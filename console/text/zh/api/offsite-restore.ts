@@ -33,7 +33,8 @@ export const offsiteRestore: Record<keyof typeof english, string> = {
   'offsite-restore.restore-failed': '恢复失败，稍后将重试：{reason}',
   'offsite-restore.no-host': '没有主机能运行它。请用 "shoal host add" 添加主机，或为主机添加标签：',
   'offsite-restore.needs-worker': '它只在工作主机上运行。请用 "shoal host add --worker" 添加一台。',
-  'offsite-restore.no-ingress-host': '没有主机符合入口的选择器，因此不会提供任何路由。请查看 "shoal ingress --help"。',
+  'offsite-restore.no-ingress-host':
+    '没有主机符合入口的选择器，因此不会提供任何路由。请查看 "shoal setting show ingress"。',
   'offsite-restore.needs-paths':
     '它需要原主机上 {paths} 中的文件。请将其放到某台主机上，然后运行 "shoal host set HOST --label {label}=true"。',
   'offsite-restore.starting': '正在启动',

@@ -31,9 +31,9 @@ export const policies: Record<keyof typeof english, string> = {
   'policies.own-proxy-rule':
     '{app} 的 Compose 文件中有一条访问规则，而路由 {route} 不会应用它。请为该路由设置访问策略，或将 x-shoal.checkAccessRules 设为 false。',
   'policies.trusts-everyone':
-    '受信任的代理网段 {range} 过大，访问者可以冒充任意地址，从而绕过路由的地址列表和速率限制。网格管理员应使用 shoal ingress set --trusted-proxy 只列出负载均衡器。',
+    '受信任的代理网段 {range} 过大，访问者可以冒充任意地址，从而绕过路由的地址列表和速率限制。网格管理员应使用 shoal setting set ingress --trusted-proxy 只列出负载均衡器。',
   'policies.trusts-containers':
-    '受信任的代理网段 {range} 包含容器发起连接所用的地址，因此容器可以冒充任意地址，从而绕过路由的地址列表和速率限制。网格管理员应使用 shoal ingress set --trusted-proxy 只列出负载均衡器。',
+    '受信任的代理网段 {range} 包含容器发起连接所用的地址，因此容器可以冒充任意地址，从而绕过路由的地址列表和速率限制。网格管理员应使用 shoal setting set ingress --trusted-proxy 只列出负载均衡器。',
   'policies.way-macvlan': 'macvlan 网络 {name} ',
   'policies.way-route': '路由 {route} ',
   'policies.way-published': '已发布的端口 {port} ',

@@ -1,6 +1,6 @@
 export const previews = {
   'previews.no-domain':
-    '预览使用网格的域名，但网格尚未设置域名。网格管理员可以这样设置：shoal ingress set --domain DOMAIN',
+    '预览使用网格的域名，但网格尚未设置域名。网格管理员可以这样设置：shoal setting set ingress --domain DOMAIN',
   'previews.no-grants': '此设置需要“{privilege}”授权，而预览没有任何授权。请删除该设置，或让它取决于变量。',
   'previews.no-ports': '预览不能发布端口，因为路由策略无法保护端口。请使用 HTTP 路由。',
   'previews.outside': '预览不能使用其自身堆栈之外的“{name}”。请删除该设置。',

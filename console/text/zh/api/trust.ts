@@ -5,8 +5,6 @@ export const trust: Record<keyof typeof english, string> = {
   'trust.cross-origin': '不允许来自其他来源页面的请求。',
   'trust.expected-loopback': '应为 127.0.0.1:7420 之类的回环地址。其他机器请使用 HTTPS，参见 SHOAL_HTTPS_LISTEN',
   'trust.listen-failed': '无法启动 HTTPS 服务器：{reason}。请将 SHOAL_HTTPS_LISTEN 设为其他地址或 "off"。',
-  'trust.console-name-set': '控制台域名已设为 {name}',
-  'trust.console-name-removed': '控制台域名已移除',
   'trust.ca-replaced': '网格的 CA 已更换。客户端需要信任新的 CA',
   'trust.key-missing': '此主机尚未收到新的网格密钥。请重试，或查看 "shoal mesh key show"。',
   'trust.key-not-shared': '没有其他成员能够保存新的网格密钥。请查看 "shoal host ls" 后重试。',

@@ -123,7 +123,7 @@ it('takes three bare hosts through the getting-started guide', { timeout: 900_00
   await expect.poll(async () => (await first.hosts()).map(({ status }) => status)).toEqual(['alive', 'alive', 'alive']);
 
   expect(await runStep(3, atForge)).toContain(`https://${NAME}`);
-  await first.sh(`shoal cert ca export >${MESH_CA}`);
+  await first.sh(`shoal cert ca >${MESH_CA}`);
   await expectPage(MESH_CA, 'cats: 0');
 
   const acmeFlags = await startAcmeServer();

@@ -229,7 +229,7 @@ describe('install.sh', () => {
       'SHOAL_TOKEN_FILE=join.token /srv/checkout/test/cluster/fleet/install/kill-each-step --join',
     );
     expect(last).toMatch(/killed at: install version.*killed at: join the mesh.*killed at: start the agent/s);
-    expect(await second.sh('shoal cert ca fingerprint')).toContain(printed(output, 'CA'));
+    expect(await second.sh('shoal cert ca --fingerprint')).toContain(printed(output, 'CA'));
     expect(await found(second, ['/opt/shoal/.build.*'])).toEqual([]);
     await second.sh('cmp /srv/release.tar.gz /opt/shoal/current/release.tar.gz');
     for (const machine of [first, second]) {

@@ -81,7 +81,7 @@ it('follows the run through the only member that the CLI knows, while it reboots
   const before = await on('h1', BOOT_ID);
   const [token, fingerprint] = [
     await on('h1', 'cat /var/lib/shoal/admin.token'),
-    await on('h1', 'shoal cert ca fingerprint'),
+    await on('h1', 'shoal cert ca --fingerprint'),
   ];
   const out = await on(
     'h2',

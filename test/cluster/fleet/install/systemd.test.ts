@@ -120,7 +120,7 @@ it("confines a team's container and build, and stops the container with its gran
   const registry = await on('h1', "getent hosts registry.test | cut -d ' ' -f 1");
   const asTeam = (line: string) => on('h1', `SHOAL_TOKEN_FILE=red shoal ${line}`);
   await on('h1', 'shoal team set red; shoal token create ci --type robot --team red --role developer --out red');
-  await on('h1', `shoal team egress red --allow ${registry}:5000/tcp; shoal team grant red kernel-tuning`);
+  await on('h1', `shoal network egress --team red --allow ${registry}:5000/tcp; shoal team grant red kernel-tuning`);
   await asTeam('deploy red/api --image web:1 --constraint host==h1 --cpu-shares 4096');
   await eventually('h1', 'nft list set bridge shoal addresses').toContain(await asTeam('exec red/api -- hostname -i'));
   // Docker's own resolver does not know this name.

@@ -4,6 +4,7 @@ import type { Actor } from '../../../../agent/foundation/catalog/core/permission
 import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { listRecords } from '../../../../agent/foundation/resources/core/items.ts';
 import { notificationChannels } from '../../../../protocol/schemas/health/notification.ts';
+import { LETS_ENCRYPT_DIRECTORY } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { webhookChannel } from '../../../framework/put-command.ts';
@@ -370,8 +371,7 @@ describe('the restore of a mesh', () => {
         pollIntervalMs: 60_000,
       } as const;
       await old.run(1, { kind: 'build-definition.put', stack: 'team', name: 'web', spec });
-      const newAccount = old.host(1).platform.certificates.newAcmeAccount();
-      await old.run(1, { kind: 'acme.set', isEnabled: true, email: 'ops@example.com', newAccount });
+      await old.run(1, { kind: 'acme.put', email: 'ops@example.com', directory: LETS_ENCRYPT_DIRECTORY });
       // It stays down in the restored mesh, which is an incident.
       await withData(old, 'cache', 'left out');
       await old.run(1, { kind: 'volume.update', stack: 'team', volume: 'cache', backup: false });

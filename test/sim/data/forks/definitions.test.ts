@@ -6,7 +6,7 @@ import '../../../../agent/data/forks/plan-fork.ts';
 const { mesh, cli, fails, json, envOf, hostsOf, version, secretsOf, volumeOf, pushImage, deployment, commandOf } =
   await startStackCli();
 const { platform } = mesh.host(1);
-await cli('ingress set --domain apps.test');
+await cli('setting set ingress --domain apps.test');
 
 const compose = (text: string) => ({ 'compose.yaml': text.replaceAll('%', '$') });
 
@@ -82,7 +82,7 @@ networks: { proxy: { name: proxy } }`),
   volumeOf('live', './site').set('uploads/b', 'from a user');
   await pushImage('live/web', 'second');
   await cli('deploy live/web --from latest --memory 200M');
-  await cli('route policy set live.test --allow 10.0.0.0/8');
+  await cli('route policy live.test --allow 10.0.0.0/8');
   await cli('app set live/report --suspend');
   expect(await cli('stack fork live same --lift url')).toContain('https://web-same.apps.test');
   expect(version('same').resolvedImage).toContain(digest);

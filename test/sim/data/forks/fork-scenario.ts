@@ -113,7 +113,7 @@ export const withShop = (
 ) =>
   onMesh({ hosts, latencyMs: 2, memoryBytes: 2 ** 33, localImages: [...databaseImages, 'other:1'] }, async (mesh) => {
     const shop = shopOn(mesh);
-    await mesh.run(1, { kind: 'ingress.set', domain: 'apps.test' });
+    await mesh.run(1, { kind: 'ingress.put', domain: 'apps.test' });
     await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
     if (team !== undefined) {
       await mesh.run(1, { kind: 'team.put', team });

@@ -113,8 +113,8 @@ describe('a preview', () => {
 
   it('says that the mesh has no domain', () =>
     withPreviews({}, async ({ mesh, push, shows, configure }) => {
-      await mesh.run(1, { kind: 'ingress.set', domain: null });
-      await expect(configure({ isEnabled: true })).rejects.toThrow('shoal ingress set --domain');
-      expect((await shows(push(1), 'waiting')).description).toContain('shoal ingress set --domain');
+      await mesh.run(1, { kind: 'ingress.delete' });
+      await expect(configure({ isEnabled: true })).rejects.toThrow('shoal setting set ingress --domain');
+      expect((await shows(push(1), 'waiting')).description).toContain('shoal setting set ingress --domain');
     }));
 });

@@ -78,7 +78,7 @@ export function withPreviews(
   return onMesh({ hosts: 2, seed: 1, registry, latencyMs: 2, memoryBytes: 2 ** 33, ...options }, async (mesh) => {
     pullBuiltImages(mesh, registry);
     const shop = shopOn(mesh);
-    await mesh.run(1, { kind: 'ingress.set', domain: 'apps.test' });
+    await mesh.run(1, { kind: 'ingress.put', domain: 'apps.test' });
     await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
     if (team !== undefined) {
       await mesh.run(1, { kind: 'team.put', team });

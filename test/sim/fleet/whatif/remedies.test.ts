@@ -132,8 +132,8 @@ it('clears the finding of an image that only one host has', async () => {
 it('reports names that lose their last ingress host, or whose DNS records lead to the lost host', async () => {
   await cli('deploy site/web --image test:1 --replicas 3');
   await cli('route add site/web www.example.com:80');
-  await cli('ingress set --selector host==h2');
-  expect(await remedy('site', 'h2', 'ingress set --all-hosts')).toEqual([]);
+  await cli('setting set ingress --selector host==h2');
+  expect(await remedy('site', 'h2', 'setting set ingress --unset selector')).toEqual([]);
   expect(await cli('host whatif h2')).toMatch(/DNS was not checked .*www\.example\.com/);
   for (const { number, machine } of mesh.hosts.slice(1)) {
     machine.inventory = { interfaces: [{ name: 'eth0', mac: '', ipv4: `10.0.0.${number}`, mtu: 1_500 }] };

@@ -106,6 +106,7 @@ export async function createThings(
     host: 'h1',
     member: platform.hostId,
     kind: 'stack',
+    type: 'team',
     action: 'pause',
     verb: 'restart',
     operationId: operation,

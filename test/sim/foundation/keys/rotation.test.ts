@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { acmeRecord } from '../../../../agent/traffic/certificates/records.ts';
+import { LETS_ENCRYPT_DIRECTORY } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 import { atEveryStep } from '../../framework/every-step.ts';
@@ -71,8 +73,7 @@ it('a new key reaches a host that was offline, never an evicted one, and restart
 
 it('rotations on both sides of a partition lose nothing, and end with a key that no evicted host has', () =>
   onMesh({ hosts: 6, latencyMs: 2 }, async (mesh) => {
-    const { certificates } = mesh.host(1).platform;
-    const acme = { kind: 'acme.set', isEnabled: true, newAccount: certificates.newAcmeAccount() } as const;
+    const acme = { kind: 'acme.put', directory: LETS_ENCRYPT_DIRECTORY } as const;
     await mesh.run(1, { ...acme, email: 'old@example.com' });
     await setSecret(mesh, 1, 'old');
     await mesh.advance(2_000);
@@ -94,7 +95,7 @@ it('rotations on both sides of a partition lose nothing, and end with a key that
     const { id } = await statusOn(mesh, 1);
     for (const host of [1, 2, 4, 5]) expect(await statusOn(mesh, host)).toMatchObject({ ...finished, id });
     for (const host of [3, 6]) expect(await keysOn(mesh, host)).toEqual([expect.not.stringContaining(id)]);
-    expect(mesh.host(5).platform.certificates.acme().email).toBe('new@example.com');
+    expect(mesh.host(5).services.catalog.get(acmeRecord.key())?.value.email).toBe('new@example.com');
     await expectReadable(mesh, 2, 'right');
     await expectReadable(mesh, 5, 'left');
     await expectReadable(mesh, 5, 'old');

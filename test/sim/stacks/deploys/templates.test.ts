@@ -219,7 +219,7 @@ it('sends the token of a library only to its own URL, and never returns it', asy
 });
 
 it('uses the automatic name if the mesh has a domain, also for a team', async () => {
-  await cli('ingress set --domain apps.example.com');
+  await cli('setting set ingress --domain apps.example.com');
   await pushImage('blue/web', 'web');
   await cli('team transfer namespace blue blue');
   const files = { 't.yaml': templateOf().replace('test:1', 'blue/web') };

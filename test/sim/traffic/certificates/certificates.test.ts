@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { stewardKeyOf } from '../../../../agent/traffic/certificates/records.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
+import { LETS_ENCRYPT_DIRECTORY } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
@@ -14,10 +15,8 @@ const never = new AbortController().signal;
 const addRoute = (mesh: MemoryMesh, host: string, via = 1) =>
   mesh.run(via, { kind: 'route.put', stack: 'team', app: 'web', host, targetPort: 80 });
 
-function setAcme(mesh: MemoryMesh, isEnabled: boolean) {
-  const newAccount = mesh.host(1).platform.certificates.newAcmeAccount();
-  return mesh.run(1, { kind: 'acme.set', isEnabled, email: 'ops@example.com', newAccount });
-}
+const setAcme = (mesh: MemoryMesh) =>
+  mesh.run(1, { kind: 'acme.put', email: 'ops@example.com', directory: LETS_ENCRYPT_DIRECTORY });
 
 const certPemOn = ({ proxy }: MemoryHost, name = NAME) =>
   proxy.state?.certificates.find(({ names }) => names.includes(name))?.certPem ?? '';
@@ -97,7 +96,7 @@ describe('an ACME certificate', () => {
     withApp(async (mesh) => {
       await addRoute(mesh, NAME);
       await addRoute(mesh, 'shop.internal');
-      await setAcme(mesh, true);
+      await setAcme(mesh);
       await mesh.until(
         'every proxy knows the token',
         () => mesh.running.every(({ proxy }) => proxy.state?.acmeTokens),
@@ -123,7 +122,7 @@ describe('an ACME certificate', () => {
 
   it('is ordered by the next steward after the back-off, if the steward dies during the order', () =>
     withApp(async (mesh) => {
-      await setAcme(mesh, true);
+      await setAcme(mesh);
       await addRoute(mesh, NAME);
       await mesh.until('the order starts', () => mesh.acme.orders.length === 1);
       mesh.kill(mesh.stewardOf(stewardKeyOf(NAME)));
@@ -140,7 +139,7 @@ describe('an ACME certificate', () => {
       vi.spyOn(mesh.acme, 'order').mockResolvedValueOnce(refusal);
       mesh.acme.lifetimeMs = 5.5 * MINUTE_MS;
       await deployed(mesh, 1, deployOf('web', 1));
-      await setAcme(mesh, true);
+      await setAcme(mesh);
       await addRoute(mesh, NAME);
       await mesh.advance(7 * MINUTE_MS);
       expect(mesh.acme.orders).toEqual([]);
@@ -153,7 +152,7 @@ describe('an ACME certificate', () => {
       const failsWith = (code: string) =>
         mesh.until(code, () => listed(mesh.host(2))?.order?.codedDetail?.code === code, 90_000);
       mesh.acme.isDown = true;
-      await setAcme(mesh, true);
+      await setAcme(mesh);
       await addRoute(mesh, NAME);
       await failsWith('certificates.acme-unreachable');
       await mesh.until('an event says so', () => eventsOf(mesh.host(2), 'certificate.order-failed').length === 1);
@@ -170,7 +169,7 @@ describe('an ACME certificate', () => {
       await served(mesh, NAME, by('Shoal CA'), 0);
 
       mesh.acme.passesChallenge = () => true;
-      await setAcme(mesh, true);
+      await mesh.run(1, { kind: 'acme.retry' });
       await served(mesh, NAME, by('Fake ACME'), 20_000);
       expect(listed(mesh.host(2))).not.toHaveProperty('order');
 
@@ -185,8 +184,8 @@ describe('an ACME certificate', () => {
 
 it("the API's certificate is renewed, and the console's name gets one from ACME without any route", () =>
   withApp(async (mesh) => {
-    await mesh.run(1, { kind: 'console.set', name: NAME });
-    await setAcme(mesh, true);
+    await mesh.run(1, { kind: 'console.put', domain: NAME });
+    await setAcme(mesh);
     await served(mesh, NAME, by('Fake ACME'));
     const source = mesh.host(2).agent?.services.hostCertificates(() => ['h2']);
     const first = await source?.certificates();

@@ -51,10 +51,10 @@ const doctorOn = async (name: string) =>
 
 it("says why a name keeps the mesh's CA, without failing doctor", async () => {
   expect(await cli(`deploy shop/web --image test:1 --route old.${ZONE}:80`)).toMatch(
-    /note: old\..*shoal cert acme enable/,
+    /note: old\..*shoal setting set acme/,
   );
-  expect(await doctorOn(`old.${ZONE}`)).toEqual([expect.stringMatching(/^warn .*shoal cert acme enable/)]);
-  await cli('cert acme enable --email ops@example.com');
+  expect(await doctorOn(`old.${ZONE}`)).toEqual([expect.stringMatching(/^warn .*shoal setting set acme/)]);
+  await cli('setting set acme --email ops@example.com');
   expect(await addRoute('shop.lan')).toContain('private or reserved');
   expect(await addRoute('*.example.org')).toContain('shoal dns set example.org');
   const files = { 'compose.yaml': 'services: {web: {image: "test:1", x-shoal: {routes: ["blog.lan:80"]}}}' };

@@ -52,7 +52,7 @@ it('stores nothing if the input or the credentials are wrong', async () => {
 
 it('creates the records of routes, and reports a name that is taken', async () => {
   await cli('deploy shop/web --image test:1 --mode global');
-  await cli(`ingress set --domain apps.${ZONE}`);
+  await cli(`setting set ingress --domain apps.${ZONE}`);
   provider.entries.push({ name: `www.${ZONE}`, type: 'CNAME', value: 'old.invalid' });
   for (const name of [ZONE, SHOP, `www.${ZONE}`, 'example.org']) await cli(`route add shop/web ${name}:80`);
   expect(await connect()).toMatch(/warning +www\.example\.com already has .*Delete it at your DNS provider/);
@@ -76,10 +76,10 @@ it('takes out a host whose proxy is dead or that is drained, but keeps the last 
   mesh.host(2).proxy.isDown = false;
   await cli('host drain h3');
   await leadsTo(SHOP, [1, 2]);
-  await mesh.run(1, { kind: 'ingress.set', selector: [{ label: 'edge', op: '==', values: ['yes'] }] });
+  await cli('setting set ingress --selector edge==yes');
   await mesh.advance(10_000);
   expect(provider.valuesOf(SHOP)).toHaveLength(2);
-  await mesh.run(1, { kind: 'ingress.set', selector: [] });
+  await cli('setting set ingress --unset selector');
   await cli('host uncordon h3');
   await leadsTo(SHOP, ALL);
 });

@@ -124,13 +124,13 @@ it('passes on challenges, the selector and drains', async () => {
   const { catalog } = mesh.host(2).services;
   await mesh.settle(catalog.commit(catalog.draft([{ key, value: challenge }])));
   await mesh.until('the challenge', () => servedOn(5)?.zones[0]?.texts[0]?.value === challenge.value, 2_000);
-  await cli('ingress set --selector host!=h2');
+  await cli('setting set ingress --selector host!=h2');
   await mesh.until('the selector', () => offeredBy(3)?.join() === addresses(1, 3, 4, 5).join(), 2_000);
   await cli('host drain h4');
   await mesh.until('the drain', () => offeredBy(3)?.join() === addresses(1, 3, 5).join(), 2_000);
   await mesh.advance(60_000);
   await cli('host uncordon h4');
-  await cli('ingress set --all-hosts');
+  await cli('setting set ingress --unset selector');
   await mesh.until('all hosts', () => offeredBy(3)?.length === 5, 2_000);
 });
 

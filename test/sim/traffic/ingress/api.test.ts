@@ -28,14 +28,18 @@ it('routes are planned, added, read and removed through the HTTP API', async () 
 
     const { id } = added.json<Route>();
     const expected = { id, urls, options: request.options, endpoints: [{ breaker: 'closed' }], stats: { missing: [] } };
-    expect((await ask('GET', `${routes}/${id}`)).json()).toMatchObject(expected);
     expect((await ask('GET', '/v1/routes?stack=team&stats=true')).json()).toMatchObject({ items: [expected] });
-    expect((await ask('PUT', '/v1/ingress', { domain: 'apps.test' })).json()).toMatchObject({
-      domain: 'apps.test',
+    const change = async (body: object) => (await ask('PUT', '/v1/settings/ingress', body)).json();
+    expect(await change({ domain: 'Apps.test' })).toMatchObject({ domain: 'apps.test', warnings: [] });
+    expect((await ask('GET', '/v1/ingress')).json()).toMatchObject({
       hosts: [{ state: 'serving' }, { state: 'serving' }],
     });
+    expect(await change({ selector: ['role==edge'] })).toMatchObject({
+      domain: 'apps.test',
+      warnings: [{ detail: expect.stringContaining('No host matches') }],
+    });
     expect((await ask('DELETE', `${routes}/${id}`)).statusCode).toBe(204);
-    expect((await ask('GET', `${routes}/${id}`)).statusCode).toBe(404);
+    expect((await ask('GET', '/v1/routes')).json().items).toEqual([]);
     await api.close();
   });
 });

@@ -20,18 +20,18 @@ const alerts = () =>
     .host(3)
     .platform.alerts()
     .flatMap(({ kind }) => (kind.startsWith('floating.') ? kind : []));
-const list = async (machine = {}) => ((await json('ingress floating ls', machine)) as FloatingAddresses).items;
+const list = async (machine = {}) => ((await json('network floating ls', machine)) as FloatingAddresses).items;
 
 it('validates the range against the hosts, and reports no holder and two holders', async () => {
   for (const number of [1, 2, 3]) hold(number);
-  expect(await fails('ingress floating range 10.9.0.1-10.9.0.5')).toContain('not on the LAN');
-  expect(await fails('ingress floating range 10.0.0.3-10.0.0.9')).toContain('an address or a router of h3');
-  await cli(`ingress floating range ${INGRESS}-${SPARE}`);
+  expect(await fails('setting set floating-range --range 10.9.0.1-10.9.0.5')).toContain('not on the LAN');
+  expect(await fails('setting set floating-range --range 10.0.0.3-10.0.0.9')).toContain('an address or a router of h3');
+  await cli(`setting set floating-range --range ${INGRESS}-${SPARE}`);
   expect(
     await fails('network create lan --driver macvlan --parent eth0 --subnet 10.0.0.0/24 --ip-range 10.0.0.192/27'),
   ).toContain('overlaps');
   expect(stateOn(1)?.floating).toBeUndefined();
-  await cli(`ingress floating add ingress --address ${INGRESS}`);
+  await cli(`network floating set ingress --address ${INGRESS}`);
   await until(INGRESS, [1, 2, 3]);
   expect(await cli('status')).toContain(`No host holds the floating address ${INGRESS}`);
   await mesh.advance(5_000);
@@ -46,7 +46,7 @@ it('validates the range against the hosts, and reports no holder and two holders
   await mesh.advance(11_000);
   expect(alerts()).toEqual([]);
   expect(await cli('status')).not.toContain('floating');
-  expect(await cli('ingress floating ls')).toMatch(/10\.0\.0\.200 +ingress +all routes +held +h2 +2/);
+  expect(await cli('network floating ls')).toMatch(/10\.0\.0\.200 +ingress +all routes +held +h2 +2/);
 });
 
 it('predicts that a name at a floating address survives, unless its only candidate is lost', async () => {
@@ -58,16 +58,16 @@ it('predicts that a name at a floating address survives, unless its only candida
       findings.filter(({ kind }) => kind === 'name'),
     );
   expect(await names()).toEqual([]);
-  await cli(`ingress floating range ${INGRESS}-${SPARE} --selector host==h2`);
+  await cli(`setting set floating-range --selector host==h2`);
   await until(INGRESS, [2]);
   await mesh.advance(2_000);
   expect(await names()).toMatchObject([{ severity: 'critical' }]);
-  await cli(`ingress floating range ${INGRESS}-${SPARE} --all-hosts`);
+  await cli(`setting set floating-range --unset selector`);
 });
 
 it("keeps an app's address over a redeploy and an agent restart, and closes a port that gets a policy", async () => {
   await cli('deploy shop/db --image test:1');
-  await cli(`ingress floating add shop/db --address ${DB} -p 22:8080 -p udp/53`);
+  await cli(`network floating set shop/db --address ${DB} -p 22:8080 -p udp/53`);
   await until(DB, [1, 2, 3]);
   await cli('deploy shop/db --image test:1 --env A=b');
   await mesh.advance(10_000);
@@ -89,14 +89,17 @@ it('gives a team a share of the range, and shows it only its own addresses', asy
   await mesh.run(1, { kind: 'team.put', team: 'red' });
   for (const app of ['a', 'b']) await cli(`deploy blue/${app} --image test:1`);
   await cli('team transfer stack blue blue');
-  await cli('ingress floating rm shop/db');
-  for (const line of ['add ingress', 'rm ingress', 'range none', 'add shop/db -p 1'])
-    await fails(`ingress floating ${line}`, developer);
-  await cli(`ingress floating add blue/a -p 80 --address ${DB}`, developer);
-  await cli('ingress floating add site/web -p 80');
-  expect(await fails('ingress floating add blue/b -p 80', developer)).toContain('floating-addresses');
+  await cli('network floating rm shop/db');
+  for (const line of ['set ingress', 'rm ingress', 'set shop/db -p 1'])
+    await fails(`network floating ${line}`, developer);
+  await fails('setting rm floating-range --yes', developer);
+  expect(await fails('network floating set blue/a', developer)).toContain('at least one port');
+  expect(await fails('network floating set ingress -p 80')).toContain('takes no ports');
+  await cli(`network floating set blue/a -p 80 --address ${DB}`, developer);
+  await cli('network floating set site/web -p 80');
+  expect(await fails('network floating set blue/b -p 80', developer)).toContain('floating-addresses');
   expect((await list(developer)).map(({ stack }) => stack)).toEqual([undefined, 'blue']);
-  await cli('ingress floating rm site/web');
+  await cli('network floating rm site/web');
 });
 
 it('releases the address of a deleted app', async () => {
@@ -104,7 +107,7 @@ it('releases the address of a deleted app', async () => {
   await until(DB, []);
   await cli('deploy blue/a --image test:1');
   await mesh.advance(15_000);
-  expect(await fails('ingress floating rm blue/a')).toContain('no floating address');
+  expect(await fails('network floating rm blue/a')).toContain('no floating address');
 });
 
 it('gives an address that both sides of a partition took to the older claim', async () => {
@@ -125,7 +128,7 @@ it('gives an address that both sides of a partition took to the older claim', as
   );
   for (const number of [1, 2, 3]) expect(stateOn(number)?.portForwards).toMatchObject([{ appKey: 'blue/b' }]);
   expect((await list()).find(({ app }) => app === 'a')?.state).toBe('conflict');
-  expect((await json('ingress floating add blue/a -p 80')).address).not.toBe(SPARE);
+  expect((await json('network floating set blue/a -p 80')).address).not.toBe(SPARE);
 });
 
 it('takes the addresses from a drained host', async () => {

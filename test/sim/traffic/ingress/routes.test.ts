@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { routeRequest } from '../../../../agent/cli/parse/route.ts';
+import { writeConstraint } from '../../../../protocol/constraints.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -40,7 +41,7 @@ describe('a route', () => {
       const selector = [{ label: 'os', op: '==' as const, values: ['linux'] }];
       const changes = () => mesh.hosts.map(({ proxy }) => proxy.reconfigurations);
       const before = changes();
-      await mesh.run(1, { kind: 'ingress.set', selector });
+      await mesh.run(1, { kind: 'ingress.put', selector: selector.map(writeConstraint) });
       await add(mesh, 1, 'web', 'shop.test:8080');
       await mesh.advance(1_000);
       mesh.kill(2);
@@ -86,12 +87,12 @@ describe('a route', () => {
   it('without a name gets a port when the domain is removed, and is served only by the selected hosts', async () => {
     await onMesh(three, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 1));
-      await mesh.run(1, { kind: 'ingress.set', domain: 'apps.test' });
+      await mesh.run(1, { kind: 'ingress.put', domain: 'apps.test' });
       await add(mesh, 2, 'web', '80');
       await everywhere(mesh, 'the name', (host) => routesOn(host)[0]?.host === 'web-team.apps.test');
-      await mesh.run(1, { kind: 'ingress.set', domain: null });
+      await mesh.run(1, { kind: 'ingress.delete' });
       await everywhere(mesh, 'a port', (host) => routesOn(host)[0]?.listen !== undefined);
-      await mesh.run(1, { kind: 'ingress.set', selector: [{ label: 'role', op: '==', values: ['edge'] }] });
+      await mesh.run(1, { kind: 'ingress.put', selector: ['role==edge'] });
       await mesh.run(1, { kind: 'host.set', hostId: mesh.host(2).id, labels: { role: 'edge' } });
       await everywhere(mesh, 'the selector', (host) => routesOn(host).length === Number(host.number === 2));
       expect(await statesOf(mesh)).toEqual(['idle', 'serving', 'idle']);
@@ -101,7 +102,7 @@ describe('a route', () => {
 
 it('apps whose names differ only in punctuation get different host names, and a DNS name that is taken is refused', async () => {
   await onMesh(three, async (mesh) => {
-    await mesh.run(1, { kind: 'ingress.set', domain: 'apps.test' });
+    await mesh.run(1, { kind: 'ingress.put', domain: 'apps.test' });
     const subdomains = [];
     for (const app of ['My_api', 'my-api', 'my.api']) {
       await deployed(mesh, 1, deployOf(app, 1));

@@ -34,8 +34,8 @@ it('a deploy, plan, version or rollback is refused unless all its networks can b
 
     await run({ kind: 'network.create', network: 'backend' });
     await deployed(mesh, 1, both);
-    await mesh.until('an endpoint', () => platform.appAddress('team', 'web')?.endpoints.length === 1);
-    expect(platform.appAddress('team', 'web')?.address).toBe(mesh.host(1).dataplane.state?.apps[0]?.address);
+    await mesh.until('an endpoint', () => platform.appAddresses('team', 'web')[0]?.endpoints.length === 1);
+    expect(platform.appAddresses('team', 'web')[0]?.address).toBe(mesh.host(1).dataplane.state?.apps[0]?.address);
     const leaving = await begin(mesh, 1, on('default'));
     await expect(run({ kind: 'network.delete', network: 'backend' })).rejects.toMatchObject({ code: 'conflict' });
     await mesh.finished(1, leaving);

@@ -22,7 +22,7 @@ it("an app's policy follows its exceptions and its owner, and its exceptions las
     await mesh.until("the team's list", () => container()?.egress?.allowLists.length === 1);
 
     await mesh.run(1, { kind: 'app.delete', ...app });
-    await mesh.until('the deletion', () => mesh.host(1).platform.appAddress('team', 'web') === undefined);
+    await mesh.until('the deletion', () => mesh.host(1).platform.appAddresses('team', 'web')[0] === undefined);
     await deployed(mesh, 1, deployOf('web', 1));
     expect(container()?.egress?.canReachMetadata).toBe(false);
   });

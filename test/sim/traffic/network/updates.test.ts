@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { routeRequest } from '../../../../agent/cli/parse/route.ts';
+import { writeConstraint } from '../../../../protocol/constraints.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, drain, onEngines, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
@@ -103,7 +104,7 @@ it.each<[string, boolean, { client?: Partial<VersionSpec>; route?: string; ingre
     await mesh.run(1, { kind: 'network.create', network: 'apart' });
     await deployed(mesh, 1, deployOf('web', 2, { ...on('h1'), stopGraceMs: 20_000 }));
     if (client) await deployed(mesh, 1, deployOf('client', 1, { ...on('h2'), ...client }));
-    if (ingress) await mesh.run(1, { kind: 'ingress.set', selector: on(ingress).constraints });
+    if (ingress) await mesh.run(1, { kind: 'ingress.put', selector: on(ingress).constraints.map(writeConstraint) });
     if (route) await addRoute(mesh, 'web', route);
     for (const { address } of endpointsOn2(mesh)) mesh.host(2).dataplane.connections.set(address, 1);
     await begin(mesh, 1, scaleOf('web', 1));

@@ -37,7 +37,7 @@ it('prefers the own zone, and follows labels, the ingress selector and the setti
     await until(mesh, '100,100', '100,100');
 
     // All visitors now arrive in one zone, which would overload its replica.
-    await mesh.run(1, { kind: 'ingress.set', selector: [{ label: 'zone', op: '==', values: ['a'] }] });
+    await mesh.run(1, { kind: 'ingress.put', selector: ['zone==a'] });
     await until(mesh, '100,100', 'even,none');
     expect(mesh.host(1).platform.ingress.routes({})[0]?.endpoints[0]).not.toHaveProperty('localWeight');
 
@@ -82,7 +82,7 @@ it('gives a host behind NAT floating addresses, and counts it as a sender of HTT
     await mesh.until('a candidate', () => home.dataplane.model?.local.floating?.[0]?.priority !== undefined);
     await mesh.run(1, { kind: 'floating-app.delete', stack: 'team', app: 'web' });
 
-    await mesh.run(1, { kind: 'ingress.set', selector: [{ label: 'zone', op: 'in', values: ['a', 'b'] }] });
+    await mesh.run(1, { kind: 'ingress.put', selector: ['zone in (a,b)'] });
     await until(mesh, '100,100', '100,100');
   });
 });

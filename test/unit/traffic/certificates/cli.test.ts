@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { createApi } from '../../../../agent/daemon/api.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { acmeAccountRecord } from '../../../../agent/traffic/certificates/records.ts';
 import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { shoal } from '../../cli/io-fake.ts';
@@ -32,9 +33,11 @@ it('uploads, shows and removes a certificate, without ever revealing its key', a
   const file = join(folder, 'combined.pem');
   await writeFile(file, keyPem + certPem);
 
-  const refused = await cli(`cert add shop --cert ${file} --key -`, authority.keyPem);
-  expect(refused.stderr).toMatch(/--key.*does not match/);
-  expect((await cli(`cert add shop --cert ${file} --key -`, keyPem)).stderr).toContain('added for *.example.com');
+  const refused = await cli(`cert set shop --cert-file ${file} --key-file -`, authority.keyPem);
+  expect(refused.stderr).toMatch(/--key-file.*does not match/);
+  expect((await cli(`cert set shop --cert-file ${file} --key-file -`, keyPem)).stderr).toContain(
+    'added for *.example.com',
+  );
   expect((await cli('cert ls')).stdout).toMatch(/shop +\*\.example\.com +uploaded +Shoal test CA +unused/);
   expect((await cli('cert show shop')).stdout).toContain(new Date(validity.notAfterMs).toISOString().slice(0, 19));
   expect((await cli('cert show shop --json')).stdout).not.toMatch(/key/i);
@@ -48,20 +51,32 @@ it('uploads, shows and removes a certificate, without ever revealing its key', a
   expect((await cli('cert show shop')).stderr).toContain('shoal cert ls');
 });
 
-it('enables and disables ACME', async () => {
-  expect((await cli('cert acme enable')).stderr).toContain('--email is required');
-  expect((await cli('cert acme enable --email a@example.com --ca-file -', 'junk')).stderr).toContain('--ca-file');
-  const enabled = await cli('cert acme enable --email ops@example.com');
-  expect(enabled.stderr).toContain('accepts the terms of service of acme-v02.api.letsencrypt.org');
-  expect((await cli('cert acme show --json')).stdout).not.toMatch(/key|account/i);
-  await cli('cert acme disable');
-  expect((await cli('cert acme show')).stdout).toMatch(/state +disabled\nemail +ops@example.com/);
+it("keeps the ACME account for ever, and a server's CA until the directory changes", async () => {
+  const account = () => mesh.host(1).services.catalog.get(acmeAccountRecord.key())?.value.thumbprint;
+  expect((await cli('setting set acme')).stderr).toContain('--email is required');
+  expect((await cli('cert retry')).exitCode).not.toBe(0);
+  expect((await cli('setting set acme --email a@example.com --ca-file -', 'junk')).stderr).toContain('--ca-file');
+  const { certPem: ca } = await x509Signer.createAuthority('ACME CA', { notBeforeMs: 0, notAfterMs: 86_400_000 });
+  const enabled = await cli('setting set acme --email ops@example.com --ca-file -', ca);
+  expect(enabled.stderr).toContain('Accepted terms of service: acme-v02.api.letsencrypt.org');
+  await mesh.until('the account', () => account() !== undefined);
+  const first = account();
+  expect((await cli('setting show acme --json')).stdout).not.toMatch(/encrypted|thumbprint/i);
+  expect((await cli('setting set acme --email ops@example.com')).stderr).toContain('unchanged');
+  expect((await cli('cert retry')).exitCode).toBe(0);
+  const moved = await cli('setting set acme --directory https://ca.example/dir');
+  expect(moved.stderr).toContain('CA of the ACME server: removed');
+  await cli('setting rm acme --yes');
+  await cli('setting set acme --email ops@example.com');
+  await mesh.advance(2_000);
+  expect(account()).toBe(first);
 });
 
 it('exports the same CA every time', async () => {
-  const { stdout } = await cli('cert ca export');
+  const { stdout } = await cli('cert ca');
   const file = join(folder, 'ca.crt');
-  await cli(`cert ca export -o ${file}`);
+  await cli(`cert ca -o ${file}`);
   expect(stdout).toContain('Shoal CA');
+  expect((await cli('cert ca --fingerprint')).stdout).toMatch(/^sha256:\w{64}\n$/);
   expect(await readFile(file, 'utf8')).toBe(stdout.trimEnd());
 });

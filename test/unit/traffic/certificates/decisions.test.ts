@@ -10,7 +10,7 @@ import {
   obsoleteKeys,
 } from '../../../../agent/traffic/certificates/core/renewal.ts';
 import { warningOf } from '../../../../agent/traffic/certificates/core/warnings.ts';
-import { acmeRecord, issuedRecords, orderRecords } from '../../../../agent/traffic/certificates/records.ts';
+import { issuedRecords, orderRecords } from '../../../../agent/traffic/certificates/records.ts';
 import { type IssuedRecord, LETS_ENCRYPT_DIRECTORY } from '../../../../protocol/schemas/traffic/certificate.ts';
 import { World } from '../../../framework/model-world.ts';
 
@@ -26,14 +26,13 @@ const stored = (label: string, lastDay: number) => ({
   notBefore: at(0),
   notAfter: at(lastDay),
 });
-const enable = { kind: 'acme.set', isEnabled: true, newAccount: { encryptedKey: 'first', thumbprint: 't' } } as const;
 
 /** A catalog with a CA, in which ACME is enabled. */
 class CertificateWorld extends World {
   constructor() {
     super();
     this.do({ kind: 'ca.create', id: CA_ID, stored: stored('ca', 9_000) });
-    this.do({ ...enable, email: 'ops@example.com' });
+    this.do({ kind: 'acme.put', email: 'ops@example.com', directory: LETS_ENCRYPT_DIRECTORY });
   }
 
   issued(source: IssuedRecord['source'], lastDay: number, issuedBy?: string, name = NAME): this {
@@ -171,11 +170,11 @@ describe('renewal', () => {
     expect(isOrderDue(inventory, NAME)).toBe(isDue);
   });
 
-  it('ends a back-off when ACME is enabled again, and stops when it is disabled', () => {
+  it('ends a back-off on request, and stops when ACME is disabled', () => {
     const failing = world().failed(2);
-    failing.do(enable);
+    failing.do({ kind: 'acme.retry' });
     expect(isOrderDue(failing.on(1), NAME)).toBe(true);
-    failing.do({ ...enable, isEnabled: false });
+    failing.do({ kind: 'acme.delete' });
     expect(isOrderDue(failing.on(3), NAME)).toBe(false);
   });
 
@@ -207,22 +206,6 @@ describe('renewal', () => {
 });
 
 describe('commands', () => {
-  it('require an email address to enable ACME for the first time', () => {
-    expect(new World().try(enable)).toMatchObject({ ok: false, fieldErrors: [{ pointer: '/email' }] });
-    expect(new World().try({ ...enable, isEnabled: false })).toMatchObject({ ok: true, writes: [] });
-  });
-
-  it("keep the ACME account for ever, and a server's CA until the directory changes", () => {
-    const mesh = world();
-    const again = { ...enable, newAccount: { encryptedKey: 'second', thumbprint: 'u' } };
-    mesh.do({ ...again, directory: 'https://ca.example/dir', caPem: 'private' });
-    mesh.do({ ...again, isEnabled: false });
-    expect(mesh.do(again).body).toEqual({});
-    expect(mesh.get(acmeRecord.key())).toMatchObject({ account: enable.newAccount, caPem: 'private' });
-    mesh.do({ ...again, directory: LETS_ENCRYPT_DIRECTORY });
-    expect(mesh.get(acmeRecord.key())).not.toHaveProperty('caPem');
-  });
-
   it('keep the first CA', () => {
     const second = world().do({ kind: 'ca.create', id: 'f'.repeat(16), stored: stored('second', 9_000) });
     expect(second).toMatchObject({ writes: [], primaryKey: `authorities/${CA_ID}` });

@@ -78,7 +78,7 @@ it('a route keeps its port when a domain gives it a name', () => {
   const world = worldWithApps();
   const route = add(world, 'shop', '80');
   const port = route.assignedPort;
-  world.do({ kind: 'ingress.set', domain: 'apps.test' });
+  world.do({ kind: 'ingress.put', domain: 'apps.test' });
   expect(proxyOf(world)).toMatchObject({
     servesNames: true,
     routes: [{ host: 'shop-web.apps.test', listen: { port } }],

@@ -183,7 +183,7 @@ describe('a weakened rule', () => {
   ])('is reported for an address list if %s is trusted', (range, codes) => {
     const world = worldWithApps();
     add(world, 'shop', 'a.test:80', withPolicies(OFFICE));
-    world.do({ kind: 'ingress.set', trustedProxies: [range] });
+    world.do({ kind: 'ingress.put', trustedProxies: [range] });
     expect(codesIn(world)).toEqual(codes);
   });
 });
@@ -207,12 +207,13 @@ describe('a TLS route', () => {
 
 it.each([
   [{ trustedProxies: ['10.0.0.0/33'] }, 'policies.range-invalid'],
-  [{ proxyProtocolPorts: { http: 8_080 } }, 'ingress.proxy-ports-need-trust'],
-  [{ trustedProxies: ['10.0.0.1'], proxyProtocolPorts: { https: 443 } }, 'ingress.port-http'],
-  [{ trustedProxies: ['10.0.0.1'], proxyProtocolPorts: { http: 5_432 } }, 'ingress.proxy-port-taken'],
-  [{ trustedProxies: ['10.0.0.1'], proxyProtocolPorts: { http: 81, https: 81 } }, 'ingress.proxy-port-taken'],
+  [{ selector: ['role=edge'] }, 'ingress.selector-invalid'],
+  [{ proxyProtocolHttpPort: 8_080 }, 'ingress.proxy-ports-need-trust'],
+  [{ trustedProxies: ['10.0.0.1'], proxyProtocolHttpsPort: 443 }, 'ingress.port-http'],
+  [{ trustedProxies: ['10.0.0.1'], proxyProtocolHttpPort: 5_432 }, 'ingress.proxy-port-taken'],
+  [{ trustedProxies: ['10.0.0.1'], proxyProtocolHttpPort: 81, proxyProtocolHttpsPort: 81 }, 'ingress.proxy-port-taken'],
 ])('the ingress settings %j are refused with %s', (change, code) => {
   const world = worldWithApps();
   add(world, 'shop', 'tcp/5432');
-  expect(world.ask({ kind: 'ingress.set', ...change })).toMatchObject({ codedDetail: { code } });
+  expect(world.ask({ kind: 'ingress.put', ...change })).toMatchObject({ codedDetail: { code } });
 });

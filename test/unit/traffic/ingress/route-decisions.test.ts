@@ -81,7 +81,7 @@ describe('a route without a name', () => {
     const world = worldWithApps();
     const moved = world.do({ ...put('shop', '80'), usedPorts: { [`tcp/${assignedPort}`]: 'h2' } }).body;
     expect(moved).not.toMatchObject({ assignedPort });
-    world.do({ kind: 'ingress.set', domain: 'apps.test' });
+    world.do({ kind: 'ingress.put', domain: 'apps.test' });
     expect(add(world, 'shop', '80')).toEqual(moved);
   });
 
@@ -89,7 +89,7 @@ describe('a route without a name', () => {
     const world = worldWithApps();
     const long = 'x'.repeat(63);
     world.do({ kind: 'app.put', stack: 'web', app: long });
-    world.do({ kind: 'ingress.set', domain: 'Apps.test' });
+    world.do({ kind: 'ingress.put', domain: 'apps.test' });
     const routes = [add(world, 'shop', '80'), add(world, 'shop', '81'), add(world, long, '80')];
     expect(routes.map(({ subdomain }) => subdomain)).toEqual([
       'shop-web',
@@ -104,10 +104,10 @@ describe('a route without a name', () => {
     const world = worldWithApps();
     add(world, 'shop', '80');
     add(world, 'blog', 'shop-web.apps.test:80');
-    expect(world.ask({ kind: 'ingress.set', domain: 'apps.test' })).toMatchObject(
+    expect(world.ask({ kind: 'ingress.put', domain: 'apps.test' })).toMatchObject(
       refusal('domain-conflict', '/domain'),
     );
-    expect(world.ask({ kind: 'ingress.set', domain: '*.apps.test' })).toMatchObject(
+    expect(world.ask({ kind: 'ingress.put', domain: '*.apps.test' })).toMatchObject(
       refusal('domain-invalid', '/domain'),
     );
   });

@@ -62,7 +62,7 @@ describe('deleting a network', () => {
 describe('the API', () => {
   it('creates, reads and deletes networks', async () => {
     const { ask } = await openApi();
-    const statusOf = async (method: 'GET' | 'DELETE', path: string) =>
+    const statusOf = async (method: 'DELETE', path: string) =>
       (await ask({ method, url: `/v1/networks/${path}` })).statusCode;
     const create = () => ask({ method: 'POST', url: '/v1/networks', payload: { name: 'lan', macvlan: lan } });
     const created = await create();
@@ -72,11 +72,9 @@ describe('the API', () => {
       { name: 'lan' },
       { name: 'default', stack: 'web' },
     ]);
-    expect(await statusOf('GET', 'default?stack=web')).toBe(200);
-    expect(await statusOf('GET', 'default')).toBe(404);
     expect(await statusOf('DELETE', 'default')).toBe(409);
     expect(await statusOf('DELETE', 'lan')).toBe(204);
-    expect(await statusOf('GET', 'lan')).toBe(404);
+    expect(await statusOf('DELETE', 'lan')).toBe(404);
   });
 
   it('shows the networks of an app before it has an address', async () => {
@@ -90,9 +88,9 @@ describe('the API', () => {
       canReachMetadata: false,
       canUseAnyAddress: false,
     };
-    expect((await ask({ url: '/v1/stacks/web/apps/shop/address' })).json()).toEqual(app);
+    expect((await ask({ url: '/v1/app-addresses?stack=web&app=shop' })).json().items).toEqual([app]);
     expect((await ask({ url: '/v1/app-addresses?stack=web' })).json().items).toEqual([app]);
     expect((await ask({ url: '/v1/app-addresses?stack=other' })).json().items).toEqual([]);
-    expect((await ask({ url: '/v1/stacks/web/apps/other/address' })).statusCode).toBe(404);
+    expect((await ask({ url: '/v1/app-addresses?stack=web&app=other' })).json().items).toEqual([]);
   });
 });

@@ -1,3 +1,4 @@
+import { parseRules, writeConstraint } from '../../../../../protocol/constraints.ts';
 import { type HostId, ulid } from '../../../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import { offsiteRestoreLimits } from '../../../../../protocol/schemas/data/offsite-restore.ts';
@@ -129,10 +130,16 @@ function changesOf(key: string, json: string, { hash, member, globals, unpinned 
       deployments: deployments.map(({ homes: _homes, skipped: _skipped, probation: _probation, ...rest }) => rest),
     };
   }
-  if (clusterRecords.owns(key) || ingressSettingsRecord.owns(key)) {
-    const { selector, name = '' } = JSON.parse(json);
-    if (withoutPins(selector).length < selector.length) unpinned.add(name === '' ? 'ingress' : `cluster/${name}`);
+  if (clusterRecords.owns(key)) {
+    const { selector, name } = JSON.parse(json);
+    if (withoutPins(selector).length < selector.length) unpinned.add(`cluster/${name}`);
     return { selector: withoutPins(selector) };
+  }
+  if (ingressSettingsRecord.owns(key)) {
+    const selector = parseRules(JSON.parse(json).selector);
+    if (withoutPins(selector).length === selector.length) return undefined;
+    unpinned.add('ingress');
+    return { selector: withoutPins(selector).map(writeConstraint) };
   }
   if (!versionRecords.owns(key)) return undefined;
   const version: Version = JSON.parse(json);

@@ -9,7 +9,7 @@ import { networkSettingsRecord } from '../../../../foundation/hosts/records.ts';
 import { BULK_SHARE } from '../../../../foundation/mesh/core/records/capacity.ts';
 import type { Footprint } from '../../../../foundation/mesh/core/records/footprint.ts';
 import { kindOf } from '../../../../foundation/mesh/core/records/key-index.ts';
-import { addressesOfRange } from '../../../../traffic/ingress/floating/core/range.ts';
+import { addressesOfRange, parseRange } from '../../../../traffic/ingress/floating/core/range.ts';
 import { floatingRangeRecord } from '../../../../traffic/ingress/floating/records.ts';
 import { appAddressCountOf } from '../../../../traffic/network/core/address-plan.ts';
 import { type Account, accountOf, type Fields, keysIn } from './accounts.ts';
@@ -68,7 +68,7 @@ export const limitDefinitions: Readonly<Record<SharedLimitName, LimitDefinition>
     kinds: ['apps'],
   },
   'floating-addresses': {
-    capacity: (view) => addressesOfRange(view.get(floatingRangeRecord.key())).length,
+    capacity: (view) => addressesOfRange(parseRange(view.get(floatingRangeRecord.key())?.range ?? '')).length,
     kinds: ['floating'],
   },
   namespaces: { capacity: limits.namespaces, kinds: ['namespaces'] },

@@ -1,8 +1,16 @@
+import { parseRules } from '../../../../../protocol/constraints.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
+import type { TypeOf } from '../../../../../protocol/resources/resource.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
-import type { FloatingPort, FloatingRange, FloatingRecord } from '../../../../../protocol/schemas/traffic/floating.ts';
+import type {
+  FloatingPort,
+  FloatingRange,
+  FloatingRecord,
+  floatingRange,
+} from '../../../../../protocol/schemas/traffic/floating.ts';
 import { DEFAULT_NETWORK_RANGE } from '../../../../../protocol/schemas/traffic/network.ts';
 import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
+import type { Refused } from '../../../../foundation/catalog/core/verdict.ts';
 import {
   type CatalogView,
   refuse,
@@ -19,7 +27,7 @@ import { forkOf, previewParentOf } from '../../../../workloads/apps/core/stacks.
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { networkRecords } from '../../../network/records.ts';
 import { isProtectedPort } from '../../core/bypasses.ts';
-import { hasNetwork } from '../../core/route-decisions.ts';
+import { hasNetwork, refuseSelector } from '../../core/route-decisions.ts';
 import { readRouteTable } from '../../core/route-table.ts';
 import { floatingRangeRecord, floatingRecords, type Owner } from '../records.ts';
 import { addressesOfRange, parseRange, whyOverlapping } from './range.ts';
@@ -33,7 +41,9 @@ export interface Allocation {
 }
 
 export function readAllocation(view: CatalogView): Allocation {
-  const range = view.get(floatingRangeRecord.key());
+  const stored = view.get(floatingRangeRecord.key());
+  const parsed = stored && parseRange(stored.range);
+  const range = parsed && { ...parsed, selector: parseRules(stored.selector) };
   const free = new Set(addressesOfRange(range));
   const records = view
     .list(floatingRecords.prefix())
@@ -60,8 +70,11 @@ const write = (key: string, value?: object): Verdict => ({
   primaryKey: key,
 });
 
-/** Sets the range. The member that took the request has checked it against the LANs of the hosts. */
-export function putRange({ range: text, selector }: CommandOf<'floating-range.put'>, view: CatalogView): Verdict {
+/** Checks a new range. The member that took the request has checked it against the LANs of the hosts. */
+export function refuseNewRange(
+  { range: text, selector }: TypeOf<typeof floatingRange, 'values'>,
+  view: CatalogView,
+): Refused | undefined {
   const parsed = parseRange(text);
   if (parsed === undefined)
     return refuseField('invalid-request', '/range', msg('floating.range-invalid', { range: text }));
@@ -70,18 +83,16 @@ export function putRange({ range: text, selector }: CommandOf<'floating-range.pu
     ...view.list(networkRecords.prefix()).flatMap(({ value }) => value.macvlan?.range ?? []),
   ].flatMap((other) => whyOverlapping(parsed, other) ?? []);
   if (overlap !== undefined) return refuseField('conflict', '/range', overlap);
-  const { range, served } = readAllocation(view);
   const addresses = addressesOfRange(parsed);
-  const outside = served.find(({ address }) => !addresses.includes(address));
+  const outside = readAllocation(view).served.find(({ address }) => !addresses.includes(address));
   if (outside) return refuseField('conflict', '/range', msg('floating.range-in-use', { address: outside.address }));
-  return write(floatingRangeRecord.key(), { ...parsed, selector: selector ?? range?.selector ?? [] });
+  return refuseSelector(selector);
 }
 
-export function deleteRange(view: CatalogView): Verdict {
-  const { range, served } = readAllocation(view);
-  if (range === undefined) return refuse('not-found', msg('floating.no-range'));
-  if (served[0]) return refuse('conflict', msg('floating.range-in-use', { address: served[0].address }));
-  return write(floatingRangeRecord.key());
+/** Refuses to remove the range while one of its addresses is in use. */
+export function refuseNoRange(view: CatalogView): Refused | undefined {
+  const [used] = readAllocation(view).served;
+  return used && refuse('conflict', msg('floating.range-in-use', { address: used.address }));
 }
 
 /** Gives the ingress or an app the requested address, or else the one that it has, or else a free one. */
