@@ -1,3 +1,4 @@
+import type { BackupTarget } from '../../protocol/schemas/data/backup-target.ts';
 import type { Api } from './client/api.ts';
 import { ignoreRefusal } from './storage-problems.ts';
 import { leftOutText } from './view/backups.ts';
@@ -12,26 +13,28 @@ const drillProblems = async (api: Api) =>
     })),
   );
 
+const problemsOf = (targets: readonly BackupTarget[] = []): string[] =>
+  targets.flatMap(({ problems }) => problems.map(({ detail }) => detail));
+
 /** Returns the problems of the off-site backups and of drills, if the user may see them. */
 export async function backupProblems(api: Api): Promise<string[]> {
-  const [status, drills] = await Promise.all([api.call('getBackupSchedule').catch(ignoreRefusal), drillProblems(api)]);
-  return [...(status?.problems ?? []).map(({ detail }) => detail), ...drills.map(({ what }) => what)];
+  const [targets, drills] = await Promise.all([api.list('listBackupTargets').catch(ignoreRefusal), drillProblems(api)]);
+  return [...problemsOf(targets), ...drills.map(({ what }) => what)];
 }
 
 /** Returns the checks of `shoal doctor` for off-site backups. A mesh without a schedule has only those of manual backups. */
 export async function backupChecks(api: Api) {
-  const status = await api.call('getBackupSchedule').catch(ignoreRefusal);
+  const targets = await api.list('listBackupTargets').catch(ignoreRefusal);
   const problems = [
-    ...(status?.problems ?? []).map(({ detail }) => ({ ok: false, what: detail, next: 'shoal backup ls' })),
+    ...problemsOf(targets).map((what) => ({ ok: false, what, next: 'shoal backup ls' })),
     ...(await drillProblems(api)),
   ];
-  if (status?.schedule === undefined) return problems;
+  const schedule = targets?.length ? (await api.call('getSettings'))['backup-schedule'] : undefined;
+  if (schedule === undefined) return problems;
   const { unreachable } = await api.call('checkBackupHosts');
   return [
-    ...(problems.length > 0
-      ? problems
-      : [{ ok: true, what: `next backup to ${status.schedule.target}: ${status.nextAt}` }]),
+    ...(problems.length > 0 ? problems : [{ ok: true, what: `next backup to ${schedule.target}: ${schedule.nextAt}` }]),
     ...unreachable.map(({ hostName, detail }) => ({ ok: false, what: `backups on ${hostName}: ${detail}` })),
-    ...status.leftOut.map((each) => ({ ok: true, isWarning: true, what: `not backed up: ${leftOutText(each)}` })),
+    ...schedule.leftOut.map((each) => ({ ok: true, isWarning: true, what: `not backed up: ${leftOutText(each)}` })),
   ];
 }

@@ -32,22 +32,9 @@ const en = {
   'kind.url': 'Follows the route, unless you set it.',
   losesPasswords:
     'The generated passwords are deleted too. If you keep the volumes, first save them from the Variables tab.',
-  libraries: 'Libraries',
-  noLibraries: 'Only the built-in templates',
-  addLibrary: 'Add a library',
-  libraryHint: "A git repository with one Compose file for each template. Coolify's format works.",
-  url: 'Repository URL',
-  branch: 'Branch',
-  directory: 'Directory',
-  directoryHint: 'Default: templates/compose, templates or the root.',
-  token: 'Access token',
-  tokenHint: 'Only for a private repository.',
-  skipped: 'Skipped files',
   updateLibrary: 'Update',
   updateTitle: 'Update library {name}?',
   updateHint: 'Reads the latest commit. Installed stacks do not change.',
-  deleteTitle: 'Delete library {name}?',
-  deleteHint: 'Stacks that were installed from it keep running.',
 };
 
 const zh: typeof en = {
@@ -80,22 +67,9 @@ const zh: typeof en = {
   'kind.generated': '除非你自行设置，否则只生成一次。',
   'kind.url': '除非你自行设置，否则跟随路由。',
   losesPasswords: '生成的密码也会被删除。如果要保留卷，请先在“变量”标签页保存这些密码。',
-  libraries: '模板库',
-  noLibraries: '只有内置模板',
-  addLibrary: '添加模板库',
-  libraryHint: '一个 git 仓库，每个模板对应一个 Compose 文件。支持 Coolify 的格式。',
-  url: '仓库 URL',
-  branch: '分支',
-  directory: '文件夹',
-  directoryHint: '默认：templates/compose、templates 或根目录。',
-  token: '访问令牌',
-  tokenHint: '仅私有仓库需要。',
-  skipped: '跳过的文件',
   updateLibrary: '更新',
   updateTitle: '更新模板库 {name}？',
   updateHint: '读取最新提交。已安装的堆栈不会改变。',
-  deleteTitle: '删除模板库 {name}？',
-  deleteHint: '从它安装的堆栈会继续运行。',
 };
 
 /** Works like `t`, for the screens of templates, which are not part of the first load. */

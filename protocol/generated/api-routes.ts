@@ -23,14 +23,15 @@ interface Schemas {
   BackupHostCheck: Static<typeof import('../schemas/data/offsite-backup.ts').BackupHostCheck>;
   BackupOperationRequest: Static<typeof import('../schemas/data/offsite-backup.ts').BackupOperationRequest>;
   BackupRestoreRequest: Static<typeof import('../schemas/data/offsite-restore.ts').BackupRestoreRequest>;
-  BackupScheduleRequest: Static<typeof import('../schemas/data/offsite-backup.ts').BackupScheduleRequest>;
-  BackupStatus: Static<typeof import('../schemas/data/offsite-backup.ts').BackupStatus>;
+  BackupSchedule: Static<typeof import('../schemas/data/backup-schedule.ts').backupSchedule.item>;
+  BackupScheduleChange: Static<typeof import('../schemas/data/backup-schedule.ts').backupSchedule.change>;
   BackupSummary: Static<typeof import('../schemas/data/offsite-backup.ts').BackupSummary>;
   BackupTarget: Static<typeof import('../schemas/data/offsite-backup.ts').BackupTarget>;
   BackupTargetRequest: Static<typeof import('../schemas/data/offsite-backup.ts').BackupTargetRequest>;
   Build: Static<typeof import('../schemas/stacks/build.ts').Build>;
   BuildContext: Static<typeof import('../schemas/stacks/build-context.ts').BuildContext>;
   BuildDefinition: Static<typeof import('../schemas/stacks/build-definition.ts').BuildDefinition>;
+  BuildDefinitionDetails: Static<typeof import('../schemas/stacks/build-trigger.ts').BuildDefinitionDetails>;
   BuildDefinitionSpec: Static<typeof import('../schemas/stacks/build-definition.ts').BuildDefinitionSpec>;
   BuildLog: Static<typeof import('../schemas/stacks/build.ts').BuildLog>;
   BuildUploadRequest: Static<typeof import('../schemas/stacks/build-context.ts').BuildUploadRequest>;
@@ -170,7 +171,7 @@ interface Schemas {
   Repository: Static<typeof import('../schemas/images/registry-storage.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/images/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/workloads/app.ts').RestartRequest>;
-  RestoreReport: Static<typeof import('../schemas/data/offsite-restore.ts').RestoreReport>;
+  RestoreProgress: Static<typeof import('../schemas/data/offsite-restore.ts').RestoreProgress>;
   RestoreRequest: Static<typeof import('../schemas/storage/snapshot.ts').RestoreRequest>;
   RestoreStatus: Static<typeof import('../schemas/data/backup.ts').RestoreStatus>;
   RevisionDiff: Static<typeof import('../schemas/stacks/stack-review.ts').RevisionDiff>;
@@ -209,7 +210,6 @@ interface Schemas {
   SshKey: Static<typeof import('../schemas/inspection/ssh.ts').SshKey>;
   SshKeyRequest: Static<typeof import('../schemas/inspection/ssh.ts').SshKeyRequest>;
   Stack: Static<typeof import('../schemas/stacks/stack.ts').Stack>;
-  StackBackup: Static<typeof import('../schemas/data/stack-backup.ts').StackBackup>;
   StackBackupPlan: Static<typeof import('../schemas/data/stack-backup.ts').StackBackupPlan>;
   StackBackupRequest: Static<typeof import('../schemas/data/stack-backup.ts').StackBackupRequest>;
   StackChange: Static<typeof import('../schemas/workloads/stack.ts').StackChange>;
@@ -234,8 +234,8 @@ interface Schemas {
   TeamChange: Static<typeof import('../schemas/tenancy/team-requests.ts').TeamChange>;
   TeamInvitation: Static<typeof import('../schemas/tenancy/team-requests.ts').TeamInvitation>;
   Template: Static<typeof import('../schemas/stacks/template.ts').Template>;
-  TemplateLibrary: Static<typeof import('../schemas/stacks/template.ts').TemplateLibrary>;
-  TemplateLibraryChange: Static<typeof import('../schemas/stacks/template.ts').TemplateLibraryChange>;
+  TemplateLibrary: Static<typeof import('../schemas/stacks/template.ts').templateLibraries.item>;
+  TemplateLibraryChange: Static<typeof import('../schemas/stacks/template.ts').templateLibraries.change>;
   TemplateSummary: Static<typeof import('../schemas/stacks/template.ts').TemplateSummary>;
   Token: Static<typeof import('../schemas/foundation/join-token.ts').Token>;
   TokenRequest: Static<typeof import('../schemas/foundation/join-token.ts').TokenRequest>;
@@ -264,6 +264,7 @@ interface Schemas {
   VolumePluginChange: Static<typeof import('../schemas/storage/volume-plugin.ts').volumePlugins.change>;
   VolumeRequest: Static<typeof import('../schemas/storage/volume.ts').VolumeRequest>;
   VolumeResetRequest: Static<typeof import('../schemas/storage/volume.ts').VolumeResetRequest>;
+  WebhookChange: Static<typeof import('../schemas/stacks/build-trigger.ts').WebhookChange>;
   WhatIf: Static<typeof import('../schemas/fleet/whatif.ts').WhatIf>;
 }
 
@@ -325,7 +326,7 @@ export interface RouteTypes {
   };
   cancelDrill: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['NoRequest'] };
-    response: Schemas['StackDrills'];
+    response: undefined;
   };
   cancelOperation: {
     request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -344,7 +345,7 @@ export interface RouteTypes {
     response: Schemas['Repository'];
   };
   checkBackupHosts: {
-    request: { params?: never; query?: never; body?: never };
+    request: { params?: never; query?: { target?: string }; body?: never };
     response: Schemas['BackupHostCheck'];
   };
   checkDnsZone: {
@@ -451,19 +452,11 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: undefined;
   };
-  deleteBackupSchedule: {
-    request: { params?: never; query?: never; body?: never };
-    response: undefined;
-  };
   deleteBackupTarget: {
-    request: { params: { target: string | number }; query?: never; body?: never };
+    request: { params: { name: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteBuildDefinition: {
-    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
-    response: undefined;
-  };
-  deleteBuildWebhook: {
     request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
     response: undefined;
   };
@@ -485,7 +478,7 @@ export interface RouteTypes {
   };
   deleteDrillSchedule: {
     request: { params: { stack: string | number }; query?: never; body?: never };
-    response: Schemas['StackDrills'];
+    response: undefined;
   };
   deleteImage: {
     request: { params: { repository: string | number; reference: string | number }; query?: { force?: boolean }; body?: never };
@@ -559,10 +552,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: never };
     response: undefined;
   };
-  deleteStackWebhook: {
-    request: { params: { stack: string | number }; query?: never; body?: never };
-    response: undefined;
-  };
   deleteTeam: {
     request: { params: { team: string | number }; query?: never; body?: never };
     response: undefined;
@@ -572,7 +561,7 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteTemplateLibrary: {
-    request: { params: { library: string | number }; query?: never; body?: never };
+    request: { params: { name: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteUpstream: {
@@ -615,12 +604,8 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body: Schemas['DetectBuildRequest'] };
     response: Schemas['Detection'];
   };
-  diffRevision: {
-    request: { params: { stack: string | number; revision: string | number }; query?: never; body?: never };
-    response: Schemas['RevisionDiff'];
-  };
   diffStacks: {
-    request: { params: { stack: string | number }; query: { to: string }; body?: never };
+    request: { params: { stack: string | number }; query?: { to?: string; revision?: string }; body?: never };
     response: Schemas['StackDiff'];
   };
   diffVersions: {
@@ -670,10 +655,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['OidcCallback'] };
     response: Schemas['UserSession'];
   };
-  finishRestore: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['RestoreStatus'];
-  };
   forgetImageBuckets: {
     request: { params?: never; query?: never; body?: never };
     response: undefined;
@@ -705,9 +686,9 @@ export interface RouteTypes {
     request: { params: { backup: string | number }; query?: never; body?: never };
     response: Schemas['Backup'];
   };
-  getBackupSchedule: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['BackupStatus'];
+  getBackupTarget: {
+    request: { params: { name: string | number }; query?: never; body?: never };
+    response: Schemas['BackupTarget'];
   };
   getBuild: {
     request: { params: { stack: string | number; build: string | number }; query?: never; body?: never };
@@ -715,11 +696,7 @@ export interface RouteTypes {
   };
   getBuildDefinition: {
     request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
-    response: Schemas['BuildDefinition'];
-  };
-  getBuildWebhook: {
-    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
-    response: Schemas['BuildWebhook'];
+    response: Schemas['BuildDefinitionDetails'];
   };
   getCa: {
     request: { params?: never; query?: never; body?: never };
@@ -869,12 +846,8 @@ export interface RouteTypes {
     response: Schemas['Repository'];
   };
   getRestore: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['RestoreStatus'];
-  };
-  getRestoreReport: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['RestoreReport'];
+    request: { params?: never; query?: { report?: boolean }; body?: never };
+    response: Schemas['RestoreProgress'];
   };
   getRoute: {
     request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body?: never };
@@ -915,10 +888,6 @@ export interface RouteTypes {
   getStackValues: {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackExport'];
-  };
-  getStackWebhook: {
-    request: { params: { stack: string | number }; query?: never; body?: never };
-    response: Schemas['BuildWebhook'];
   };
   getTeam: {
     request: { params: { team: string | number }; query?: never; body?: never };
@@ -1012,7 +981,7 @@ export interface RouteTypes {
     item: Schemas['BackupTarget'];
   };
   listBackups: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
     response: { items: Array<Schemas['BackupSummary']>; nextCursor?: string };
     item: Schemas['BackupSummary'];
   };
@@ -1062,7 +1031,7 @@ export interface RouteTypes {
     item: Schemas['DnsZone'];
   };
   listDrills: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
     response: { items: Array<Schemas['StackDrills']>; nextCursor?: string };
     item: Schemas['StackDrills'];
   };
@@ -1175,11 +1144,6 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['SshKey']>; nextCursor?: string };
     item: Schemas['SshKey'];
-  };
-  listStackBackups: {
-    request: { params: { stack: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['StackBackup']>; nextCursor?: string };
-    item: Schemas['StackBackup'];
   };
   listStackSnapshots: {
     request: { params: { stack: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
@@ -1310,12 +1274,12 @@ export interface RouteTypes {
     response: Schemas['Autoscaler'];
   };
   putBackupSchedule: {
-    request: { params?: never; query?: never; body: Schemas['BackupScheduleRequest'] };
-    response: Schemas['BackupStatus'];
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['BackupScheduleChange'] };
+    response: Schemas['BackupSchedule'] & { isNew: boolean; changed: Array<string> };
   };
   putBackupTarget: {
-    request: { params: { target: string | number }; query?: never; body?: Schemas['BackupTargetRequest'] };
-    response: Schemas['CheckedBackupTarget'];
+    request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['BackupTargetChange'] };
+    response: Schemas['BackupTarget'] & { isNew: boolean; changed: Array<string> };
   };
   putBuildDefinition: {
     request: { params: { stack: string | number; definition: string | number }; query?: never; body: Schemas['BuildDefinitionSpec'] };
@@ -1402,8 +1366,8 @@ export interface RouteTypes {
     response: Schemas['Membership'] | Schemas['TeamInvitation'];
   };
   putTemplateLibrary: {
-    request: { params: { library: string | number }; query?: never; body?: Schemas['TemplateLibraryChange'] };
-    response: Schemas['TemplateLibrary'];
+    request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['TemplateLibraryChange'] };
+    response: Schemas['TemplateLibrary'] & { isNew: boolean; changed: Array<string> };
   };
   putUpstream: {
     request: { params: { name: string | number }; query?: { team?: string; dryRun?: boolean }; body?: Schemas['UpstreamChange'] };
@@ -1511,8 +1475,8 @@ export interface RouteTypes {
     response: Schemas['Operation'];
   };
   resumeRestore: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['RestoreStatus'];
+    request: { params?: never; query?: never; body: Schemas['RestoreResumption'] };
+    response: undefined;
   };
   retryOperation: {
     request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
@@ -1575,7 +1539,7 @@ export interface RouteTypes {
     response: Schemas['AcmeSettings'];
   };
   setBuildWebhook: {
-    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number; definition: string | number }; query?: never; body: Schemas['WebhookChange'] };
     response: Schemas['BuildWebhook'];
   };
   setEgress: {
@@ -1627,7 +1591,7 @@ export interface RouteTypes {
     response: Schemas['StackForge'];
   };
   setStackWebhook: {
-    request: { params: { stack: string | number }; query?: never; body?: never };
+    request: { params: { stack: string | number }; query?: never; body: Schemas['WebhookChange'] };
     response: Schemas['BuildWebhook'];
   };
   signInToRoute: {
@@ -1791,10 +1755,8 @@ export const routes = {
   createVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes', hasBody: true, hasIdempotencyKey: true },
   deleteApp: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}' },
   deleteAutoscaler: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler' },
-  deleteBackupSchedule: { method: 'DELETE', path: '/v1/backup-schedule' },
-  deleteBackupTarget: { method: 'DELETE', path: '/v1/backup-targets/{target}' },
+  deleteBackupTarget: { method: 'DELETE', path: '/v1/backup-targets/{name}' },
   deleteBuildDefinition: { method: 'DELETE', path: '/v1/stacks/{stack}/build-definitions/{definition}' },
-  deleteBuildWebhook: { method: 'DELETE', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
   deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
   deleteDatabase: { method: 'DELETE', path: '/v1/stacks/{stack}/databases/{database}' },
@@ -1818,7 +1780,6 @@ export const routes = {
   deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/schedule' },
   deleteStack: { method: 'DELETE', path: '/v1/stacks/{stack}' },
   deleteStackSnapshot: { method: 'DELETE', path: '/v1/stacks/{stack}/snapshots/{snapshot}' },
-  deleteStackWebhook: { method: 'DELETE', path: '/v1/stacks/{stack}/git/webhook' },
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
   deleteTemplateLibrary: { method: 'DELETE', path: '/v1/template-libraries/{library}' },
@@ -1832,7 +1793,6 @@ export const routes = {
   deploy: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   deployStack: { method: 'PUT', path: '/v1/stacks/{stack}', hasBody: true },
   detectBuild: { method: 'POST', path: '/v1/stacks/{stack}/build-detections', hasBody: true, hasIdempotencyKey: true },
-  diffRevision: { method: 'GET', path: '/v1/stacks/{stack}/diff/{revision}' },
   diffStacks: { method: 'GET', path: '/v1/stacks/{stack}/diff' },
   diffVersions: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions/{from}/diff/{to}' },
   disableSecondFactor: { method: 'POST', path: '/v1/me/second-factor/disable', hasBody: true },
@@ -1856,10 +1816,9 @@ export const routes = {
   getAppRequests: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/requests' },
   getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
   getBackup: { method: 'GET', path: '/v1/backups/{backup}' },
-  getBackupSchedule: { method: 'GET', path: '/v1/backup-schedule' },
+  getBackupTarget: { method: 'GET', path: '/v1/backup-targets/{name}' },
   getBuild: { method: 'GET', path: '/v1/stacks/{stack}/builds/{build}' },
   getBuildDefinition: { method: 'GET', path: '/v1/stacks/{stack}/build-definitions/{definition}' },
-  getBuildWebhook: { method: 'GET', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
   getCa: { method: 'GET', path: '/v1/ca' },
   getCapacity: { method: 'GET', path: '/v1/capacity' },
   getCluster: { method: 'GET', path: '/v1/clusters/{cluster}' },
@@ -1899,7 +1858,6 @@ export const routes = {
   getRecentTraffic: { method: 'GET', path: '/v1/traffic' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRestore: { method: 'GET', path: '/v1/restore' },
-  getRestoreReport: { method: 'GET', path: '/v1/restore/report' },
   getRoute: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
   getSecondFactor: { method: 'GET', path: '/v1/me/second-factor' },
   getSettings: { method: 'GET', path: '/v1/settings' },
@@ -1910,7 +1868,6 @@ export const routes = {
   getStackForge: { method: 'GET', path: '/v1/stacks/{stack}/forge' },
   getStackSource: { method: 'GET', path: '/v1/stacks/{stack}/source' },
   getStackValues: { method: 'GET', path: '/v1/stacks/{stack}/source/values' },
-  getStackWebhook: { method: 'GET', path: '/v1/stacks/{stack}/git/webhook' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getTemplate: { method: 'GET', path: '/v1/templates/{library}/{template}' },
   getUpstream: { method: 'GET', path: '/v1/upstreams/{name}' },
@@ -1965,7 +1922,6 @@ export const routes = {
   listSnapshotSchedules: { method: 'GET', path: '/v1/snapshot-schedules' },
   listSnapshots: { method: 'GET', path: '/v1/snapshots' },
   listSshKeys: { method: 'GET', path: '/v1/ssh-keys' },
-  listStackBackups: { method: 'GET', path: '/v1/stacks/{stack}/backups' },
   listStackSnapshots: { method: 'GET', path: '/v1/stacks/{stack}/snapshots' },
   listStacks: { method: 'GET', path: '/v1/stacks' },
   listTeamInvitations: { method: 'GET', path: '/v1/me/team-invitations' },
@@ -1995,8 +1951,8 @@ export const routes = {
   putApp: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}', hasBody: true },
   putAudit: { method: 'PUT', path: '/v1/settings/audit', hasBody: true },
   putAutoscaler: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },
-  putBackupSchedule: { method: 'PUT', path: '/v1/backup-schedule', hasBody: true },
-  putBackupTarget: { method: 'PUT', path: '/v1/backup-targets/{target}', hasBody: true },
+  putBackupSchedule: { method: 'PUT', path: '/v1/settings/backup-schedule', hasBody: true },
+  putBackupTarget: { method: 'PUT', path: '/v1/backup-targets/{name}', hasBody: true },
   putBuildDefinition: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}', hasBody: true },
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },

@@ -6,7 +6,7 @@ export const backups = {
     'Shoal 0.3.0 or earlier wrote this backup, and this version cannot read it. Nothing was changed. Restore it with the version that wrote it.',
   'backups.newer-format': 'A newer version of Shoal wrote this backup. Install that version to restore it.',
   'backups.waiting':
-    'The restored mesh is waiting for its old hosts. Rejoin them, or stop waiting with "shoal backup restore finish".',
+    'The restored mesh is waiting for its old hosts. Rejoin them, or stop waiting with "shoal backup restore resume".',
   'backups.not-restored': 'This mesh was not restored from a backup.',
   'backups.unrelated-mesh':
     "The token's mesh was not restored from a backup of this host's mesh. This host is unchanged. Remove {name} from the token's mesh.",

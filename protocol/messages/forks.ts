@@ -7,10 +7,10 @@ export const forks = {
   'forks.lifted-and-applied': 'The limit "{limit}" cannot be both lifted and applied. Name it only once.',
   'forks.cannot-apply': 'These would get around the limit "{limit}": {names}. Change or remove them first.',
   'forks.breaks-limit':
-    'This would get around the limit "{limit}" of the fork "{stack}". Remove the setting, or run: shoal stack limits {stack} --lift {limit}',
+    'This would get around the limit "{limit}" of the fork "{stack}". Remove the setting, or run: shoal stack set {stack} --lift {limit}',
   'forks.link-outside':
     'The databases of a fork serve only that fork, and a fork with the limit "network" can use no others. Use a database in the same stack.',
-  'forks.cron-suspended': 'Cron jobs are suspended in this fork. To run them: shoal stack limits {stack} --lift cron',
+  'forks.cron-suspended': 'Cron jobs are suspended in this fork. To run them: shoal stack set {stack} --lift cron',
   'forks.copying': 'Copies revision {revision} of "{source}", with the images and overrides that it runs with.',
   'forks.unknown-secret':
     'Stack "{source}" uses no secret or variable with these names: {names}. Check their spelling.',

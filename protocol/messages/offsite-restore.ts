@@ -8,7 +8,7 @@ export const offsiteRestore = {
     'The old mesh may still be using the addresses of the network {network}. Stop the old mesh, then run "shoal backup restore resume".',
   'offsite-restore.not-paused': 'This mesh is not paused.',
   'offsite-restore.event-resumed': 'Backups, cron jobs and changes to outside systems have resumed',
-  'offsite-restore.no-target': 'There is no backup target named {target}. Add it again with "shoal backup target add".',
+  'offsite-restore.no-target': 'There is no backup target named {target}. Add it again with "shoal backup target set".',
   'offsite-restore.no-backup':
     'No such off-site backup has {volume}. List its backups with "shoal volume backups {volume}".',
   'offsite-restore.disk-too-small':
@@ -24,7 +24,7 @@ export const offsiteRestore = {
   'offsite-restore.no-rejoin':
     'A host cannot rejoin a mesh that was restored from an off-site backup. This host is unchanged. Remove {name} from that mesh, then run "install.sh uninstall --purge" here and join as a new host.',
   'offsite-restore.volume-awaited':
-    '{volume} is waiting for its data from the off-site backup. See "shoal backup restore status".',
+    '{volume} is waiting for its data from the off-site backup. See "shoal backup restore show".',
   'offsite-restore.volume-not-backed-up':
     'The backup does not have the data of {volume}. Start it empty with "shoal volume reset {volume}", or fill it with "shoal volume restore {volume}".',
   'offsite-restore.volume-left-behind':

@@ -1,9 +1,8 @@
 /** English templates for the messages about off-site backups. */
 export const offsite = {
   'offsite.no-target': 'Backup target "{name}" does not exist. List them with "shoal backup target ls".',
-  'offsite.no-targets': 'There is no backup target. Add one with "shoal backup target add".',
+  'offsite.no-targets': 'There is no backup target. Add one with "shoal backup target set".',
   'offsite.choose-target': 'There are several backup targets and no schedule. Name the target.',
-  'offsite.too-many-targets': 'A mesh can have at most {max} backup targets. Remove one first.',
   'offsite.other-format': 'Cannot use a backup in {address}. {reason} For new backups, use another path.',
   'offsite.address-fixed':
     'Backup target "{name}" has another address, which cannot change. Add a target with another name.',
@@ -15,8 +14,7 @@ export const offsite = {
   'offsite.probe-differs': '{address} returned other data than was written. Check the server.',
   'offsite.cannot-delete': 'The keys cannot delete old backups. Allow that, or make the target append-only. {reason}',
   'offsite.repository-replaced':
-    'Backup target "{name}" has another repository than when it was added. If that is intended, run "shoal backup target update {name}".',
-  'offsite.no-schedule': 'There is no backup schedule.',
+    'Backup target "{name}" has another repository than when it was added. If that is intended, run "shoal backup target set {name}".',
   'offsite.no-host': 'Host "{host}" is not a member. Remove its host paths from the schedule.',
   'offsite.no-backup': 'Backup {id} does not exist. List them with "shoal backup ls".',
   'offsite.busy': 'Operation {id} is running. Wait for it with "shoal op watch {id}".',
@@ -57,9 +55,5 @@ export const offsite = {
   'offsite.operation-run': 'backup',
   'offsite.operation-prune': 'deletion of old backups',
   'offsite.operation-check': 'check of the backups',
-  'offsite.event-target-set': 'Backup target {name} set',
-  'offsite.event-target-deleted': 'Backup target {name} removed',
-  'offsite.event-scheduled': 'Backups to {target} scheduled',
-  'offsite.event-unscheduled': 'Backup schedule removed',
   'offsite.event-requested': 'Requested: {operation}',
 } as const;

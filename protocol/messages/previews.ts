@@ -20,13 +20,13 @@ export const previews = {
   'previews.secret-missing':
     'A preview does not get the secret "{name}" of "{parent}". Give previews their own with: shoal stack preview set {parent} --env {name}=VALUE',
   'previews.is-a-preview': 'Stack "{stack}" is a preview. Use its parent, "{parent}".',
-  'previews.turned-off': 'Previews are off. To turn them on: shoal stack preview enable {stack}',
+  'previews.turned-off': 'Previews are off. To turn them on: shoal stack preview set {stack} --enable',
   'previews.no-variable': 'Previews have no variable "{name}". Check its spelling.',
   'previews.too-many-variables': 'Previews can have {max} variables, with about 32 KiB of values. Remove some.',
   'previews.no-pull-request':
-    'Shoal knows no open pull request #{number} into the branch of "{stack}". If it is new, first run: shoal stack preview refresh {stack}',
+    'Shoal knows no open pull request #{number} into the branch of "{stack}". If it is new, first run: shoal stack preview set {stack}',
   'previews.other-commit':
-    'The latest known commit of pull request #{number} is {commit}. Review and approve that one, or look for a newer one with: shoal stack preview refresh {stack}',
+    'The latest known commit of pull request #{number} is {commit}. Review and approve that one, or look for a newer one with: shoal stack preview set {stack}',
   'previews.too-many-approved': 'Too many approved pull requests are open. Close some of them.',
   'previews.needs-approval':
     'A member must review this commit, then run: shoal stack preview approve {stack} {number} --commit {commit}',

@@ -1,7 +1,7 @@
 /** Messages of restores of one stack from an off-site backup. */
 export const stackBackups = {
   'stack-backups.not-found':
-    'There is no such off-site backup of stack "{stack}". List the backups with: shoal stack backups {stack}',
+    'There is no such off-site backup of stack "{stack}". List the backups with: shoal backup ls {stack}',
   'stack-backups.too-large':
     'The definition of stack "{stack}" in this backup is larger than {max}. Restore its volumes one by one with shoal volume restore.',
   'stack-backups.lacks':

@@ -5,7 +5,7 @@ export const stackSnapshots = {
     'Stack "{stack}" has no data in local volumes or linked databases, so there is nothing to snapshot.',
   'stack-snapshots.host-down':
     'Volume "{volume}" is on {host}, which is unreachable. A stack snapshot needs all volumes. Try again when the host is back.',
-  'stack-snapshots.too-many': 'A stack can have at most {max} snapshots. Delete some with shoal stack rm-snapshot.',
+  'stack-snapshots.too-many': 'A stack can have at most {max} snapshots. Delete some with shoal stack snapshot rm.',
   'stack-snapshots.too-many-volumes':
     'A stack snapshot can have at most {max} volumes, and {perHost} of one stack on one host. Snapshot the volumes one by one with shoal volume snapshot create.',
   'stack-snapshots.too-many-running':
@@ -13,7 +13,7 @@ export const stackSnapshots = {
   'stack-snapshots.left-out-nfs': 'The snapshot leaves out NFS volumes: {names}.',
   'stack-snapshots.left-out-plugin': 'The snapshot leaves out plugin volumes: {names}.',
   'stack-snapshots.left-out-paths': 'The snapshot leaves out host paths: {names}.',
-  'stack-snapshots.use-stop': '{reason} Or run shoal stack snapshot --stop, which stops the containers instead.',
+  'stack-snapshots.use-stop': '{reason} Or run shoal stack snapshot create --stop, which stops the containers instead.',
   'stack-snapshots.not-taken': 'No snapshot was taken.',
   'stack-snapshots.unchanged': 'No volume was changed.',
   'stack-snapshots.volume-taken': 'Another operation has started on volume "{volume}". Try again when it has ended.',
@@ -24,11 +24,11 @@ export const stackSnapshots = {
   'stack-snapshots.is-part':
     'Operation {id} is a part of operation {parent}. Cancel that one: shoal op cancel {parent}',
   'stack-snapshots.is-member':
-    'Snapshot {id} is a part of snapshot {set} of stack "{stack}". To delete them together, run shoal stack rm-snapshot {stack} {set}.',
+    'Snapshot {id} is a part of snapshot {set} of stack "{stack}". To delete them together, run shoal stack snapshot rm {stack} {set}.',
   'stack-snapshots.member-missing':
     'The snapshot of volume "{volume}" was deleted, or belongs to another team. Use another stack snapshot, or restore single volumes with shoal volume restore.',
   'stack-snapshots.stack-not-empty':
-    'Stack "{stack}" still has {count} stack {count|snapshot|snapshots}. List them with shoal stack snapshots {stack}, and delete them first.',
+    'Stack "{stack}" still has {count} stack {count|snapshot|snapshots}. List them with shoal stack snapshot ls {stack}, and delete them first.',
   'stack-snapshots.nothing-left':
     'There is no data to restore: this copy of stack "{stack}" has no volumes, or only those of skipped databases. To go back to earlier code, run shoal stack rollback {stack}.',
   'stack-snapshots.database-unknown': 'The snapshot has no database "{database}". Name a database as STACK/NAME.',

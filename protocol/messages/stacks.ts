@@ -15,6 +15,7 @@ export const stacks = {
   'stacks.superseded': 'Another operation on the stack replaced this one.',
   'stacks.no-revision':
     'Stack "{stack}" has no such earlier revision. List its revisions with: shoal stack show {stack}',
+  'stacks.diff-needs-one': 'Give either another stack as "to", or a "revision".',
   'stacks.revision-not-stored':
     'Revision {revision} of stack "{stack}" is not stored. List its revisions with: shoal stack show {stack}',
   'stacks.too-large': 'The files of this stack exceed 2 MB after compression. Put large files in an image or a volume.',

@@ -18,15 +18,11 @@ export const templates = {
     "Several apps share one host name, and the mesh has no domain. Choose a name with 'shoal stack deploy --route {service}=NAME:{port}'",
   'templates.by-address':
     "{service} has no host name, so it is told that its URL is {url}. To give it one: 'shoal stack deploy {stack} --route {service}=NAME:{port}'",
-  'templates.library-saved': 'template library {name} read from {url} at commit {commit}',
-  'templates.library-deleted': 'template library {name} deleted',
-  'templates.library-not-found': 'template library {name} not found',
   'templates.library-reserved': 'the name {name} belongs to the built-in templates; choose another one',
-  'templates.too-many-libraries': 'a mesh can have at most {max} template libraries; delete one first',
   'templates.library-needs-http': 'the URL of a template library must start with https:// or http://',
   'templates.no-branch': '{url} has no branch {branch}',
   'templates.library-empty':
-    "{url} has no templates in {directory}; name their directory with 'shoal stack template library add --directory'",
+    "{url} has no templates in {directory}; name their directory with 'shoal stack template library set --directory'",
   'templates.library-too-large':
     'the library is too large: it can have {count} templates, with {size} in total and {packed} after compression',
 } as const;

@@ -60,8 +60,8 @@ export const whatif = {
   'whatif.shorter-interval':
     'To lose fewer writes, shorten the interval with: shoal volume set {volume} --standby INTERVAL',
   'whatif.snapshot': 'Take a snapshot, which other hosts store. Repeat it with shoal volume set --schedule.',
-  'whatif.back-up': 'Make an off-site backup. Repeat it with shoal backup schedule.',
-  'whatif.add-target': 'Set up off-site backups with shoal backup target add, and then shoal backup run.',
+  'whatif.back-up': 'Make an off-site backup. Repeat it with shoal setting set backup-schedule.',
+  'whatif.add-target': 'Set up off-site backups with shoal backup target set, and then shoal backup run.',
   'whatif.uncordon': 'Let {host} take containers again.',
   'whatif.label': 'Give {host} the labels that the app requires, if it suits the app.',
   'whatif.unpin':

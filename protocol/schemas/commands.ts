@@ -30,7 +30,6 @@ import { buildWebhookCommands } from './stacks/build-trigger.ts';
 import { gitStackCommands } from './stacks/git-stack.ts';
 import { stackCommands } from './stacks/stack.ts';
 import { stackSnapshotCommands } from './stacks/stack-snapshot.ts';
-import { templateCommands } from './stacks/template.ts';
 import { snapshotCommands } from './storage/snapshot.ts';
 import { standbyCommands } from './storage/standby.ts';
 import { volumeCommands } from './storage/volume.ts';
@@ -93,7 +92,6 @@ export const Command = Type.Union([
   ...gitStackCommands,
   ...stackCommands,
   ...stackSnapshotCommands,
-  ...templateCommands,
   ...snapshotCommands,
   ...standbyCommands,
   ...volumeCommands,

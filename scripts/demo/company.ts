@@ -120,13 +120,10 @@ async function addSettings({ mesh, call }: Demo): Promise<void> {
   });
   const keys = { accessKeyId: 'demo', secretAccessKey: 'demo', passphrase: PASSWORD, isPassphraseStored: true };
   await call('putBackupTarget', {
-    params: { target: 'offsite' },
+    params: { name: 'offsite' },
     body: { address: 's3:https://s3.example.com/acme-backups', ...keys },
   });
-  const keep = { last: 3, daily: 7, weekly: 4, monthly: 6 };
-  await call('putBackupSchedule', {
-    body: { target: 'offsite', schedule: { expression: '0 3 * * *' }, keep, hostPaths: [] },
-  });
+  await call('putBackupSchedule', { body: { schedule: '0 3 * * *' } });
 }
 
 /** Commits to the shop's repository, dated by the mesh's clock. */

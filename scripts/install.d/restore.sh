@@ -45,8 +45,8 @@ list_backups() {
 follow_restore() {
   is_offsite && [ "$DRY_RUN" = no ] && ! skips_start || return 0
   say ''
-  SHOAL_DATA_DIR=$STATE "$LINK" backup restore status --wait --api "$(api_url)" --token-file "$STATE/admin.token" ||
-    note 'the restore continues. Follow it with: shoal backup restore status --wait'
+  SHOAL_DATA_DIR=$STATE "$LINK" backup restore show --wait --api "$(api_url)" --token-file "$STATE/admin.token" ||
+    note 'the restore continues. Follow it with: shoal backup restore show --wait'
 }
 
 rejoin() {

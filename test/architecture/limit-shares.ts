@@ -81,7 +81,7 @@ export const notShared = {
     nonMemberConnections members addresses quarantine joinTokens machinePools machinesPerPool meshRobots team.teams
     certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives
     dns.zones dnsSync.problems dnsSync.challenges dnsSync.detailLength
-    backup.targets backup.hostPaths backup.listed backup.page
+    backup.listed backup.page
     release.archiveBytes inventory.textLength inventory.disks inventory.interfaces
     template.libraries template.perLibrary template.libraryBytes template.packedLength`,
   'anti-entropy repairs an overflow': 'gossipQueueBytes gossipOfflineQueueBytes',

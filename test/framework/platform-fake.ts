@@ -162,12 +162,10 @@ export class FakePlatform implements Platform {
   links = { list: () => [] } as unknown as Platform['links'];
   bootstrap = {} as Platform['bootstrap'];
   offsite: Platform['offsite'] = {
-    targets: () => [],
-    prepareTarget: () =>
-      Promise.reject(new ShoalError('not-ready', msg('restic.program-missing', { program: 'restic' }))),
+    openTarget: async () => ({ repositoryId: 'a'.repeat(64) }),
     checkHosts: async () => ({ unreachable: [] }),
     scanHostKey: async () => 'ssh-ed25519 AAAA',
-    status: () => ({ leftOut: [], problems: [] }),
+    leftOut: () => [],
     backups: () => [],
   };
   exportBackup: Platform['exportBackup'] = async function* () {};
@@ -197,7 +195,12 @@ export class FakePlatform implements Platform {
     pendingHosts: [],
   });
   gitStacks: Platform['gitStacks'] = {
-    get: (name) => ({ name, settings: { url: 'https://git.test/shop.git' }, pushes: [] }),
+    get: (name) => ({
+      name,
+      settings: { url: 'https://git.test/shop.git' },
+      webhook: { path: `/v1/webhooks/${name}`, isEnabled: false, deliveries: [] },
+      pushes: [],
+    }),
     connectCommands: async (stack) => [{ kind: 'git-stack.put', stack, settings: this.gitStacks.get(stack).settings }],
     plan: async () => ({
       ref: 'refs/heads/main',
@@ -221,13 +224,11 @@ export class FakePlatform implements Platform {
     },
   };
   previews: Platform['previews'] = {
-    get: () => ({ isEnabled: false, maxPreviews: 5, ttlMs: 0, variables: [], items: [] }),
+    get: () => ({ isEnabled: false, maxPreviews: 5, ttlMs: 0, variables: [], items: [], forge: {} }),
     setCommand: (stack) => ({ kind: 'previews.set', stack, encrypted: {} }),
-    forge: () => ({}),
     addWebhook: async (stack, origin) => `${origin}/v1/webhooks/${stack}`,
   };
   stackWebhooks: Platform['stackWebhooks'] = {
-    get: (stack) => ({ path: `/v1/webhooks/${stack}`, isEnabled: false, deliveries: [] }),
     generate: () => ({ secret: 'secret', encrypted: '' }),
     receive: async () => ({ status: 'accepted' }),
   };
@@ -308,7 +309,7 @@ export class FakePlatform implements Platform {
     settingsCommand: async (stack) => ({ kind: 'stack.save', stack, id: '', encrypted: '' }),
     overrides: (name) => this.allStacks.find((stack) => stack.name === name)?.overrides ?? [],
     compare: () => [],
-    diffRevision: (_name, to) => ({ to, changes: [], files: [] }),
+    diffRevision: () => ({ changes: [], files: [] }),
     planRollback: async () => ({ apps: [], seeds: [], notices: [] }),
     rollbackCommand: async (stack) => emptyStackDeploy(stack, true),
   };

@@ -17,8 +17,8 @@ export async function defineBuild(
   const path = `/v1/stacks/${name.replace('/', '/build-definitions/')}`;
   const saved = await cluster.host(1).api('PUT', path, { body: spec });
   if (saved.status >= 400) throw new Error(`not saved: ${JSON.stringify(saved.body)}`);
-  const { body } = await cluster.host(1).api<BuildWebhook>('PUT', `${path}/webhook`);
-  await shownByAll<BuildWebhook>(cluster.hosts, `${path}/webhook`, (response) => response.body.isEnabled);
+  const { body } = await cluster.host(1).api<BuildWebhook>('PUT', `${path}/webhook`, { body: { isEnabled: true } });
+  await shownByAll<{ webhook: BuildWebhook }>(cluster.hosts, path, (response) => response.body.webhook.isEnabled);
   return body;
 }
 

@@ -8,7 +8,6 @@ export function fakeTemplates(): TemplatesApi['templates'] {
   return {
     list: async () => listTemplates(deps),
     get: async (...args) => getTemplate(deps, ...args),
-    libraries: () => [],
-    libraryCommand: async (library, { url = '' }) => ({ kind: 'template-library.put', library, url, ...fetched }),
+    fetchLibrary: async () => fetched,
   };
 }

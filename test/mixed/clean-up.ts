@@ -22,7 +22,8 @@ const KEPT_KINDS = [
 export async function cleanUp(run: Run, emptyCatalog: readonly string[]): Promise<void> {
   run.journal.say('clean-up');
   const hasBackups = run.layout.features.includes('backups');
-  if (hasBackups) await adminDoes(run, 'backup schedule --off', 'deleteBackupSchedule', {});
+  const params = { setting: 'backup-schedule' } as const;
+  if (hasBackups) await adminDoes(run, 'setting rm backup-schedule', 'deleteSetting', { params });
   // A backup must restore both into an empty mesh and over what a removal has kept.
   await removeStacks(run, hasBackups && run.dice.chance('clean-up keeps volumes at first'));
   if (!(await settle(run)) || !(await restoreCopies(run, 1))) return;
@@ -66,7 +67,7 @@ async function removeCopies(run: Run): Promise<Reply[]> {
   for (const { name: stack } of await admin.list('listStacks'))
     for (const { id: snapshot } of await admin.list('listStackSnapshots', { params: { stack } })) {
       const request = { params: { stack, snapshot } };
-      replies.push(await adminDoes(run, `stack rm-snapshot ${stack} ${snapshot}`, 'deleteStackSnapshot', request));
+      replies.push(await adminDoes(run, `stack snapshot rm ${stack} ${snapshot}`, 'deleteStackSnapshot', request));
     }
   for (const { stack, volume, id: snapshot, partOf } of await admin.list('listSnapshots')) {
     const command = `volume snapshot rm ${stack}/${volume} ${snapshot}`;

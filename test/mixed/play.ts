@@ -93,7 +93,7 @@ async function prepare(run: Run): Promise<void> {
     if (!(await world.pushImage('h1', world.adminToken, REPOSITORY, tag))) throw new Error('cannot push the test app');
   if (layout.features.includes('teams')) await enrolUsers(run);
   if (layout.features.includes('backups'))
-    await run.require('putBackupTarget', { params: { target: 'main' }, body: world.backupTarget });
+    await run.require('putBackupTarget', { params: { name: 'main' }, body: world.backupTarget });
   await world.sleep(LOOK_MS);
 }
 

@@ -1,4 +1,4 @@
-import type { BackupTargetRequest } from '../../protocol/schemas/data/offsite-backup.ts';
+import type { BackupTargetValues } from '../../protocol/schemas/data/backup-target.ts';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -77,7 +77,7 @@ export interface Witness {
 /** A mesh with everything around it. The users and the checks know nothing else, so they run on simulated and on real hosts. */
 export interface World extends AsyncDisposable {
   readonly adminToken: string;
-  readonly backupTarget: BackupTargetRequest;
+  readonly backupTarget: Partial<BackupTargetValues>;
   /** The true time of day. */
   nowMs(): number;
   /** Never resolves once the world is disposed of, which ends all users and checks. */

@@ -15,6 +15,6 @@ export async function findBuild(api: Api, [name = '', wanted]: readonly string[]
   const build = (await api.list('listBuilds', { query: { ...query } })).find(isWanted);
   if (build !== undefined) return build;
   throw new CliError(exitCodes.notFound, `no build matches '${[name, wanted ?? []].flat().join(' ')}'`, {
-    next: 'shoal build history',
+    next: 'shoal build ls --history',
   });
 }

@@ -43,7 +43,7 @@ export const withRecipeFlags = (command: Command): Command =>
     .option('--disk <size>', 'Disk limit (default: 10g)')
     .option('--build-timeout <duration>', 'Time limit (default: 30m)');
 
-/** Adds the flags of `shoal build create` and `shoal build update`. */
+/** Adds the flags of `shoal build set`. */
 export function withDefinitionFlags(command: Command): Command {
   command
     .option('--git <url>', 'HTTP(S) or SSH URL of the git repository')
@@ -99,7 +99,7 @@ function recipeSettings(
   if (dockerfileInline !== '' && (recipe !== 'dockerfile' || dockerfile))
     throw usageError(
       "this change would discard the definition's edited Dockerfile",
-      "to discard it first: shoal build update STACK/NAME --dockerfile-inline ''",
+      "to discard it first: shoal build set STACK/NAME --dockerfile-inline ''",
     );
   return { recipe, dockerfileInline };
 }

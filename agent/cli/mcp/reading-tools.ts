@@ -137,7 +137,7 @@ export const readingTools: readonly Tool[] = [
     effect: 'none',
     call: ({ stack, build }, runner, signal) =>
       runner.read(
-        [build ? ['build', 'logs', stack, String(build)] : ['build', 'history', stack]],
+        [build ? ['build', 'logs', stack, String(build)] : ['build', 'ls', '--history', stack]],
         signal,
         'the end has the error',
       ),

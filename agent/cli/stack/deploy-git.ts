@@ -36,12 +36,7 @@ export async function deployGit(
   for (const flag of once.filter(Boolean)) session.info(`${flag} applies to this deploy only, not to later pushes`);
   const isDeployed = await deployHead(session, flags, name, body, before);
   if (!isDeployed || (flags.git === undefined && before?.pushes.length)) return;
-  const api = await session.api();
-  const params = { stack: name };
-  const [{ settings }, webhook] = await Promise.all([
-    api.call('getGitStack', { params }),
-    api.call('getStackWebhook', { params }),
-  ]);
+  const { settings, webhook } = await (await session.api()).call('getGitStack', { params: { stack: name } });
   session.info(`new commits: ${arrivalText(settings, webhook)}`);
   if (!webhook.isEnabled) session.suggest(`shoal stack webhook ${name} --enable   (to deploy each push at once)`);
 }

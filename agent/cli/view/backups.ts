@@ -6,5 +6,5 @@ export const leftOutText = ({ reason, stack, name }: LeftOut): string =>
     'opted-out': `volume ${stack}/${name} (opted out)`,
     nfs: `volume ${stack}/${name} (NFS)`,
     plugin: `volume ${stack}/${name} (plugin)`,
-    'host-path': `host path ${name} of ${stack} (to include it: shoal backup schedule --host-path ${name.startsWith('/') ? 'HOST:' : ''}${name})`,
+    'host-path': `host path ${name} of ${stack} (to include it, name it with all others: shoal setting set backup-schedule --host-path ${name.startsWith('/') ? 'HOST:' : ''}${name})`,
   })[reason];

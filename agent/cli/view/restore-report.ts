@@ -24,10 +24,11 @@ const progressOf = ({ bytes = 0, totalBytes }: UnfinishedItem): string =>
   totalBytes ? ` (${formatBytes(bytes)} of ${formatBytes(totalBytes)})` : '';
 
 /** Prints the progress until all that is left needs another host or a user, and returns the last report. */
-export async function followRestore(session: Session, api: Api): Promise<RestoreReport> {
+export async function followRestore(session: Session, api: Api): Promise<RestoreReport | undefined> {
   let [shown, idlePolls] = ['', 0];
   for (;;) {
-    const report = await api.call('getRestoreReport');
+    const { report } = await api.call('getRestore', { query: { report: true } });
+    if (report === undefined) return undefined;
     const { volumeCount, volumesLeft } = report;
     const working = report.unfinished.filter(isWorking);
     idlePolls = working.length === 0 ? idlePolls + 1 : 0;

@@ -1,6 +1,9 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
+import { flag } from '../../foundation/http/schemas.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
@@ -37,11 +40,32 @@ export const databaseCommands = [
     event: eventOf('database.created', 'databases.event-create'),
   }),
   defineCommand('database.delete', {
+    route: {
+      id: 'deleteDatabase',
+      at: 'DELETE /v1/stacks/:stack/databases/:database',
+      on: 'stack',
+      tag: 'databases',
+      description: 'Removes the app of a database. Its volumes and its password stay, unless `volumes` is set.',
+      query: { volumes: flag('Also deletes all of its data, and its password.') },
+      returns: { 202: Operation },
+    },
     ...onDatabase,
     decide: deleteDatabase,
     event: eventOf('database.deleting', 'databases.event-delete'),
   }),
   defineCommand('database.import', {
+    route: {
+      id: 'importDatabase',
+      at: 'POST /v1/stacks/:stack/databases/:database/imports',
+      on: 'stack',
+      tag: 'databases',
+      summary: 'Start an import',
+      description:
+        'Starts an empty server on a new volume. When the phase is `waiting`, send the dump with `uploadDatabaseDump`. ' +
+        'The database switches to the new volume only if the whole dump has loaded, and keeps the old one.',
+      body: NoRequest,
+      returns: { 202: Operation },
+    },
     ...onDatabase,
     decide: replaceData,
     event: eventOf('database.import', 'databases.event-import'),

@@ -10,11 +10,9 @@ import {
 } from '../../../protocol/schemas/data/database.ts';
 import { Name, OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
-import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { actorOf, idempotencyKeyOf } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { inReadableStacks } from '../../foundation/http/permission.ts';
-import { flag } from '../../foundation/http/schemas.ts';
 import { UPLOAD_TYPE, untilClosed, uploadOf } from '../../foundation/http/upload.ts';
 import { runOperation } from '../../foundation/operations/run-operation.ts';
 import type { DatabasesPlatform } from './api.ts';
@@ -69,21 +67,6 @@ export const databaseRoutes = defineRoutes<DatabasesPlatform>('databases', (api,
     },
   });
 
-  api.delete(path, {
-    id: 'deleteDatabase',
-    needs: ['database.delete', 'stack'],
-    description: 'Removes the app of a database. Its volumes and its password stay, unless `volumes` is set.',
-    params,
-    query: { volumes: flag('Also deletes all of its data, and its password.') },
-    returns: { 202: Operation },
-    handle: (request, reply) =>
-      runOperation(platform, request, reply, {
-        kind: 'database.delete',
-        ...request.params,
-        volumes: request.query.volumes === 'true',
-      }),
-  });
-
   api.get(`${path}/connection`, {
     id: 'getDatabaseConnection',
     needs: ['shell.open', 'stack'],
@@ -113,19 +96,6 @@ export const databaseRoutes = defineRoutes<DatabasesPlatform>('databases', (api,
       });
       return streams.sendText(reply, UPLOAD_TYPE, () => dump);
     },
-  });
-
-  api.post(`${path}/imports`, {
-    id: 'importDatabase',
-    needs: ['database.import', 'stack'],
-    summary: 'Start an import',
-    description:
-      'Starts an empty server on a new volume. When the phase is `waiting`, send the dump with `uploadDatabaseDump`. ' +
-      'The database switches to the new volume only if the whole dump has loaded, and keeps the old one.',
-    params,
-    body: NoRequest,
-    returns: { 202: Operation },
-    handle: (request, reply) => runOperation(platform, request, reply, { kind: 'database.import', ...request.params }),
   });
 
   api.post(`${path}/imports/:operation`, {

@@ -1,4 +1,6 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { ForkLimitsChange } from '../../../protocol/schemas/data/fork.ts';
+import { ForkOrigin } from '../../../protocol/schemas/data/fork-origin.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
@@ -22,6 +24,17 @@ export const forkCommands = [
     }),
   }),
   defineCommand('fork.set-limits', {
+    route: {
+      id: 'setForkLimits',
+      at: 'POST /v1/stacks/:stack/limits',
+      on: 'stack',
+      tag: 'stacks',
+      summary: 'Lift the limits of a fork, or apply them again',
+      description: 'The change needs no deploy, and restarts no container.',
+      body: ForkLimitsChange,
+      example: { lift: ['cron'] },
+      returns: ForkOrigin,
+    },
     resource: ({ stack }) => ({ type: 'stack', stack }),
     stewardKey: ({ stack }) => stackRecords.key(stack),
     references: ({ stack }) => [stackRecords.key(stack)],

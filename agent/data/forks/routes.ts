@@ -1,11 +1,10 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
-import { ForkLimitsChange, ForkRequest } from '../../../protocol/schemas/data/fork.ts';
-import { ForkOrigin } from '../../../protocol/schemas/data/fork-origin.ts';
+import { ForkRequest } from '../../../protocol/schemas/data/fork.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
-import { actorOf, run } from '../../foundation/http/command.ts';
+import { actorOf } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import type { OperationsPlatform } from '../../foundation/operations/api.ts';
 import { runOperation } from '../../foundation/operations/run-operation.ts';
@@ -45,21 +44,5 @@ export const forkRoutes = defineRoutes<ForksApi & OperationsPlatform>('stacks', 
     example: { name: 'shop-test' },
     returns: StackPlan,
     handle: (request) => platform.forks.plan(request.params.stack, request.body, contextOf(request)),
-  });
-
-  api.post(`${path}/limits`, {
-    id: 'setForkLimits',
-    needs: ['fork.set-limits', 'stack'],
-    summary: 'Lift the limits of a fork, or apply them again',
-    description: 'The change needs no deploy, and restarts no container.',
-    params,
-    body: ForkLimitsChange,
-    example: { lift: ['cron'] },
-    returns: ForkOrigin,
-    handle: async (request, reply) =>
-      reply.send(
-        (await run(platform, request, reply, { kind: 'fork.set-limits', ...request.params, ...request.body }))
-          .body as ForkOrigin,
-      ),
   });
 });

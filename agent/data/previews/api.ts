@@ -1,5 +1,5 @@
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { Previews, PreviewsChange, StackForge } from '../../../protocol/schemas/data/preview.ts';
+import type { Previews, PreviewsChange } from '../../../protocol/schemas/data/preview.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';
 
 /** What routes use of the previews module. Every method throws a ShoalError unless the stack follows a branch. */
@@ -8,7 +8,6 @@ export interface PreviewsApi {
     get(stack: string): Previews;
     /** Returns the command for a change, with its variables encrypted. */
     setCommand(stack: string, change: PreviewsChange): CommandOf<'previews.set'>;
-    forge(stack: string): StackForge;
     /** Enables the stack's webhook if it has none, and adds it to the repository. Returns its URL. */
     addWebhook(stack: string, origin: string, context: CommandContext): Promise<string>;
   };

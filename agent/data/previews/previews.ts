@@ -21,7 +21,15 @@ export function createPreviews(deps: PreviewsDeps): PreviewsApi['previews'] {
     return connectedStack(records, stack);
   };
   return {
-    get: (stack) => presentPreviews(records, parentOf(stack).stack),
+    get(stack) {
+      const gitStack = parentOf(stack);
+      const { stack: _, server: __, ...settings } = readForge(records, gitStack);
+      const problem = tokenSecretOf(records, gitStack)
+        ? records.get(statusRecords.key(stack))?.problem
+        : toDetail(msg('forges.no-token', { stack }), 512);
+      const forge = { ...settings, ...(settings.statuses !== false && problem && { problem }) };
+      return { ...presentPreviews(records, stack), forge };
+    },
 
     setCommand(stack, { variables = {}, ...settings }) {
       const purpose = variablePurposeOf(stackIdOf(records, parentOf(stack).stack));
@@ -32,15 +40,6 @@ export function createPreviews(deps: PreviewsDeps): PreviewsApi['previews'] {
       return { kind: 'previews.set', stack, ...settings, encrypted: Object.fromEntries(entries) };
     },
 
-    forge(stack) {
-      const gitStack = parentOf(stack);
-      const { stack: _, server: __, ...settings } = readForge(records, gitStack);
-      const problem = tokenSecretOf(records, gitStack)
-        ? records.get(statusRecords.key(stack))?.problem
-        : toDetail(msg('forges.no-token', { stack }), 512);
-      return { ...settings, ...(settings.statuses !== false && problem && { problem }) };
-    },
-
     async addWebhook(stack, origin, context) {
       const gitStack = parentOf(stack);
       if (!tokenSecretOf(records, gitStack)) throw new ShoalError('conflict', msg('forges.no-token', { stack }));
@@ -48,7 +47,7 @@ export function createPreviews(deps: PreviewsDeps): PreviewsApi['previews'] {
       const encrypted = gitStack.webhookSecret ?? platform.stackWebhooks.generate(stack).encrypted;
       // GitHub sends a ping at once.
       await runner.run({ kind: 'git-stack.set-webhook', stack, encrypted }, context);
-      const url = `${origin.replace(/\/$/, '')}${platform.stackWebhooks.get(stack).path}`;
+      const url = `${origin.replace(/\/$/, '')}${platform.gitStacks.get(stack).webhook.path}`;
       const secret = cipher.decrypt(encrypted, webhookPurposeOf(stackIdOf(records, stack)));
       const { signal } = context;
       await new ForgeConnections(deps).use(gitStack, signal, (repository) =>

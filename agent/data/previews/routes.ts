@@ -8,7 +8,6 @@ import {
   StackForgeChange,
 } from '../../../protocol/schemas/data/preview.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
-import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import type { CatalogApi } from '../../foundation/catalog/api.ts';
 import { actorOf, run } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
@@ -21,7 +20,7 @@ export const previewRoutes = defineRoutes<PreviewsApi & CatalogApi>('stacks', (a
   api.get(`${path}/previews`, {
     id: 'getPreviews',
     needs: ['read', 'stack'],
-    summary: "Get a stack's preview settings and pull requests",
+    summary: "Get a stack's preview settings, pull requests and forge",
     params,
     returns: Previews,
     handle: (request) => platform.previews.get(request.params.stack),
@@ -31,27 +30,17 @@ export const previewRoutes = defineRoutes<PreviewsApi & CatalogApi>('stacks', (a
     id: 'setPreviews',
     needs: ['previews.set', 'stack'],
     summary: 'Turn previews on or off, or change their settings',
+    description: 'An empty body only reads the pull requests again. The response does not wait for the forge.',
     params,
     body: PreviewsChange,
     example: { isEnabled: true, variables: { STRIPE_MODE: 'test' } },
     returns: Previews,
     async handle(request, reply) {
-      await run(platform, request, reply, platform.previews.setCommand(request.params.stack, request.body));
-      return platform.previews.get(request.params.stack);
-    },
-  });
-
-  api.post(`${path}/previews/refresh`, {
-    id: 'refreshPreviews',
-    needs: ['previews.refresh', 'stack'],
-    summary: 'Read the pull requests again',
-    description: 'The response does not wait for the forge.',
-    params,
-    body: NoRequest,
-    returns: Previews,
-    async handle(request, reply) {
-      await run(platform, request, reply, { kind: 'previews.refresh', ...request.params });
-      return platform.previews.get(request.params.stack);
+      const { stack } = request.params;
+      const isChange = Object.keys(request.body).length > 0;
+      const command = isChange ? platform.previews.setCommand(stack, request.body) : undefined;
+      await run(platform, request, reply, command ?? { kind: 'previews.refresh', stack });
+      return platform.previews.get(stack);
     },
   });
 
@@ -77,15 +66,6 @@ export const previewRoutes = defineRoutes<PreviewsApi & CatalogApi>('stacks', (a
 });
 
 export const forgeRoutes = defineRoutes<PreviewsApi & CatalogApi>('stacks', (api, { platform }) => {
-  api.get(`${path}/forge`, {
-    id: 'getStackForge',
-    needs: ['read', 'stack'],
-    summary: 'Get how a stack calls the API of its forge',
-    params,
-    returns: StackForge,
-    handle: (request) => platform.previews.forge(request.params.stack),
-  });
-
   api.put(`${path}/forge`, {
     id: 'setStackForge',
     needs: ['stack-forge.set', 'stack'],
@@ -96,7 +76,7 @@ export const forgeRoutes = defineRoutes<PreviewsApi & CatalogApi>('stacks', (api
     returns: StackForge,
     async handle(request, reply) {
       await run(platform, request, reply, { kind: 'stack-forge.set', ...request.params, ...request.body });
-      return platform.previews.forge(request.params.stack);
+      return platform.previews.get(request.params.stack).forge;
     },
   });
 

@@ -162,7 +162,7 @@ async function keepImage(
   const { digest, reusedFrom = { number, ...(source.type === 'git' && { commit: source.commit }) } } = result;
   if (!(await images.pushes.addTag(job, digest, job.signal))) return undefined;
   const name = queueName(build);
-  const command = build.definition ? `shoal build run ${name} --no-cache` : `shoal build rerun ${name} ${build.number}`;
+  const command = build.definition ? `shoal build run ${name} --no-cache` : `shoal build run ${name} ${build.number}`;
   job.onLog(`No input has changed since build #${reusedFrom.number}. To build anyway: ${command}\n`);
   job.onLog(`Tagged its image as ${job.repository}:${job.tag} (${digest})\n`);
   return { ...result, tag: job.tag, reusedFrom };

@@ -1,7 +1,7 @@
 import type { Values } from '../../../protocol/mask-text.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Stack, StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
-import type { FieldChange, RevisionDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
+import type { FieldChange, StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import type { StackExport, StackSettings } from '../../../protocol/schemas/stacks/stack-source.ts';
 import type { Revisioned } from '../../foundation/catalog/api.ts';
 import type { OperationsPlatform } from '../../foundation/operations/api.ts';
@@ -27,7 +27,7 @@ export interface StacksApi {
     /** Lists the differences between what two stacks run, with secrets masked. @throws ShoalError not-found */
     compare(from: string, to: string): FieldChange[];
     /** Lists what a revision has changed, with secrets masked. @throws ShoalError not-found, not-ready */
-    diffRevision(name: string, number: number): RevisionDiff;
+    diffRevision(name: string, number: number): StackDiff;
     /** Computes what a rollback would do. @throws ShoalError not-found */
     planRollback(name: string, to: number | undefined, context: PlanContext): Promise<StackPlan>;
     /** Returns the command that deploys an earlier revision. @throws ShoalError not-found, invalid-request */

@@ -1,7 +1,7 @@
 import { EMPTY_SOURCE, type StackSource } from '../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { FieldChange, RevisionDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
+import type { FieldChange, StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import type { DeployState } from '../../../protocol/schemas/workloads/stack.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
@@ -104,7 +104,7 @@ export function diffStacks(deps: StacksDeps, from: string, to: string): FieldCha
 }
 
 /** Compares a revision with the one before it. @throws ShoalError not-found, not-ready */
-export function diffRevision(deps: StacksDeps, stack: string, number: number): RevisionDiff {
+export function diffRevision(deps: StacksDeps, stack: string, number: number): StackDiff {
   const { revisions } = existingStack(deps, stack);
   const scope = reviewInputOf(deps, stack);
   const read = (revision: number): Revision => {
@@ -119,8 +119,6 @@ export function diffRevision(deps: StacksDeps, stack: string, number: number): R
   const from = number === 1 ? { apps: [], baselines: [], source: EMPTY_SOURCE } : read(number - 1);
   const mask = [from, to].map(({ source }) => maskOf(source)).reduce(joinMasks, scope.mask);
   return {
-    ...(number > 1 && { from: number - 1 }),
-    to: number,
     changes: compareRevisions(from, to, mask),
     files: from.source && to.source ? compareFiles(from.source, to.source, readableSource(deps, stack)) : [],
   };

@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
@@ -11,7 +12,7 @@ import {
   StackRequest,
   StackRollbackRequest,
 } from '../../../protocol/schemas/stacks/stack.ts';
-import { RevisionDiff, StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
+import { StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import { StackChange } from '../../../protocol/schemas/workloads/stack.ts';
 import { actorOf, run, sendItem } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
@@ -72,26 +73,32 @@ export const stackRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platfo
   api.get(`${path}/diff`, {
     id: 'diffStacks',
     needs: ['config.read', 'stack'],
-    summary: 'Compare two stacks',
-    description: 'Compares what they run, including overrides. Secrets are masked. It needs `config.read` on both.',
+    summary: 'Compare two stacks, or a revision with the previous one',
+    description: 'Give either `to` or `revision`. Secrets are masked.',
     params,
-    query: { to: Name },
+    query: {
+      to: Type.Optional(
+        Type.String({
+          ...Name,
+          description: 'Compares what both run, including overrides. It needs `config.read` on both.',
+        }),
+      ),
+      revision: Type.Optional(
+        Type.String({
+          pattern: '^[1-9]\\d{0,9}$',
+          description: 'Compares the sources, without overrides and without the values of variables.',
+        }),
+      ),
+    },
     returns: StackDiff,
     handle(request) {
-      const [{ stack: from }, { to }] = [request.params, request.query];
+      const [{ stack }, { to, revision }] = [request.params, request.query];
+      if ((to === undefined) === (revision === undefined))
+        throw new ShoalError('invalid-request', msg('stacks.diff-needs-one'));
+      if (to === undefined) return platform.stacks.diffRevision(stack, Number(revision));
       request.authorize('config.read', { type: 'stack', stack: to });
-      return { from, to, changes: platform.stacks.compare(from, to) };
+      return { changes: platform.stacks.compare(stack, to), files: [] };
     },
-  });
-
-  api.get(`${path}/diff/:revision`, {
-    id: 'diffRevision',
-    needs: ['config.read', 'stack'],
-    summary: 'Compare a revision with the previous one',
-    description: 'Compares their sources, without overrides. Secrets and the values of variables are masked.',
-    params: Type.Object({ ...params.properties, revision: Type.String({ pattern: '^[1-9]\\d{0,9}$' }) }),
-    returns: RevisionDiff,
-    handle: ({ params: { stack, revision } }) => platform.stacks.diffRevision(stack, Number(revision)),
   });
 
   // A PUT, because the catalog stores a hash of every POST that has an idempotency key, and this body can contain secrets.

@@ -1,8 +1,7 @@
-import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type {
+  FetchedLibrary,
+  LibraryValues,
   Template,
-  TemplateLibrary,
-  TemplateLibraryChange,
   TemplateSummary,
 } from '../../../protocol/schemas/stacks/template.ts';
 
@@ -13,12 +12,7 @@ export interface TemplatesApi {
     list(): Promise<readonly TemplateSummary[]>;
     /** @throws ShoalError not-found, or conflict if the template is invalid */
     get(library: string, name: string): Promise<Template>;
-    libraries(): readonly TemplateLibrary[];
-    /** Fetches the latest commit of a library, and returns the command that stores its templates. @throws ShoalError */
-    libraryCommand(
-      name: string,
-      change: TemplateLibraryChange,
-      signal: AbortSignal,
-    ): Promise<CommandOf<'template-library.put'>>;
+    /** Reads and packs the templates of a library's latest commit. @throws ShoalError */
+    fetchLibrary(library: LibraryValues, signal: AbortSignal): Promise<Required<FetchedLibrary>>;
   };
 }

@@ -4,21 +4,13 @@ import { Check } from 'typebox/value';
 import { type FileTree, readText, resolvePath } from '../../../protocol/build-context/file-tree.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import {
-  BUILT_IN_LIBRARY,
-  type TemplateLibrary,
-  type TemplateLibraryChange,
-  TemplateName,
-  templateLimits,
-} from '../../../protocol/schemas/stacks/template.ts';
+import type { FetchedLibrary, LibraryValues } from '../../../protocol/schemas/stacks/template.ts';
+import { TemplateName, templateLimits } from '../../../protocol/schemas/stacks/template.ts';
 import { digestOf, plainText, readHeader } from '../../../protocol/templates/header.ts';
 import { formatBytes } from '../../../protocol/units.ts';
-import { parseGitUrl } from '../builds/core/git-url.ts';
-import type { TemplatesDeps } from './deps.ts';
-import { libraryRecords } from './records.ts';
+import type { Git } from '../builds/source/git.ts';
 
-type Skipped = TemplateLibrary['skipped'][number];
+type Skipped = FetchedLibrary['skipped'][number];
 
 const DIRECTORIES = ['templates/compose', 'templates', '.'];
 const EXTENSION = /\.ya?ml$/;
@@ -66,22 +58,12 @@ async function readTemplates(tree: FileTree, directory: string | undefined) {
   return { texts, skipped };
 }
 
-/** Implements `libraryCommand`. */
+/** Implements `fetchLibrary` of the API. */
 export async function fetchLibrary(
-  { records, git, cipher }: TemplatesDeps,
-  name: string,
-  change: TemplateLibraryChange,
+  git: Git,
+  { url, branch, directory, token }: LibraryValues,
   signal: AbortSignal,
-): Promise<CommandOf<'template-library.put'>> {
-  if (name === BUILT_IN_LIBRARY) throw new ShoalError('invalid-request', msg('templates.library-reserved', { name }));
-  const stored = records.get(libraryRecords.key(name));
-  // A stored token must not be sent to another server.
-  const before = (change.url ?? stored?.url) === stored?.url ? stored : undefined;
-  const { url, branch, directory } = { ...before, ...change };
-  if (url === undefined) throw new ShoalError('not-found', msg('templates.library-not-found', { name }));
-  if (parseGitUrl(url).scheme === 'ssh') throw new ShoalError('invalid-request', msg('templates.library-needs-http'));
-  const purpose = `template library ${name}`;
-  const { token = before?.encryptedToken && cipher.decrypt(before.encryptedToken, purpose) } = change;
+): Promise<Required<FetchedLibrary>> {
   const remote = { url, ...(token && { login: { type: 'token', token } as const }) };
   const head = await git.findRef(remote, branch ? `refs/heads/${branch}` : 'HEAD', signal);
   if (head === undefined)
@@ -97,12 +79,6 @@ export async function fetchLibrary(
   const packed = gzipSync(json).toString('base64');
   if (json.length > templateLimits.libraryBytes || packed.length > templateLimits.packedLength) throw tooLarge();
   return {
-    kind: 'template-library.put',
-    library: name,
-    url,
-    ...(branch && { branch }),
-    ...(directory && { directory }),
-    ...(token && { encryptedToken: cipher.encrypt(token, purpose) }),
     commit: head.commit,
     templates: texts.size,
     skippedCount: skipped.length,

@@ -16,10 +16,10 @@ import { builtInTemplates } from '../../../protocol/templates/built-in.ts';
 import { convertTemplate } from '../../../protocol/templates/convert-template.ts';
 import { summarizeTemplate } from '../../../protocol/templates/header.ts';
 import { templateNotFound } from '../../../protocol/templates/template-not-found.ts';
-import type { TemplatesDeps } from './deps.ts';
-import { chunkRecords, libraryRecords } from './records.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import { chunksOf, libraryRecords } from './records.ts';
 
-type Reader = Pick<TemplatesDeps, 'records'>;
+type Reader = { readonly records: CatalogView };
 
 const Texts = Type.Array(Type.Tuple([TemplateName, Type.String()]), { maxItems: templateLimits.perLibrary });
 
@@ -27,12 +27,12 @@ const Texts = Type.Array(Type.Tuple([TemplateName, Type.String()]), { maxItems: 
 const summaries = new WeakMap<TemplateLibraryRecord, TemplateSummary[]>();
 
 /** Returns the name and the text of each template. @throws ShoalError not-ready */
-function unpack({ records }: Reader, { name, digest }: TemplateLibraryRecord): [string, string][] {
-  const chunks = records.list(chunkRecords.prefix(name, digest)).map(({ value }) => value);
-  if (chunks.length !== chunks[0]?.count) throw new ShoalError('not-ready', msg('catalog.not-synced'));
-  const packed = Buffer.from(chunks.map(({ text }) => text).join(''), 'base64');
+function unpack({ records }: Reader, library: TemplateLibraryRecord): [string, string][] {
+  const chunks = chunksOf(records, library);
+  if (chunks === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
+  const packed = Buffer.from(chunks.join(''), 'base64');
   const texts: unknown = JSON.parse(gunzipSync(packed, { maxOutputLength: templateLimits.libraryBytes }).toString());
-  if (!Check(Texts, texts)) throw new Error(`template library ${name} is damaged`);
+  if (!Check(Texts, texts)) throw new Error(`template library ${library.name} is damaged`);
   return texts;
 }
 
@@ -50,7 +50,7 @@ export function listTemplates(deps: Reader): TemplateSummary[] {
 
 export function getTemplate(deps: Reader, library: string, name: string): Template {
   const id = `${library}/${name}`;
-  const record = deps.records.get(libraryRecords.key(library));
+  const record = deps.records.get(libraryRecords.key({ name: library }));
   const texts = library === BUILT_IN_LIBRARY ? Object.entries(builtInTemplates) : record && unpack(deps, record);
   const text = new Map(texts).get(name);
   if (text === undefined) throw new ShoalError('not-found', templateNotFound(id));

@@ -321,6 +321,86 @@ export const zhResources: Readonly<Record<string, Readonly<Record<string, string
   },
 
   // Stacks and data
+  'template-library': {
+    'template library': '模板库',
+    "Adds the templates of a git repository, which has one Compose file for each template. Coolify's format works. Saving a library again reads its latest commit, and does not change installed stacks.":
+      '添加一个 git 仓库中的模板，其中每个模板对应一个 Compose 文件。支持 Coolify 的格式。再次保存模板库会读取其最新提交，已安装的堆栈不会改变。',
+    'Stacks that were installed from it keep running.': '从中安装的堆栈会继续运行。',
+    'Repository URL': '仓库地址',
+    'It starts with https:// or http://.': '以 https:// 或 http:// 开头。',
+    Branch: '分支',
+    "By default, it is the repository's default branch.": '默认为仓库的默认分支。',
+    Directory: '目录',
+    'By default, it is templates/compose, templates or the root.': '默认为 templates/compose、templates 或根目录。',
+    'Access token': '访问令牌',
+    'Only for a private repository.': '仅私有仓库需要。',
+    Commit: '提交',
+    Templates: '模板',
+    'Skipped files': '已跳过的文件',
+    File: '文件',
+    Reason: '原因',
+    "marked with '# ignore: true'": '带有“# ignore: true”标记',
+    'not a Compose file': '不是 Compose 文件',
+    'too large': '太大',
+    'invalid or repeated name': '名称无效或重复',
+    'not a regular file': '不是普通文件',
+  },
+  'backup-target': {
+    'backup target': '备份目标',
+    'Stores off-site backups in a restic repository, in an S3 bucket or on an SFTP server. Saving it opens or creates the repository.':
+      '把异地备份存放在 S3 存储桶或 SFTP 服务器上的 restic 仓库中。保存时会打开或创建该仓库。',
+    'The mesh forgets the passphrase and the keys. The backups are not deleted.':
+      '网格将不再保存口令和密钥。备份不会被删除。',
+    Address: '地址',
+    's3:https://HOST/BUCKET/PREFIX, sftp:USER@HOST:/PATH or sftp://USER@HOST:PORT//PATH. It cannot change.':
+      's3:https://HOST/BUCKET/PREFIX、sftp:USER@HOST:/PATH 或 sftp://USER@HOST:PORT//PATH。地址不能更改。',
+    'S3 access key ID': 'S3 访问密钥 ID',
+    'S3 secret access key': 'S3 私有访问密钥',
+    'S3 region': 'S3 区域',
+    "Certificate of the S3 server's own CA": 'S3 服务器自有 CA 的证书',
+    'Private SSH key': 'SSH 私钥',
+    'In a format of OpenSSH, without a passphrase.': 'OpenSSH 格式，不带口令。',
+    'Host key': '主机密钥',
+    'The public key of the SFTP server. No other is accepted.': 'SFTP 服务器的公钥。不接受其他密钥。',
+    Passphrase: '口令',
+    'The passphrase is stored outside the mesh': '口令已保存在网格之外',
+    'Confirm it with each new passphrase. Without the passphrase, no backup can be restored.':
+      '每次设置新口令时都要确认。没有口令，任何备份都无法恢复。',
+    'Append-only': '仅追加',
+    'Shoal never deletes backups, so the keys need no right to delete them.':
+      'Shoal 从不删除备份，因此密钥不需要删除权限。',
+    'Last check': '上次检查',
+    Problems: '问题',
+    Problem: '问题',
+  },
+  'backup-schedule': {
+    'backup schedule': '备份计划',
+    'Backs up the catalog, the volumes and the deployed images to a backup target, and deletes the backups that it no longer keeps.':
+      '将目录、卷和已部署的镜像备份到备份目标，并删除不再保留的备份。',
+    'No more backups are made or deleted. The existing ones are kept.': '不再创建或删除备份。现有备份会保留。',
+    Target: '目标',
+    'By default, it is the only backup target.': '默认为唯一的备份目标。',
+    Schedule: '计划',
+    'A cron expression, such as 0 3 * * * or @daily.': 'cron 表达式，例如 0 3 * * * 或 @daily。',
+    'Time zone': '时区',
+    'Newest backups to keep': '保留的最新备份数',
+    'Days to keep': '保留天数',
+    'One backup of each day (UTC) is kept.': '每天（UTC）保留一个备份。',
+    'Weeks to keep': '保留周数',
+    'Months to keep': '保留月数',
+    'Host paths': '主机路径',
+    'All paths to back up too, as HOST:/PATH. They are read while their apps run.':
+      '需要一并备份的所有路径，格式为 HOST:/PATH。读取时应用仍在运行。',
+    'Next backup': '下次备份',
+    'Not backed up': '未备份',
+    Stack: '堆栈',
+    'Volume or path': '卷或路径',
+    Reason: '原因',
+    'opted out': '已选择不备份',
+    'NFS volume': 'NFS 卷',
+    'plugin volume': '插件卷',
+    'not among the host paths': '不在主机路径之列',
+  },
 
   // Inspection and health
   'log-forward': {

@@ -4,7 +4,7 @@ import { Bytes, Name, OperationIdSchema, Timestamp, VolumeName } from '../founda
 import { detailOf } from '../foundation/message.ts';
 import { DigestSchema } from '../images/image.ts';
 import { VolumeRecord } from '../storage/volume.ts';
-import { ResticId } from './backup-target.ts';
+import { ResticId } from './backup-source.ts';
 
 export const BACKUP_DETAIL_MAX = 1_024;
 

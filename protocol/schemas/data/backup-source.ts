@@ -1,6 +1,8 @@
 import Type from 'typebox';
 import { Bytes, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
-import { ResticId } from './backup-target.ts';
+
+/** The id of a restic snapshot or repository. */
+export const ResticId = Type.String({ pattern: '^[0-9a-f]{64}$' });
 
 const fields = {
   target: Name,

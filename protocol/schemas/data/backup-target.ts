@@ -1,5 +1,10 @@
 import Type from 'typebox';
-import { Name, Timestamp } from '../foundation/common.ts';
+import { field, secret } from '../../resources/fields.ts';
+import { resource, type TypeOf } from '../../resources/resource.ts';
+import { Timestamp } from '../foundation/common.ts';
+import { detailOf } from '../foundation/message.ts';
+import { BACKUP_DETAIL_MAX } from './backup-manifest.ts';
+import { ResticId } from './backup-source.ts';
 
 const HOST = String.raw`(?:[A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])`;
 const USER = String.raw`[A-Za-z0-9_][\w.-]*`;
@@ -9,57 +14,107 @@ const PORT = String.raw`(?::\d{1,5})?`;
 /** The addresses that Shoal accepts. They are a subset of restic's, with the same meaning. */
 export const REPOSITORY_PATTERN = `^(?:s3:(?:https?://)?${HOST}${PORT}/${PATH}|sftp:${USER}@${HOST}:/?${PATH}|sftp://${USER}@${HOST}${PORT}//?${PATH})$`;
 
-/** Where a restic repository is, and how its server is verified. None of this is secret. */
-export const repositoryAddress = {
-  address: Type.String({
-    pattern: REPOSITORY_PATTERN,
-    maxLength: 512,
-    description:
-      'As in `restic --repo`: `s3:https://HOST/BUCKET/PREFIX`, `sftp:USER@HOST:/PATH` or `sftp://USER@HOST:PORT//PATH`.',
-  }),
-  region: Type.Optional(Type.String({ pattern: '^[A-Za-z0-9_-]+$', maxLength: 64, description: 'S3 only.' })),
-  caCertificate: Type.Optional(
-    Type.String({ maxLength: 16_384, description: "S3 only: the PEM certificate of the server's own CA." }),
-  ),
-  hostKey: Type.Optional(
-    Type.String({
-      pattern: '^(ssh|ecdsa)-[a-z0-9-]+ [A-Za-z0-9+/]+=*$',
-      maxLength: 2_048,
-      description: 'SFTP only: the public key of the server, such as `ssh-ed25519 AAAA...`. No other is accepted.',
-    }),
-  ),
-};
+export const RepositoryAddress = Type.String({ pattern: REPOSITORY_PATTERN, maxLength: 512 });
+export const HostKey = Type.String({ pattern: '^(ssh|ecdsa)-[a-z0-9-]+ [A-Za-z0-9+/]+=*$', maxLength: 2_048 });
 
-/** What opens a repository. The API never returns any of it. */
-export const RepositoryKeys = Type.Object({
-  passphrase: Type.String({ pattern: '^\\S(.*\\S)?$', maxLength: 1_024 }),
-  accessKeyId: Type.Optional(Type.String({ pattern: '^[\\x21-\\x7e]+$', maxLength: 256 })),
-  secretAccessKey: Type.Optional(Type.String({ pattern: '^[\\x20-\\x7e]+$', maxLength: 1_024 })),
-  sshPrivateKey: Type.Optional(
-    Type.String({ minLength: 1, maxLength: 16_384, description: 'In a format of OpenSSH, without a passphrase.' }),
-  ),
+const s3 = { address: /^s3:/ };
+const sftp = { address: /^sftp:/ };
+
+/** The secrets need no `sentTo`, because the address of a target cannot change. */
+export const backupTargets = resource('backup-target', {
+  noun: 'backup target',
+  purpose:
+    'Stores off-site backups in a restic repository, in an S3 bucket or on an SFTP server. Saving it opens or creates the repository.',
+  deletion: 'The mesh forgets the passphrase and the keys. The backups are not deleted.',
+  collection: { command: 'backup target', max: { mesh: 8 } },
+  examples: [
+    'shoal backup target set main --address s3:https://s3.example.com/backups/shoal --access-key-id KEY_ID',
+    'shoal backup target set nas --address sftp:backup@nas.example.com:/srv/shoal --ssh-key-file backup_ed25519',
+  ],
+  fields: {
+    address: field(RepositoryAddress, {
+      label: 'Address',
+      help: 's3:https://HOST/BUCKET/PREFIX, sftp:USER@HOST:/PATH or sftp://USER@HOST:PORT//PATH. It cannot change.',
+      isRequired: true,
+      example: 's3:https://s3.example.com/backups/shoal',
+    }),
+    accessKeyId: field(Type.String({ pattern: '^[\\x21-\\x7e]+$', maxLength: 256 }), {
+      label: 'S3 access key ID',
+      isRequired: true,
+      when: s3,
+      example: 'KEY_ID',
+    }),
+    secretAccessKey: secret(
+      field(Type.String({ pattern: '^[\\x20-\\x7e]+$', maxLength: 1_024 }), {
+        label: 'S3 secret access key',
+        flag: 'secret-key',
+        isRequired: true,
+        when: s3,
+        example: 'SECRET_KEY',
+      }),
+    ),
+    region: field(Type.String({ pattern: '^[A-Za-z0-9_-]+$', maxLength: 64 }), {
+      label: 'S3 region',
+      when: s3,
+      example: 'eu-west-1',
+    }),
+    caCertificate: field(Type.String({ maxLength: 16_384 }), {
+      label: "Certificate of the S3 server's own CA",
+      flag: 'ca',
+      isMultiline: true,
+      when: s3,
+    }),
+    sshPrivateKey: secret(
+      field(Type.String({ minLength: 1, maxLength: 16_384 }), {
+        label: 'Private SSH key',
+        help: 'In a format of OpenSSH, without a passphrase.',
+        flag: 'ssh-key',
+        isMultiline: true,
+        isRequired: true,
+        when: sftp,
+      }),
+    ),
+    hostKey: field(HostKey, {
+      label: 'Host key',
+      help: 'The public key of the SFTP server. No other is accepted.',
+      isRequired: true,
+      when: sftp,
+      example: 'ssh-ed25519 AAAA',
+    }),
+    passphrase: secret(
+      field(Type.String({ pattern: '^\\S(.*\\S)?$', maxLength: 1_024 }), {
+        label: 'Passphrase',
+        isRequired: true,
+        example: 'A LONG PASSPHRASE',
+      }),
+    ),
+    isPassphraseStored: field(Type.Boolean(), {
+      label: 'The passphrase is stored outside the mesh',
+      help: 'Confirm it with each new passphrase. Without the passphrase, no backup can be restored.',
+      isRequired: true,
+      example: true,
+    }),
+    isAppendOnly: field(Type.Boolean(), {
+      label: 'Append-only',
+      help: 'Shoal never deletes backups, so the keys need no right to delete them.',
+    }),
+  },
+  derived: {
+    repositoryId: ResticId,
+    isNewRepository: Type.Optional(Type.Boolean({ description: 'The repository was created for this target.' })),
+  },
+  status: {
+    checkedAt: Type.Optional(Timestamp),
+    problems: Type.Array(Type.Object({ kind: Type.String(), ...detailOf(BACKUP_DETAIL_MAX).properties })),
+  },
+  computed: { checked: { label: 'Last check', value: ({ checkedAt }) => checkedAt } },
+  columns: ['address', 'isAppendOnly', 'checked'],
+  tables: { problems: { label: 'Problems', columns: [{ label: 'Problem', value: (problem) => problem }] } },
 });
-export type RepositoryKeys = Type.Static<typeof RepositoryKeys>;
+
+export type BackupTarget = TypeOf<typeof backupTargets, 'item'>;
+export type BackupTargetRecord = TypeOf<typeof backupTargets, 'record'>;
+export type BackupTargetValues = TypeOf<typeof backupTargets, 'values'>;
 
 /** Everything that restic needs. */
-export const Repository = Type.Object({ ...repositoryAddress, ...RepositoryKeys.properties });
-export type Repository = Type.Static<typeof Repository>;
-
-/** The id of a restic snapshot or repository. */
-export const ResticId = Type.String({ pattern: '^[0-9a-f]{64}$' });
-
-export const targetFields = {
-  name: Name,
-  ...repositoryAddress,
-  isAppendOnly: Type.Optional(
-    Type.Boolean({ description: 'Shoal deletes nothing but its locks, so it does not apply the retention.' }),
-  ),
-  repositoryId: ResticId,
-};
-
-/** `RepositoryKeys` as JSON, encrypted with the mesh key. */
-export const EncryptedKeys = Type.String({ minLength: 1, maxLength: 65_536 });
-
-/** A restic repository outside the mesh. */
-export const BackupTargetRecord = Type.Object({ ...targetFields, encryptedKeys: EncryptedKeys, createdAt: Timestamp });
-export type BackupTargetRecord = Type.Static<typeof BackupTargetRecord>;
+export type Repository = Omit<BackupTargetValues, 'isPassphraseStored' | 'isAppendOnly'>;

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { AppName, ContainerIdSchema, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
-import { command } from '../foundation/request.ts';
+import { command, requestBody } from '../foundation/request.ts';
 import { WorkerRole } from '../foundation/worker.ts';
 
 /** The blobs that a backup includes. */
@@ -50,31 +50,36 @@ export const AdoptionRecord = Type.Object({
 });
 export type AdoptionRecord = Type.Static<typeof AdoptionRecord>;
 
-export const RestoreStatus = Type.Object(
-  {
-    state: Type.Union([Type.Literal('none'), Type.Literal('waiting'), Type.Literal('finished')]),
-    backedUpAt: Type.Optional(Timestamp),
-    hasReport: Type.Optional(
-      Type.Boolean({ description: 'True after a restore from an off-site backup. See `getRestoreReport`.' }),
-    ),
-    missingHosts: Type.Array(Name, { description: 'Hosts of the backup that have not rejoined.' }),
-    missingWorkers: Type.Optional(Type.Array(Name, { description: 'Those of them that need a token for a worker.' })),
-    adopted: Type.Integer({ description: 'How many containers were adopted.' }),
-    unmatched: Type.Array(
-      Type.Object({
-        id: ContainerIdSchema,
-        name: Type.String(),
-        hostName: Type.String(),
-        stack: Name,
-        app: AppName,
-        reason: Mismatch,
-        isAppPaused: Type.Boolean(),
-      }),
-      { description: 'Containers that do not match the backup. They keep running until a user removes them.' },
-    ),
-  },
-  { $id: 'RestoreStatus' },
-);
+export const RestoreStatus = Type.Object({
+  state: Type.Union([Type.Literal('none'), Type.Literal('waiting'), Type.Literal('finished')]),
+  backedUpAt: Type.Optional(Timestamp),
+  hasReport: Type.Optional(
+    Type.Boolean({ description: 'True after a restore from an off-site backup. Ask for it with `report`.' }),
+  ),
+  missingHosts: Type.Array(Name, { description: 'Hosts of the backup that have not rejoined.' }),
+  missingWorkers: Type.Optional(Type.Array(Name, { description: 'Those of them that need a token for a worker.' })),
+  adopted: Type.Integer({ description: 'How many containers were adopted.' }),
+  unmatched: Type.Array(
+    Type.Object({
+      id: ContainerIdSchema,
+      name: Type.String(),
+      hostName: Type.String(),
+      stack: Name,
+      app: AppName,
+      reason: Mismatch,
+      isAppPaused: Type.Boolean(),
+    }),
+    { description: 'Containers that do not match the backup. They keep running until a user removes them.' },
+  ),
+});
 export type RestoreStatus = Type.Static<typeof RestoreStatus>;
+
+export const RestoreResumption = requestBody('RestoreResumption', {
+  work: Type.Enum(['scheduling', 'outside'], {
+    description:
+      '`scheduling` stops waiting for old hosts: their replicas start on other hosts, unless they need a volume there. ' +
+      '`outside` lets a mesh that was restored from an off-site backup run backups and cron jobs, and change outside systems. Stop the old mesh first.',
+  }),
+});
 
 export const backupCommands = [command('restore.finish', {}), command('restore.resume', {})] as const;

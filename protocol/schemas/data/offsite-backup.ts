@@ -1,10 +1,8 @@
 import Type from 'typebox';
-import { KEEP_MAX } from '../../backup-schedule.ts';
 import { limits } from '../../limits.ts';
 import { Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
-import { Schedule } from '../workloads/schedule.ts';
 import {
   BACKUP_DETAIL_MAX,
   BackedUpPath,
@@ -15,47 +13,19 @@ import {
   HostPath,
   LeftOut,
 } from './backup-manifest.ts';
-import { EncryptedKeys, RepositoryKeys, ResticId, repositoryAddress, targetFields } from './backup-target.ts';
+import { ResticId } from './backup-source.ts';
+import { RepositoryAddress } from './backup-target.ts';
 
 export const backupLimits = {
-  targets: 8,
-  hostPaths: 64,
   /** How many backups of a target the catalog lists. The repository may have more. */
   listed: 200,
   /** The entries of each kind in one record. */
   page: 64,
 } as const;
 
-const closed = { additionalProperties: false };
 const Count = Type.Integer({ minimum: 0 });
 const Detail = detailOf(BACKUP_DETAIL_MAX);
 const page = <S extends Type.TSchema>(item: S) => Type.Array(item, { maxItems: backupLimits.page });
-const kept = (minimum: number, description: string) => Type.Integer({ minimum, maximum: KEEP_MAX, description });
-
-export const BackupRetention = Type.Object(
-  {
-    last: kept(1, 'Keep this many of the newest backups.'),
-    daily: kept(0, 'Also keep the newest backup of this many days (UTC).'),
-    weekly: kept(0, 'The same for weeks.'),
-    monthly: kept(0, 'The same for months.'),
-  },
-  closed,
-);
-export type BackupRetention = Type.Static<typeof BackupRetention>;
-
-const scheduleFields = {
-  target: Name,
-  schedule: Schedule,
-  keep: BackupRetention,
-  hostPaths: Type.Array(Type.Object({ host: Name, path: HostPath }, closed), {
-    maxItems: backupLimits.hostPaths,
-    description: 'Host paths to back up too. They are read while their apps run.',
-  }),
-};
-
-export const BackupSchedule = Type.Object({ ...scheduleFields, updatedAt: Timestamp });
-export type BackupSchedule = Type.Static<typeof BackupSchedule>;
-export const BackupScheduleRequest = requestBody('BackupScheduleRequest', scheduleFields);
 
 export const BackupOperationKind = Type.Union([
   Type.Literal('backup-run'),
@@ -168,51 +138,13 @@ export const Backup = Type.Object(
 );
 export type Backup = Type.Static<typeof Backup>;
 
-export const BackupStatus = Type.Object(
-  {
-    schedule: Type.Optional(Type.Object(BackupSchedule.properties)),
-    nextAt: Type.Optional(Timestamp),
-    leftOut: Type.Array(LeftOut),
-    problems: Type.Array(Type.Object({ kind: Type.String(), target: Name, ...Detail.properties })),
-  },
-  { $id: 'BackupStatus' },
-);
-export type BackupStatus = Type.Static<typeof BackupStatus>;
-
-export const BackupTarget = Type.Object(
-  { ...targetFields, createdAt: Timestamp, checkedAt: Type.Optional(Timestamp) },
-  { $id: 'BackupTarget' },
-);
-export type BackupTarget = Type.Static<typeof BackupTarget>;
-
 const unreachable = Type.Array(Type.Object({ hostName: Name, ...Detail.properties }), {
   description: 'The hosts that cannot use the target, and why. Backups of their volumes would fail.',
 });
 export const BackupHostCheck = Type.Object({ unreachable }, { $id: 'BackupHostCheck' });
 export type BackupHostCheck = Type.Static<typeof BackupHostCheck>;
 
-export const CheckedBackupTarget = Type.Object(
-  { ...BackupTarget.properties, isNewRepository: Type.Boolean(), unreachable },
-  { $id: 'CheckedBackupTarget' },
-);
-
-export const BackupTargetRequest = requestBody(
-  'BackupTargetRequest',
-  {
-    ...Type.Partial(Type.Object({ ...repositoryAddress, ...RepositoryKeys.properties })).properties,
-    isAppendOnly: targetFields.isAppendOnly,
-    isPassphraseStored: Type.Optional(
-      Type.Boolean({
-        description:
-          'Required with `passphrase`. Confirms that it is stored outside the mesh: no backup can be read without it.',
-      }),
-    ),
-  },
-  'For an existing target, omitted fields keep their value, and the address cannot change.',
-);
-export type BackupTargetRequest = Type.Static<typeof BackupTargetRequest>;
-
-export const HostKeyRequest = requestBody('HostKeyRequest', { address: repositoryAddress.address });
+export const HostKeyRequest = requestBody('HostKeyRequest', { address: RepositoryAddress });
 export const ScannedHostKey = Type.Object(
   { hostKey: Type.String(), fingerprint: Type.String() },
   { $id: 'ScannedHostKey' },
@@ -224,10 +156,6 @@ export const BackupOperationRequest = requestBody('BackupOperationRequest', {
 });
 
 export const offsiteBackupCommands = [
-  command('backup-target.put', { ...targetFields, encryptedKeys: EncryptedKeys }),
-  command('backup-target.delete', { name: Name }),
-  command('backup.schedule', scheduleFields),
-  command('backup.unschedule', {}),
   command('backup.start', {
     operation: BackupOperationKind,
     target: Type.Optional(Name),

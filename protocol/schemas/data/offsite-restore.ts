@@ -3,6 +3,7 @@ import { Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } f
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { DnsRecord } from '../traffic/dns-zone.ts';
+import { RestoreStatus } from './backup.ts';
 import { BackedUpVolume } from './backup-manifest.ts';
 import { BackupSource } from './backup-source.ts';
 
@@ -59,6 +60,11 @@ export const RestoreReport = Type.Object(
   { $id: 'RestoreReport' },
 );
 export type RestoreReport = Type.Static<typeof RestoreReport>;
+
+export const RestoreProgress = Type.Object(
+  { ...RestoreStatus.properties, report: Type.Optional(Type.Object(RestoreReport.properties)) },
+  { $id: 'RestoreProgress' },
+);
 
 export const BackupRestoreRequest = requestBody('BackupRestoreRequest', {
   backup: Type.Optional(

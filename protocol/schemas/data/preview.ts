@@ -134,6 +134,7 @@ export const Previews = Type.Object(
     items: Type.Array(Preview, { description: "The open pull requests into the stack's branch, newest first." }),
     /** Why pull requests cannot be read, or get no preview. */
     problem,
+    forge: Type.Object(StackForge.properties, { description: 'How the stack calls the API of its forge.' }),
   },
   { $id: 'Previews' },
 );

@@ -4,19 +4,8 @@ import { command, requestBody } from '../foundation/request.ts';
 import { imagePushFields } from '../images/image-requests.ts';
 import { stackDeployFields } from '../stacks/stack.ts';
 import { StackRestorePlan, StackRestoreRequest } from '../stacks/stack-snapshot.ts';
-import { ResticId } from './backup-target.ts';
+import { ResticId } from './backup-source.ts';
 import { ForkRequest } from './fork.ts';
-
-export const StackBackup = Type.Object(
-  {
-    id: OperationIdSchema,
-    target: Name,
-    startedAt: Timestamp,
-    isProven: Type.Boolean({ description: 'A drill of this stack has passed with it.' }),
-  },
-  { $id: 'StackBackup', description: 'An off-site backup that has a stack.' },
-);
-export type StackBackup = Type.Static<typeof StackBackup>;
 
 export const StackBackupRequest = requestBody('StackBackupRequest', {
   backup: Type.Optional(Type.String({ ...OperationIdSchema, description: 'Default: the latest that has the stack.' })),

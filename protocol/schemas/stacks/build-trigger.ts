@@ -1,8 +1,8 @@
 import Type from 'typebox';
 import { Name, Timestamp } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
-import { command } from '../foundation/request.ts';
-import { gitRefName } from './build-definition.ts';
+import { command, requestBody } from '../foundation/request.ts';
+import { BuildDefinition, gitRefName } from './build-definition.ts';
 
 export const REFS_PER_DELIVERY_MAX = 8;
 
@@ -38,6 +38,17 @@ export const BuildWebhook = Type.Object(
 );
 export type BuildWebhook = Type.Static<typeof BuildWebhook>;
 
+export const BuildDefinitionDetails = Type.Object(
+  { ...BuildDefinition.properties, webhook: Type.Object(BuildWebhook.properties) },
+  { $id: 'BuildDefinitionDetails' },
+);
+
+export const WebhookChange = requestBody('WebhookChange', {
+  isEnabled: Type.Boolean({
+    description: 'True generates a secret, which only this response contains. A previous secret stops working.',
+  }),
+});
+
 export const WebhookReceipt = Type.Object({
   status: Type.Union([Type.Literal('accepted'), Type.Literal('duplicate'), Type.Literal('ignored')]),
 });
@@ -46,7 +57,7 @@ export type WebhookReceipt = Type.Static<typeof WebhookReceipt>;
 const onDefinition = { stack: Name, name: Name };
 
 export const buildWebhookCommands = [
-  command('build-webhook.set', { ...onDefinition, encrypted: Type.String({ maxLength: 512 }) }),
-  command('build-webhook.delete', onDefinition),
+  /** Without a secret, it disables the webhook. */
+  command('build-webhook.set', { ...onDefinition, encrypted: Type.Optional(Type.String({ maxLength: 512 })) }),
   command('build-webhook.deliver', { ...onDefinition, ...deliveryFields }),
 ] as const;

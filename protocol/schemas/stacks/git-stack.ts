@@ -5,7 +5,7 @@ import { codedDetail } from '../foundation/message.ts';
 import { command } from '../foundation/request.ts';
 import { BuildIdSchema, GitCommit } from './build.ts';
 import { buildSettingFields, gitRefName, gitRemoteFields, RELATIVE_PATH_PATTERN } from './build-definition.ts';
-import { deliveryFields, TriggerProblem } from './build-trigger.ts';
+import { BuildWebhook, deliveryFields, TriggerProblem } from './build-trigger.ts';
 import { StackNotice } from './stack-document.ts';
 import { deployOptions } from './stack-options.ts';
 
@@ -121,6 +121,7 @@ export const GitStack = Type.Object(
     settings: GitSettings,
     head: Type.Optional(Type.Object(GitHead.properties, { description: 'The latest commit that Shoal has seen.' })),
     problem,
+    webhook: Type.Object(BuildWebhook.properties),
     pushes: Type.Array(Push, { description: 'The latest pushes, newest first.' }),
   },
   { $id: 'GitStack' },

@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { AppName, Name } from '../foundation/common.ts';
+import { AppName } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 
 const app = Type.Optional(Type.String({ ...AppName, description: "Absent for the value of a stack's secret." }));
@@ -76,9 +76,6 @@ export const OverrideSelector = Type.Object(
 export type OverrideSelector = Type.Static<typeof OverrideSelector>;
 
 /** The differences between what two stacks run. An app that only one has is listed with the field `app`. */
-export const StackDiff = Type.Object({ from: Name, to: Name, changes: Type.Array(FieldChange) }, { $id: 'StackDiff' });
-export type StackDiff = Type.Static<typeof StackDiff>;
-
 const FileChange = Type.Object({
   path: Type.String(),
   change: Type.Enum(['added', 'removed', 'changed']),
@@ -87,14 +84,9 @@ const FileChange = Type.Object({
 });
 export type FileChange = Type.Static<typeof FileChange>;
 
-/** What a revision has changed in the stack's source. Variables have fields such as `variable.MODE`, and no values. */
-export const RevisionDiff = Type.Object(
-  {
-    from: Type.Optional(Type.Integer({ description: 'The previous revision. Absent for the first one.' })),
-    to: Type.Integer(),
-    changes: Type.Array(FieldChange),
-    files: Type.Array(FileChange),
-  },
-  { $id: 'RevisionDiff' },
+/** The differences of two stacks, or of the sources of two revisions. Variables have fields such as `variable.MODE`, and no values. */
+export const StackDiff = Type.Object(
+  { changes: Type.Array(FieldChange), files: Type.Array(FileChange, { description: 'Empty for two stacks.' }) },
+  { $id: 'StackDiff' },
 );
-export type RevisionDiff = Type.Static<typeof RevisionDiff>;
+export type StackDiff = Type.Static<typeof StackDiff>;

@@ -1,6 +1,7 @@
 import Type from 'typebox';
-import { EncryptedSecret, Name, Timestamp } from '../foundation/common.ts';
-import { command, orNull, requestBody } from '../foundation/request.ts';
+import { field, secret } from '../../resources/fields.ts';
+import { resource, type TypeOf } from '../../resources/resource.ts';
+import { Name } from '../foundation/common.ts';
 
 export const templateLimits = {
   libraries: 8,
@@ -87,60 +88,93 @@ export const InstalledTemplate = Type.Object({
 });
 export type InstalledTemplate = Type.Static<typeof InstalledTemplate>;
 
-const Url = Type.String({ maxLength: 2_048, description: 'The HTTP(S) URL of a git repository.' });
-const Branch = Type.String({ pattern: '^\\w[\\w./+-]{0,199}$', description: 'Default: the default branch.' });
-const Directory = Type.String({
-  pattern: '^[\\w./-]{1,200}$',
-  description: 'Default: the first of `templates/compose`, `templates` and `.` that exists.',
-});
-
-const fetched = {
-  url: Url,
-  branch: Type.Optional(Branch),
-  directory: Type.Optional(Directory),
-  commit: Type.String({ maxLength: 64 }),
-  templates: Type.Integer({ minimum: 0 }),
-  skippedCount: Type.Integer({ minimum: 0 }),
-  /** The first YAML files that are not offered. */
-  skipped: Type.Array(
-    Type.Object({
-      file: Type.String({ maxLength: 128 }),
-      reason: Type.Enum(['ignored', 'no-services', 'too-large', 'invalid-name', 'not-a-file']),
-    }),
-    { maxItems: templateLimits.skippedListed },
-  ),
-};
-const stored = { ...fetched, digest: Digest, encryptedToken: Type.Optional(EncryptedSecret) };
-
-export const TemplateLibrary = Type.Object(
-  { name: Name, ...fetched, hasToken: Type.Boolean(), updatedAt: Timestamp },
-  { $id: 'TemplateLibrary' },
+/** The first YAML files that are not offered. */
+const Skipped = Type.Array(
+  Type.Object({
+    file: Type.String({ maxLength: 128 }),
+    reason: Type.Enum(['ignored', 'no-services', 'too-large', 'invalid-name', 'not-a-file']),
+  }),
+  { maxItems: templateLimits.skippedListed },
 );
-export type TemplateLibrary = Type.Static<typeof TemplateLibrary>;
 
-export const TemplateLibraryRecord = Type.Object({ name: Name, ...stored, updatedAt: Timestamp });
-export type TemplateLibraryRecord = Type.Static<typeof TemplateLibraryRecord>;
-
-export const TemplateLibraryChange = requestBody(
-  'TemplateLibraryChange',
-  {
-    url: Type.Optional(Url),
-    branch: Type.Optional(Branch),
-    directory: Type.Optional(Directory),
-    token: Type.Optional(
-      orNull(Type.String({ pattern: '^[!-~]{1,1024}$', description: 'For a private repository. Never returned.' })),
+export const templateLibraries = resource('template-library', {
+  noun: 'template library',
+  purpose:
+    "Adds the templates of a git repository, which has one Compose file for each template. Coolify's format works. Saving a library again reads its latest commit, and does not change installed stacks.",
+  deletion: 'Stacks that were installed from it keep running.',
+  collection: { command: 'stack template library', max: { mesh: templateLimits.libraries } },
+  examples: [
+    'shoal stack template library set coolify --url https://github.com/coollabsio/coolify.git',
+    'shoal stack template library set coolify',
+  ],
+  fields: {
+    url: field(Type.String({ maxLength: 2_048 }), {
+      label: 'Repository URL',
+      help: 'It starts with https:// or http://.',
+      isRequired: true,
+      example: 'https://git.example.com/platform/templates.git',
+    }),
+    branch: field(Type.String({ pattern: '^\\w[\\w./+-]{0,199}$' }), {
+      label: 'Branch',
+      help: "By default, it is the repository's default branch.",
+      example: 'main',
+    }),
+    directory: field(Type.String({ pattern: '^[\\w./-]{1,200}$' }), {
+      label: 'Directory',
+      help: 'By default, it is templates/compose, templates or the root.',
+      example: 'templates',
+    }),
+    token: secret(
+      field(Type.String({ pattern: '^[!-~]{1,1024}$' }), {
+        label: 'Access token',
+        help: 'Only for a private repository.',
+        flag: 'git-token',
+        example: 'TOKEN',
+      }),
+      { sentTo: ['url'] },
     ),
   },
-  'Omitted fields keep their value, unless `url` changes. A new library needs `url`.',
-);
-export type TemplateLibraryChange = Type.Static<typeof TemplateLibraryChange>;
+  derived: {
+    commit: Type.String({ maxLength: 64 }),
+    templates: Type.Integer({ minimum: 0 }),
+    skippedCount: Type.Integer({ minimum: 0 }),
+    skipped: Skipped,
+    digest: Digest,
+    packed: Type.Optional(
+      Type.String({
+        maxLength: templateLimits.packedLength,
+        description: 'The compressed templates. They are stored apart, and never returned.',
+      }),
+    ),
+  },
+  status: { skipped: Skipped },
+  computed: {
+    commit: { label: 'Commit', value: ({ commit }) => commit.slice(0, 12) },
+    templates: { label: 'Templates', value: ({ templates }) => templates },
+    skippedCount: { label: 'Skipped files', value: ({ skippedCount }) => skippedCount },
+  },
+  columns: ['url', 'commit', 'templates', 'skippedCount'],
+  tables: {
+    skipped: {
+      label: 'Skipped files',
+      columns: [
+        { label: 'File', value: ({ file }) => file },
+        {
+          label: 'Reason',
+          value: ({ reason }) => reason,
+          states: {
+            ignored: ['idle', "marked with '# ignore: true'"],
+            'no-services': ['idle', 'not a Compose file'],
+            'too-large': ['warn', 'too large'],
+            'invalid-name': ['warn', 'invalid or repeated name'],
+            'not-a-file': ['warn', 'not a regular file'],
+          },
+        },
+      ],
+    },
+  },
+});
 
-export const templateCommands = [
-  command('template-library.put', {
-    library: Name,
-    ...stored,
-    /** The compressed templates. */
-    packed: Type.String({ maxLength: templateLimits.packedLength }),
-  }),
-  command('template-library.delete', { library: Name }),
-] as const;
+export type TemplateLibraryRecord = TypeOf<typeof templateLibraries, 'record'>;
+export type LibraryValues = TypeOf<typeof templateLibraries, 'values'>;
+export type FetchedLibrary = TypeOf<typeof templateLibraries, 'derived'>;

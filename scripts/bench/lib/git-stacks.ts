@@ -54,7 +54,7 @@ export async function measurePush() {
     ...Object.fromEntries(SERVICES.map((name) => [`${name}/page`, name])),
   });
   await put(host, '/v1/stacks/five/git', { url: `${baseUrl}/five.git`, pollIntervalMs: 0, buildLimits: limits });
-  const stackHook = await put<BuildWebhook>(host, '/v1/stacks/five/git/webhook');
+  const stackHook = await put<BuildWebhook>(host, '/v1/stacks/five/git/webhook', { isEnabled: true });
   await pushEnded(host, 'five', first);
   await deployed(host, 'bench/web', { spec: { stopGraceMs: 1_000 } });
   const appHook = await defineBuild(cluster, 'bench/web', {
@@ -127,7 +127,7 @@ export async function measurePreview() {
   await put(host, '/v1/stacks/voting/git', { url: repository.url, auth, pollIntervalMs: 0, buildLimits: limits });
   await put(host, '/v1/stacks/voting/forge/webhook', { origin: 'http://127.0.0.1:7420' });
   await pushEnded(host, 'voting', first);
-  await host.exec('shoal', 'stack', 'preview', 'enable', 'voting');
+  await host.exec('shoal', 'stack', 'preview', 'set', 'voting', '--enable');
 
   const servedMs: number[] = [];
   for (let run = 0; run <= runs(5); run++) {

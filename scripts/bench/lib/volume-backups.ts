@@ -25,7 +25,7 @@ export async function measureBackups(cluster: RealCluster) {
     '--passphrase-file',
     join(folder, 'pass'),
   ];
-  await host.exec('shoal', 'backup', 'target', 'add', 'bench', address, ...keys, '--yes');
+  await host.exec('shoal', 'backup', 'target', 'set', 'bench', '--address', address, ...keys, '--yes');
   await host.exec('shoal', 'volume', 'create', 'backups/data', '--host', host.name);
   const { dockerName } = JSON.parse(await host.exec('shoal', 'volume', 'show', 'backups/data', '--json'));
   const { Mountpoint: path } = await host.docker.getVolume(dockerName).inspect();

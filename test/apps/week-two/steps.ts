@@ -78,7 +78,7 @@ const mergePullRequest: Step = async (site, reader) => {
   await reader.next('stack deploy');
   // From now on, every push proves that the token works.
   await gitea.api('PATCH', '/repos/team/shop', { private: true });
-  await reader.next('preview enable');
+  await reader.next('preview set');
   const orders = await page<string[]>(site, '/orders');
   const unchanged = async () =>
     (await containersOf(site, 'shop'))
@@ -121,13 +121,13 @@ const mergePullRequest: Step = async (site, reader) => {
 
 const addBackupsAlertsAndWorker: Step = async (site, reader) => {
   const { bucket, smtp } = site;
-  await reader.next('backup target add', [
+  await reader.next('backup target set', [
     [/Secret access key/, bucket.secretAccessKey ?? ''],
     [/Passphrase/, bucket.passphrase],
     [/Repeat/, bucket.passphrase],
     [/to confirm/, 'stored'],
   ]);
-  await reader.next('backup schedule');
+  await reader.next('set backup-schedule');
   await reader.next('set smtp', [[/Password/, smtp.settings.password ?? '']]);
   await reader.next('notify set');
   await reader.next('notify test');

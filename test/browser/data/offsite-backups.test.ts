@@ -29,7 +29,7 @@ it('adds an SFTP target after both confirmations, sets the schedule and backs up
   expect(await brokenRules(page, 'the target dialog')).toEqual([]);
   await action('Save').click();
 
-  await button('Set schedule').click();
+  await page.getByRole('region', { name: 'Backup schedule' }).getByRole('button', { name: 'Set up' }).click();
   await fillRows(dialog, 'Host paths', { Host: 'h1', 'Path on the host': '/srv' });
   await action('Save').click();
   await shows('Next backup');

@@ -412,7 +412,7 @@ it('removes the checklist by itself when its last step is done', async () => {
     );
   const checklist = page.getByRole('region', { name: 'Go to production' });
   await patch('/v1/settings', { ingress: { domain: 'example.com' } });
-  await patch('/v1/backup-schedule', { schedule: {} });
+  await patch('/v1/settings', { 'backup-schedule': { schedule: '@daily', leftOut: [] } });
   await page.reload();
   await checklist.getByText('3 of 4 done').waitFor();
   await checklist.getByRole('link', { name: 'Get alerts' }).click();

@@ -47,7 +47,7 @@ describe.runIf(minioProgram)('a stack with files and a linked PostgreSQL databas
     await run('cat >secret', secretAccessKey);
     await run(`shoal image upstream set docker.io --url http://registry.test:5000
       shoal db create data/db --engine postgres --version 15; shoal db link data/db shop
-      shoal backup target add main ${address} --ca-file ca.crt --access-key-id shoal --secret-key-file secret --passphrase-file pass --yes`);
+      shoal backup target set main --address ${address} --ca-file ca.crt --access-key-id shoal --secret-key-file secret --passphrase-file pass --yes`);
     writer = await PostgresWriter.start({ hosts: cluster.hosts, app: 'data/db' }, 200);
     await run('mkdir shop; cd shop; cat >compose.yaml; echo STRIPE_KEY=sk_live_1 >.env; shoal up shop --yes', COMPOSE);
     await run('shoal exec -i shop/web -- sh', 'echo uploaded >/files/photo');

@@ -118,7 +118,7 @@ describe('a fork of a stack with files and a linked PostgreSQL database', { tags
   });
 
   it('opens each limit on request, and leaves nothing behind', async () => {
-    await run('shoal stack limits copy --lift url --lift network');
+    await run('shoal stack set copy --lift url --lift network');
     await expect.poll(() => statusOf('site-copy.apps.test')).toBe('200');
     await waitFor('a route out', async () => (await reachedFrom('copy/web')).join() === 'ingress,outside');
     await run('shoal stack rm copy --yes');

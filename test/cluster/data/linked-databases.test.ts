@@ -88,11 +88,11 @@ describe('a linked PostgreSQL database', { tags: 'long' }, () => {
     await succeeds(main);
     const change = await repository.push('new', { 'compose.yaml': composeOf('preview') });
     await repository.openPullRequest('new');
-    await run('shoal stack preview enable shop');
+    await run('shoal stack preview set shop --enable');
     await succeeds(change);
     expect([await notesOf('shop'), await notesOf('shop-pr-1')]).toEqual(['one\ntwo\nthree', 'preview']);
     expect(await canReach('shop-pr-1/web', 'data/db')).toBe(false);
-    await run('shoal db ls; shoal stack preview disable shop --yes');
+    await run('shoal db ls; shoal stack preview set shop --disable --yes');
     await waitFor(
       'the preview to go',
       async () => !(await run('shoal stack ls; shoal volume ls')).includes('pr-1'),

@@ -62,7 +62,7 @@ describe.runIf(minioProgram)('off-site backups', { timeout: 900_000 }, () => {
 
   it('backs up PostgreSQL under inserts to S3, and restic alone gets it back as the guide says', async () => {
     await run(
-      `shoal backup target add main ${s3.address} --ca-file ca.crt --access-key-id shoal --secret-key-file secret --passphrase-file pass --yes`,
+      `shoal backup target set main --address ${s3.address} --ca-file ca.crt --access-key-id shoal --secret-key-file secret --passphrase-file pass --yes`,
     );
     const startedMs = Date.now();
     await run('shoal backup run');
@@ -91,7 +91,7 @@ describe.runIf(minioProgram)('off-site backups', { timeout: 900_000 }, () => {
   it('finishes a backup over SFTP after an agent is killed, and a partial one after a host dies', async () => {
     const { address } = await servers.sftp('sftp');
     await run(
-      `shoal backup target add nas ${address} --ssh-key-file key --host-key $(ssh-keygen -lf host.pub | cut -d' ' -f2) --passphrase-file pass --yes`,
+      `shoal backup target set nas --address ${address} --ssh-key-file key --host-key $(ssh-keygen -lf host.pub | cut -d' ' -f2) --passphrase-file pass --yes`,
     );
     const h2 = cluster.host(2);
     async function startUntilUploading(): Promise<string> {

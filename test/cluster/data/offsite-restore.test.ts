@@ -61,7 +61,7 @@ describe('a mesh that is restored from an SFTP server', { timeout: 300_000 }, ()
     writer = await PostgresWriter.start({ hosts: [cluster.host(1)], app: 'shop/db' });
     await run(
       'h1',
-      `shoal backup target add nas ${address} --ssh-key-file key --host-key "$(cat host.pub)" --passphrase-file pass --yes`,
+      `shoal backup target set nas --address ${address} --ssh-key-file key --host-key "$(cat host.pub)" --passphrase-file pass --yes`,
     );
     backedUpMs = Date.now();
     await run('h1', 'shoal backup run');
@@ -80,9 +80,9 @@ describe('a mesh that is restored from an SFTP server', { timeout: 300_000 }, ()
     expect(await run('h2', `${restore} --passphrase-file pass --list --quiet`)).toMatch(/^op_\w+\n$/);
     await run('h2', `${restore} --passphrase-file pass --name h2 --advertise ${h2.ip}`);
     await h2.start('agent');
-    const shown = await run('h2', 'shoal backup restore status --wait');
+    const shown = await run('h2', 'shoal backup restore show --wait');
     expect(shown).toMatch(new RegExp(`shop.example.com +${h2.ip}`));
-    const { report }: { report: RestoreReport } = JSON.parse(await run('h2', 'shoal backup restore status --json'));
+    const { report }: { report: RestoreReport } = JSON.parse(await run('h2', 'shoal backup restore show --json'));
     expect(report, shown).toMatchObject({ volumeCount: 1, volumesLeft: 0, unfinished: [], isPaused: true });
 
     await writer.verify({ hosts: [h2], app: 'shop/db' }, backedUpMs);
@@ -108,7 +108,10 @@ describe('a mesh that is restored from an SFTP server', { timeout: 300_000 }, ()
     expect((await attempt('h2', 'shoal backup run')).err).toContain('shoal backup restore resume');
     expect((await attempt('h2', 'shoal doctor')).out).toContain('are paused since the restore');
 
-    await run('h2', 'shoal backup restore resume --yes; shoal backup run; shoal backup schedule @yearly --keep-last 1');
+    await run(
+      'h2',
+      'shoal backup restore resume --yes; shoal backup run; shoal setting set backup-schedule --schedule @yearly --keep-last 1',
+    );
     await waitFor('a prune', () => run('h2', 'shoal backup prune'), 120_000);
     expect(JSON.parse(await run('h2', 'shoal backup ls --json'))).toMatchObject([
       { isOfOtherMesh: false },

@@ -75,7 +75,7 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
       buildLimits,
     });
     await send('PUT', '/v1/stacks/shop/forge/webhook', { origin: 'http://127.0.0.1:7420' });
-    await cluster.host(1).exec('sh', '-c', 'echo MODE=sandbox | shoal stack preview enable shop --env-file -');
+    await cluster.host(1).exec('sh', '-c', 'echo MODE=sandbox | shoal stack preview set shop --enable --env-file -');
     await shows(commit, saying('pending', 'network=backend'));
     await shoal('stack deploy shop --yes');
     await expect

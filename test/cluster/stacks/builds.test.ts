@@ -149,7 +149,7 @@ services:
       buildLimits: limits,
     };
     expect(await host.api('PUT', path, { body })).toMatchObject({ status: 200 });
-    const webhook = (await host.api<BuildWebhook>('PUT', `${path}/webhook`)).body;
+    const webhook = (await host.api<BuildWebhook>('PUT', `${path}/webhook`, { body: { isEnabled: true } })).body;
     expect((await pushed(first)).sort()).toEqual(['api', 'web']);
     await serves('one');
     const before = await apiContainers();

@@ -59,7 +59,7 @@ it('restores a database and the files on another host to the same instant', asyn
   await run('shoal exec shop/web -- touch /tmp/go');
   await waitFor('some uploads', async () => (await rows()) > 20);
   const [before, atMs] = [await rows(), Date.now()];
-  expect(await run('shoal stack snapshot shop')).toContain('leaves out host paths: /tmp');
+  expect(await run('shoal stack snapshot create shop')).toContain('leaves out host paths: /tmp');
   const after = await rows();
   await waitFor('later uploads', async () => (await rows()) > after + 20);
   await writer.stop();

@@ -44,12 +44,12 @@ describe('templates on real hosts', { tags: 'long' }, () => {
 
   it('installs from a git library, and keeps the URL and the password in an update', async () => {
     forge.repository('apps').commit({ 'page.yaml': pageOf('first') });
-    await shoal(`stack template library add apps ${forward.baseUrl}/apps.git`);
+    await shoal(`stack template library set apps --url ${forward.baseUrl}/apps.git`);
     const [url = ''] = (await shoal('stack deploy page --template page')).match(/http:\S+/) ?? [];
     const first = await fetchFrom(url);
     expect(first.trim().split(' ')).toEqual(['first', url, expect.stringMatching(/^\w{32}$/)]);
     forge.repository('apps').commit({ 'page.yaml': pageOf('second') });
-    await shoal('stack template library update apps');
+    await shoal('stack template library set apps');
     await shoal('stack deploy page --template page');
     await expect.poll(() => fetchFrom(url)).toBe(first.replace('first', 'second'));
   });

@@ -49,7 +49,7 @@ export const buildActions: Readonly<Record<string, Action>> = {
       deploy: { app: 'api' },
     } as const;
     return {
-      command: `build create ${stack}/api --git ${git.url} --deploy api${flags({ poll: pollIntervalMs && '10s' })}`,
+      command: `build set ${stack}/api --git ${git.url} --deploy api${flags({ poll: pollIntervalMs && '10s' })}`,
       request: { params: { stack, definition: 'api' }, body },
       stops: [`${stack}/api`],
       takesMs: FOUND_MS,
@@ -74,7 +74,7 @@ export const buildActions: Readonly<Record<string, Action>> = {
       const found = await turn.buildDefinition();
       if (found === undefined) return;
       const { stack, params } = found;
-      const { isEnabled = false, path = '' } = (await client.get('getBuildWebhook', { params })) ?? {};
+      const { isEnabled = false, path = '' } = (await client.get('getBuildDefinition', { params }))?.webhook ?? {};
       const send = async () => {
         run.commit(`${stack}-api`, buildFilesOf(release));
         if (isEnabled) await client.send('deliverBuildWebhook', { params }, deliverWebhook(turn, path));
@@ -88,13 +88,18 @@ export const buildActions: Readonly<Record<string, Action>> = {
     if (found === undefined) return;
     return {
       command: `build webhook ${found.path}`,
-      request: { params: found.params },
+      request: { params: found.params, body: { isEnabled: true } },
       after: (webhook) => keepWebhookSecret(turn, webhook),
     };
   }),
-  'delete-build-webhook': sends('deleteBuildWebhook', { ...builds, weight: 0.3 }, async (turn) => {
+  'delete-build-webhook': sends('setBuildWebhook', { ...builds, weight: 0.3 }, async (turn) => {
     const found = await turn.buildDefinition();
-    return found && { command: `build webhook ${found.path} --disable`, request: { params: found.params } };
+    return (
+      found && {
+        command: `build webhook ${found.path} --disable`,
+        request: { params: found.params, body: { isEnabled: false } },
+      }
+    );
   }),
   'cancel-build': sends('cancelBuild', { ...builds, weight: 1 }, async (turn) => {
     const found = await build(turn);
@@ -104,7 +109,7 @@ export const buildActions: Readonly<Record<string, Action>> = {
     const found = await build(turn);
     if (found === undefined) return;
     return {
-      command: `build rerun ${found.stack} ${found.id}`,
+      command: `build run ${found.stack} ${found.id}`,
       request: { params: found.params },
       stops: [`${found.stack}/api`],
     };

@@ -102,7 +102,11 @@ export const copyActions: Readonly<Record<string, Action>> = {
     const [{ name: stack } = {}, stop] = [await turn.stack(), turn.maybe('stop', true, 0.2)];
     if (stack === undefined) return;
     const request = { params: { stack }, body: { stop } };
-    return { command: `stack snapshot ${stack}${flags({ stop })}`, request, stops: stop ? restores(stack).stops : [] };
+    return {
+      command: `stack snapshot create ${stack}${flags({ stop })}`,
+      request,
+      stops: stop ? restores(stack).stops : [],
+    };
   }),
   'restore-stack': sends(
     'restoreStackSnapshot',
@@ -123,7 +127,7 @@ export const copyActions: Readonly<Record<string, Action>> = {
   ),
   'delete-stack-snapshot': sends('deleteStackSnapshot', { ...snapshots, weight: 0.7 }, async (turn) => {
     const { params } = (await stackSnapshot(turn)) ?? {};
-    return params && { command: `stack rm-snapshot ${params.stack} ${params.snapshot}`, request: { params } };
+    return params && { command: `stack snapshot rm ${params.stack} ${params.snapshot}`, request: { params } };
   }),
 
   'back-up': sends(
@@ -136,17 +140,12 @@ export const copyActions: Readonly<Record<string, Action>> = {
   ),
   'schedule-backups': sends('putBackupSchedule', { ...backups, weight: 0.7, isForAdmins: true }, ({ dice }) => {
     const [expression, last] = [dice.pick('schedule', ['*/2 * * * *', '@yearly']), dice.int('keep', 1, 3)];
-    const body = {
-      target: 'main',
-      schedule: { expression },
-      keep: { last, daily: 0, weekly: 0, monthly: 0 },
-      hostPaths: [],
-    };
-    return { command: `backup schedule '${expression}' --target main --keep-last ${last}`, request: { body } };
+    const body = { schedule: expression, keepLast: last, keepDaily: 0, keepWeekly: 0, keepMonthly: 0 };
+    return { command: `setting set backup-schedule --schedule '${expression}' --keep-last ${last}`, request: { body } };
   }),
-  'unschedule-backups': sends('deleteBackupSchedule', { ...backups, weight: 0.4, isForAdmins: true }, () => ({
-    command: 'backup schedule --off',
-    request: {},
+  'unschedule-backups': sends('deleteSetting', { ...backups, weight: 0.4, isForAdmins: true }, () => ({
+    command: 'setting rm backup-schedule',
+    request: { params: { setting: 'backup-schedule' } },
   })),
   'restore-volume-backup': sends('restoreVolumeBackup', { ...backups, weight: 1 }, async (turn) => {
     const volume = await turn.volume();
@@ -163,7 +162,7 @@ export const copyActions: Readonly<Record<string, Action>> = {
     { ...backups, weight: 2, alsoWrites: ['planStackBackupRestore'] },
     async (turn) => {
       const [stack, as] = [turn.stackName(), turn.maybe('as', 'copy')];
-      const [newest] = await turn.client.list('listStackBackups', { params: { stack } });
+      const [newest] = await turn.client.list('listBackups', { query: { stack } });
       if (newest === undefined) return;
       const request = { params: { stack }, body: { backup: newest.id, as, healthyDeadlineMs } };
       const plan = await turn.client.get('planStackBackupRestore', request);
@@ -223,7 +222,7 @@ export const copyActions: Readonly<Record<string, Action>> = {
     ];
     if (stack === undefined) return;
     return {
-      command: `stack limits ${stack} --lift ${limit}`,
+      command: `stack set ${stack} --lift ${limit}`,
       request: { params: { stack }, body: { lift: [limit] } },
       stops: [`${stack}/*`],
     };

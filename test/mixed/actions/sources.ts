@@ -51,7 +51,7 @@ export function deliverWebhook({ run, release }: Turn, path: string) {
 export async function pushCommit(turn: Turn, stack: string): Promise<Intent> {
   const { run, release, dice, layout, client } = turn;
   const { files, summary } = filesOf(release, dice, layout, true);
-  const { isEnabled = false, path = '' } = (await client.get('getStackWebhook', { params: { stack } })) ?? {};
+  const { isEnabled = false, path = '' } = (await client.get('getGitStack', { params: { stack } }))?.webhook ?? {};
   const effects = { note: summary, stops: [`${stack}/*`], takesMs: FOUND_MS };
   const command = `git push ${stack} main`;
   return {
@@ -205,15 +205,15 @@ export const sourceActions: Readonly<Record<string, Action>> = {
     if (stack === undefined) return;
     return {
       command: `stack webhook ${stack}`,
-      request: { params: { stack } },
+      request: { params: { stack }, body: { isEnabled: true } },
       after: (webhook) => keepWebhookSecret(turn, webhook),
     };
   }),
-  'delete-webhook': sends('deleteStackWebhook', { ...git, weight: 0.3 }, async (turn) => {
+  'delete-webhook': sends('setStackWebhook', { ...git, weight: 0.3 }, async (turn) => {
     const { name: stack } = (await gitStack(turn)) ?? {};
     return stack === undefined
       ? undefined
-      : { command: `stack webhook ${stack} --disable`, request: { params: { stack } } };
+      : { command: `stack webhook ${stack} --disable`, request: { params: { stack }, body: { isEnabled: false } } };
   }),
 
   'set-previews': sends('setPreviews', { ...previews, weight: 1.5, isOpening: true }, async (turn) => {
@@ -221,7 +221,7 @@ export const sourceActions: Readonly<Record<string, Action>> = {
     if (stack === undefined) return;
     const [isEnabled, copiesData] = [turn.dice.chance('enabled', 0.85), turn.dice.chance('data')];
     return {
-      command: `stack preview ${isEnabled ? 'enable' : 'disable'} ${stack}${flags({ data: isEnabled && copiesData })}`,
+      command: `stack preview set ${stack} --${isEnabled ? 'enable' : 'disable'}${flags({ data: isEnabled && copiesData })}`,
       request: { params: { stack }, body: { isEnabled, copiesData } },
     };
   }),
@@ -259,11 +259,11 @@ export const sourceActions: Readonly<Record<string, Action>> = {
       return { command: `close pull request ${number}`, send };
     },
   },
-  'refresh-previews': sends('refreshPreviews', { ...previews, weight: 1 }, async (turn) => {
+  'refresh-previews': sends('setPreviews', { ...previews, weight: 1 }, async (turn) => {
     const { name: stack } = (await gitStack(turn)) ?? {};
     return stack === undefined
       ? undefined
-      : { command: `stack preview refresh ${stack}`, request: { params: { stack } } };
+      : { command: `stack preview set ${stack}`, request: { params: { stack }, body: {} } };
   }),
   'approve-preview': sends('approvePreview', { ...previews, weight: 2 }, async (turn) => {
     const { name: stack = '' } = (await gitStack(turn)) ?? {};

@@ -105,7 +105,7 @@ async function backupsOf(run: Run): Promise<Copy[]> {
   const complete = (await admin.list('listBackups')).flatMap(({ id, state }) => (state === 'complete' ? id : []));
   const copies: Copy[] = [];
   for (const stack of stacks)
-    for (const { id, startedAt } of await admin.list('listStackBackups', { params: { stack } })) {
+    for (const { id, startedAt } of await admin.list('listBackups', { query: { stack } })) {
       const params = { stack };
       const restore = async () => {
         const asked = await run.admin().get('planStackBackupRestore', { params, body: { backup: id } });

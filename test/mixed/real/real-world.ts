@@ -1,7 +1,7 @@
 import { request as httpRequest } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
-import type { BackupTargetRequest } from '../../../protocol/schemas/data/offsite-backup.ts';
+import type { BackupTargetValues } from '../../../protocol/schemas/data/backup-target.ts';
 import { BackupServers } from '../../framework/backup-servers.ts';
 import { Forge } from '../../framework/forge.ts';
 import { exposeOnHost } from '../../framework/port-forward.ts';
@@ -52,7 +52,7 @@ const PRINT_VOLUMES = `docker volume ls --format '{{.Name}} {{.Mountpoint}}' |
 /** The hosts of `scripts/cluster`, and one more machine with a git server and a backup target. */
 class RealWorld implements World {
   adminToken = '';
-  backupTarget: BackupTargetRequest = {};
+  backupTarget: Partial<BackupTargetValues> = {};
   readonly #cluster: RealCluster;
   readonly #forge: Forge;
   readonly #resources = new AsyncDisposableStack();

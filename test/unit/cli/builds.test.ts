@@ -40,9 +40,9 @@ describe('build definitions', () => {
   const definition = { stack: 'shop', name: 'web', revision: 1, spec };
   beforeEach(() => void api.json(`GET ${path}`, definition, 200, { etag: '"7"' }).json(`PUT ${path}`, definition));
 
-  test('create fills in the defaults and prints the generated key', async () => {
+  test('set fills in the defaults and prints the generated key', async () => {
     api.problem(`GET ${path}`, 404, 'not-found', 'none');
-    const { stdout } = await build('create', 'shop/web', '--git', spec.git.url, '--auth', 'deploy-key');
+    const { stdout } = await build('set', 'shop/web', '--git', spec.git.url, '--auth', 'deploy-key');
     expect(stdout).toBe('ssh-ed25519 AAAA\n');
     expect(api.asked(`PUT ${path}`)[0]?.body).toEqual({
       git: { url: spec.git.url, auth: { type: 'deploy-key' } },
@@ -63,8 +63,8 @@ describe('build definitions', () => {
       ['--target', 'prod', '--build-arg', 'X=1', '--secret', ''],
       { recipe: { type: 'dockerfile', target: 'prod', context: 'web', args: { X: '1' } } },
     ],
-  ])('update %j keeps every other setting', async (flags, changes) => {
-    await build('update', 'shop/web', ...flags);
+  ])('set %j keeps every other setting', async (flags, changes) => {
+    await build('set', 'shop/web', ...flags);
     const [sent] = api.asked(`PUT ${path}`);
     expect(sent?.body).toEqual({ ...spec, ...changes });
     expect(sent?.headers['if-match']).toBe('"7"');
@@ -73,9 +73,9 @@ describe('build definitions', () => {
   test('an edited Dockerfile is kept until it is reset', async () => {
     const recipe = { type: 'dockerfile', dockerfileInline: 'FROM a' };
     api.json(`GET ${path}`, { ...definition, spec: { ...spec, recipe } });
-    expect((await build('update', 'shop/web', '--start-script', 'a')).stderr).toContain('would discard');
-    await build('update', 'shop/web', '--poll', '2m');
-    await build('update', 'shop/web', '--dockerfile-inline', '');
+    expect((await build('set', 'shop/web', '--start-script', 'a')).stderr).toContain('would discard');
+    await build('set', 'shop/web', '--poll', '2m');
+    await build('set', 'shop/web', '--dockerfile-inline', '');
     expect(api.asked(`PUT ${path}`).map(({ body }) => (body as BuildDefinitionSpec).recipe)).toEqual([
       recipe,
       { type: 'dockerfile' },
@@ -83,11 +83,10 @@ describe('build definitions', () => {
   });
 
   test.each([
-    ['create shop/web --git https://forge/web', 'already exists'],
-    ['create shop/web', '--git is required'],
-    ['update shop/web --auth token', '--auth token needs --auth-secret'],
-    ['update shop/web --build-timeout soon', '--build-timeout: expected a value such as 30m'],
-    ['update shop/web --target prod --base-image node', 'cannot be used with'],
+    ['set shop/web --git=', '--git is required'],
+    ['set shop/web --auth token', '--auth token needs --auth-secret'],
+    ['set shop/web --build-timeout soon', '--build-timeout: expected a value such as 30m'],
+    ['set shop/web --target prod --base-image node', 'cannot be used with'],
   ])('%s is refused', async (line, reason) => {
     expect((await build(...line.split(' '))).stderr).toContain(reason);
     expect(api.asked(`PUT ${path}`)).toEqual([]);

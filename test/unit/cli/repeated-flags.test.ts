@@ -43,7 +43,7 @@ test.for([
   ['deploy a/b -e KEY=hunter2 --env KEY', '--env KEY is given twice'],
   ['deploy a/b -l tier=a -l tier=b', '--label tier is given twice'],
   ['deploy a/b --ulimit nofile=1 --ulimit nofile=2', '--ulimit nofile is given twice'],
-  ['build create a/b --build-arg A=1 --build-arg A=2', '--build-arg A is given twice'],
+  ['build set a/b --build-arg A=1 --build-arg A=2', '--build-arg A is given twice'],
   ['up --route web=a.test:80 --route web=a.test:81', '--route web=a.test is given twice'],
   ['route add a/b 80 --request-header X-A:1 --request-header x-a:2', '--request-header x-a is given twice'],
   ['route add a/b 80 --no-compress --compress', '--compress would undo --no-compress'],

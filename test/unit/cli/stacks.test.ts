@@ -261,7 +261,7 @@ test.each([
 
 test('stack diff shows what a revision has changed, and needs either that or another stack', async () => {
   const changes = [{ app: 'web', field: 'replicas', from: '3', to: '2' }];
-  api.json(`GET ${PATH}/diff/2`, { from: 1, to: 2, changes, files: [{ path: 'compose.yaml', change: 'changed' }] });
+  api.json(`GET ${PATH}/diff`, { changes, files: [{ path: 'compose.yaml', change: 'changed' }] });
   expect(await run('stack diff shop --revision 2 --exit-code')).toMatchObject({
     exitCode: 1,
     stdout: 'web:\n  ~ replicas: 3 -> 2\nfile changed: compose.yaml\n',

@@ -75,7 +75,7 @@ test('app set --alert keeps the other thresholds, and refuses a wrong one', asyn
   expect(api.asked(`PUT ${path}`).map(({ body }) => body)).toEqual([{ alerts: { crashes: 5, errorPercent: 10 } }]);
 });
 
-test('status says that a restored mesh waits for old hosts, and restore status says how a worker rejoins', async () => {
+test('status says that a restored mesh waits for old hosts, and restore show says how a worker rejoins', async () => {
   const api = await FakeApi.start();
   onTestFinished(() => api.stop());
   for (const name of ['hosts', 'apps', 'operations', 'routes', 'volumes', 'containers', 'app-addresses'])
@@ -88,6 +88,6 @@ test('status says that a restored mesh waits for old hosts, and restore status s
   const restore = restoreStatus(overlay({ get: () => undefined, list: () => [] }, writes), []);
   api.json('GET /v1', {}).json('GET /v1/restore', restore);
   expect((await shoal(api.url, ['status'])).stdout).toContain('nothing is scheduled until h2, office rejoin');
-  const { stderr } = await shoal(api.url, ['backup', 'restore', 'status']);
+  const { stderr } = await shoal(api.url, ['backup', 'restore', 'show']);
   expect(stderr.match(/host add --worker --name \w+/g)).toEqual(['host add --worker --name office']);
 });

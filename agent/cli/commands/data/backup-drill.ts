@@ -55,7 +55,7 @@ async function drill(session: Session, flags: DrillFlags, [name]: readonly strin
   const [params, api] = [{ stack: parseName(name, 'stack') }, await session.api()];
   if (off) return session.done(`drills of ${name} turned off`, await api.call('deleteDrillSchedule', { params }));
   if (cancel) return session.done(`drill of ${name} cancelled`, await api.call('cancelDrill', { params, body: {} }));
-  if (history) return printHistory(session, await api.call('getDrills', { params }));
+  if (history) return printHistory(session, await drillsOf(session, params.stack));
   if (expression !== undefined) {
     const status = await api.call('putDrillSchedule', {
       params,
@@ -72,6 +72,11 @@ async function drill(session: Session, flags: DrillFlags, [name]: readonly strin
   await follow(session, started);
 }
 
+async function drillsOf(session: Session, stack: string): Promise<StackDrills> {
+  const [found] = await (await session.api()).list('listDrills', { query: { stack } });
+  return found ?? { stack, drills: [], problems: [] };
+}
+
 const activityOf = ({ phase, backup, copy, operationId }: Drill): string =>
   ({
     waiting: 'waiting for its turn',
@@ -83,13 +88,13 @@ const activityOf = ({ phase, backup, copy, operationId }: Drill): string =>
   })[phase];
 
 async function follow(session: Session, started: Drill): Promise<void> {
-  const [api, { stack, number }] = [await session.api(), started];
+  const { stack, number } = started;
   let [current, shown] = [started, ''];
   while (current.phase !== 'done') {
     if (activityOf(current) !== shown) session.info(activityOf(current));
     shown = activityOf(current);
     await sleep(POLL_MS);
-    const found = (await api.call('getDrills', { params: { stack } })).drills.find((each) => each.number === number);
+    const found = (await drillsOf(session, stack)).drills.find((each) => each.number === number);
     if (found === undefined) throw new CliError(exitCodes.notFound, `drill ${number} of ${stack} no longer exists`);
     current = found;
   }

@@ -8,7 +8,7 @@ import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confir
 import { readText, systemReason } from '../../local-file.ts';
 import type { Session } from '../../session.ts';
 import { printable } from '../../view/format.ts';
-import { PAUSED_WORK } from '../../view/restore-pause.ts';
+import { PAUSED_WORK, RESUME_HINT } from '../../view/restore-pause.ts';
 import { followRestore, printRestoreReport } from '../../view/restore-report.ts';
 import { fieldLines } from '../../view/table.ts';
 import { toCliError } from '../foundation/agent.ts';
@@ -60,21 +60,15 @@ export const backupCommands: CommandModule = {
     handle(withOffsiteFlags(from), restoreBackup);
     handle(
       restore
-        .command('status')
+        .command('show')
         .description('Show what a restored mesh still lacks, and the DNS records to change')
         .option('--wait', 'After a restore from a target: first wait until all that fits has started'),
       showStatus,
     );
-    handle(
-      withConfirmFlags(restore.command('finish').description('Stop waiting for old hosts and resume scheduling')),
-      finish,
-    );
-    handle(
-      withConfirmFlags(
-        restore.command('resume').description('End the pause that follows a restore from an off-site backup'),
-      ),
-      resume,
-    );
+    const resuming = restore
+      .command('resume')
+      .description('Stop waiting for old hosts, or end the pause that follows a restore from an off-site backup');
+    handle(withConfirmFlags(resuming), resume);
   },
 };
 
@@ -151,7 +145,7 @@ async function restoreBackup(session: Session, flags: RestoreFlags, args: readon
     const mesh = await daemon.restoreAgent(daemon.readConfig(session.io.env, flags), file, passphrase);
     session.done(printable(`restored the backup of ${mesh.backedUpAt} as mesh ${mesh.meshId}`), mesh);
     session.info(printable(`nothing is scheduled until these hosts rejoin: ${mesh.missingHosts.join(', ')}`));
-    session.suggest('shoal backup restore status   (once the agent runs)');
+    session.suggest('shoal backup restore show   (once the agent runs)');
   } catch (error) {
     throw toCliError(error);
   }
@@ -159,9 +153,8 @@ async function restoreBackup(session: Session, flags: RestoreFlags, args: readon
 
 async function showStatus(session: Session, flags: { readonly wait?: boolean }): Promise<void> {
   const api = await session.api();
-  const status = await api.call('getRestore');
-  const readReport = () => (flags.wait ? followRestore(session, api) : api.call('getRestoreReport'));
-  const report = status.hasReport ? await readReport() : undefined;
+  const { report: first, ...status } = await api.call('getRestore', { query: { report: true } });
+  const report = first && flags.wait ? await followRestore(session, api) : first;
   if (session.options.json === true) return session.json({ ...status, ...(report && { report }) });
   if (report !== undefined) printRestoreReport(session, report);
   else if (status.state === 'none') session.info('this mesh was not restored from a backup');
@@ -188,22 +181,26 @@ async function showStatus(session: Session, flags: { readonly wait?: boolean }):
     session.suggest('sudo sh /opt/shoal/current/install.sh --rejoin   (on each old host, with a join token)');
     for (const name of status.missingWorkers ?? [])
       session.suggest(`shoal host add --worker --name ${name}   (a worker rejoins only with this token)`);
-    session.suggest('shoal backup restore finish   (to stop waiting)');
+    session.suggest('shoal backup restore resume   (to stop waiting)');
   } else if (status.unmatched.length > 0)
     session.suggest('deploy these apps again, then: shoal container rm CONTAINER');
 }
 
-async function finish(session: Session, flags: ConfirmFlags): Promise<void> {
-  const api = await session.api();
-  const { state, missingHosts } = await api.call('getRestore');
-  const consequence = `The replicas of ${missingHosts.join(', ')} will start on other hosts, even if they still run there.`;
-  if (state === 'waiting' && missingHosts.length > 0) await confirm(session, flags, 'finish', printable(consequence));
-  session.done('the restore is finished, and scheduling has resumed', await api.call('finishRestore'));
-}
-
+/** A mesh can both wait and be paused. Each has its own risk, so each takes its own call. */
 async function resume(session: Session, flags: ConfirmFlags): Promise<void> {
   const api = await session.api();
-  const consequence = `This starts ${PAUSED_WORK}, and the apps that write to NFS or plugin volumes. If the old mesh still runs, both meshes do that work.`;
-  if ((await api.call('getMesh')).pausedAt !== undefined) await confirm(session, flags, 'resume', consequence);
-  session.done(`resumed ${PAUSED_WORK}`, await api.call('resumeRestore'));
+  const { state, missingHosts } = await api.call('getRestore');
+  const isPaused = (await api.call('getMesh')).pausedAt !== undefined;
+  if (state === 'waiting' || (state === 'finished' && !isPaused)) {
+    const risk = `The replicas of ${missingHosts.join(', ')} will start on other hosts, even if they still run there.`;
+    if (state === 'waiting' && missingHosts.length > 0) await confirm(session, flags, 'resume', printable(risk));
+    await api.call('resumeRestore', { body: { work: 'scheduling' } });
+    session.done('the restore is finished, and scheduling has resumed');
+    if (isPaused) session.suggest(RESUME_HINT);
+    return;
+  }
+  const risk = `This starts ${PAUSED_WORK}, and the apps that write to NFS or plugin volumes. If the old mesh still runs, both meshes do that work.`;
+  if (isPaused) await confirm(session, flags, 'resume', risk);
+  await api.call('resumeRestore', { body: { work: 'outside' } });
+  session.done(`resumed ${PAUSED_WORK}`);
 }

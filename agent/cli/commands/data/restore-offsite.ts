@@ -135,5 +135,5 @@ export async function restoreFromTarget(
   const volumes = `${count(found.volumes, 'volume')} (${formatBytes(found.volumeBytes)})`;
   if (flags.check === true) return session.done(`${what} has ${found.records} records and ${volumes}`, found);
   session.done(`restored the catalog and the images of ${what}. The agent will restore its ${volumes}`, found);
-  session.suggest('shoal backup restore status --wait   (once the agent runs)');
+  session.suggest('shoal backup restore show --wait   (once the agent runs)');
 }

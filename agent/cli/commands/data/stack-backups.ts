@@ -10,7 +10,7 @@ import { healthyDeadlineOption } from '../../flags/stack.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { limitsText } from '../../view/forks.ts';
-import { formatAge, printableLine } from '../../view/format.ts';
+import { printableLine } from '../../view/format.ts';
 import { stackUrlLines } from '../../view/stacks.ts';
 
 /** The flags of `shoal stack restore`. */
@@ -36,21 +36,6 @@ export const withBackupFlags = (restore: Command): Command =>
 export function refuseBackupFlags({ as, secret, allowMissing, healthyDeadline }: BackupFlags): void {
   if ((as ?? secret ?? allowMissing ?? healthyDeadline) !== undefined)
     throw usageError('--as, --secret, --allow-missing and --healthy-deadline need --backup');
-}
-
-export async function listBackups(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const stack = parseName(positionals(args)[0], 'stack');
-  session.table(
-    [
-      { title: 'BACKUP', cell: ({ id }) => id },
-      { title: 'TARGET', cell: ({ target }) => target },
-      { title: 'AGE', cell: ({ startedAt }) => formatAge(startedAt, Date.now()) },
-      { title: 'PROVEN', cell: ({ isProven }) => (isProven ? 'yes' : 'no') },
-    ],
-    await (await session.api()).list('listStackBackups', { params: { stack } }),
-    ({ id }) => id,
-    `no off-site backup has stack ${stack}`,
-  );
 }
 
 export async function restoreBackup(session: Session, flags: BackupFlags, args: readonly string[]): Promise<void> {
@@ -85,6 +70,5 @@ export async function restoreBackup(session: Session, flags: BackupFlags, args: 
   if (flags.detach || session.options.json || plan.mode === 'data') return;
   const stack = await api.call('getStack', { params: { stack: body.as ?? params.stack } });
   session.lines(stackUrlLines(stack, session.paint));
-  if (stack.fork)
-    session.info(`${limitsText(stack.fork)}; to change that: shoal stack limits ${stack.name} --lift LIMIT`);
+  if (stack.fork) session.info(`${limitsText(stack.fork)}; to change that: shoal stack set ${stack.name} --lift LIMIT`);
 }

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { FORK_LIMITS, type ForkLimit } from '../../../../protocol/fork-limits.ts';
+import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
 import { usageError } from '../../cli-error.ts';
 import type { Handle } from '../../command-module.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
@@ -9,11 +10,10 @@ import { healthyDeadlineOption } from '../../flags/stack.ts';
 import { parseDuration, parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { printPlan, printPlanAside } from '../../stack/confirm-plan.ts';
-import { forkFields, limitsText } from '../../view/forks.ts';
+import { limitsText } from '../../view/forks.ts';
 import { stackUrlLines } from '../../view/stacks.ts';
-import { fieldLines } from '../../view/table.ts';
 
-interface LimitFlags {
+export interface LimitFlags {
   readonly lift?: readonly string[];
   readonly apply?: readonly string[];
 }
@@ -37,11 +37,15 @@ const limitsOf = (texts: readonly string[] = []): ForkLimit[] => [...new Set(tex
 const liftOption = () =>
   repeatable(
     '--lift <limit>',
-    "Allow cron jobs ('cron'), connections out ('network') or any visitor ('url')",
+    "In a fork, allow cron jobs ('cron'), connections out ('network') or any visitor ('url')",
     parseLimit,
   );
 
-/** Adds `shoal stack fork` and `shoal stack limits`. */
+/** Adds the flags of `shoal stack set` that change the limits of a fork. */
+export const withLimitFlags = (command: Command): Command =>
+  command.addOption(liftOption()).addOption(repeatable('--apply <limit>', 'Apply a limit of a fork again', parseLimit));
+
+/** Adds `shoal stack fork`. */
 export function addForkCommands(stack: Command, handle: Handle): void {
   handle(
     withDetachFlag(stack.command('fork'))
@@ -55,15 +59,6 @@ export function addForkCommands(stack: Command, handle: Handle): void {
       .addOption(healthyDeadlineOption())
       .option('--dry-run', 'Show the plan without copying'),
     fork,
-  );
-  handle(
-    stack
-      .command('limits')
-      .description('Show, lift or apply the limits of a fork')
-      .argument('<stack>')
-      .addOption(liftOption())
-      .addOption(repeatable('--apply <limit>', 'Apply a limit again', parseLimit)),
-    changeLimits,
   );
 }
 
@@ -89,21 +84,12 @@ async function fork(session: Session, flags: ForkFlags, [source = '', name = '']
   const stack = await api.call('getStack', { params: { stack: name } });
   session.lines(stackUrlLines(stack, session.paint));
   if (stack.fork?.limits.length)
-    session.info(`${limitsText(stack.fork)}; to change that: shoal stack limits ${name} --lift LIMIT`);
+    session.info(`${limitsText(stack.fork)}; to change that: shoal stack set ${name} --lift LIMIT`);
   if (stack.expiresAt !== undefined) session.info(`the fork will be removed at ${stack.expiresAt}`);
 }
 
-async function changeLimits(session: Session, flags: LimitFlags, [name = '']: readonly string[]): Promise<void> {
-  const [params, api] = [{ stack: parseName(name, 'stack') }, await session.api()];
-  if (flags.lift ?? flags.apply) {
-    const fork = await api.call('setForkLimits', {
-      params,
-      body: { lift: limitsOf(flags.lift), apply: limitsOf(flags.apply) },
-    });
-    return session.done(`limits of fork ${name}: ${limitsText(fork)}`, fork);
-  }
-  const { fork } = await api.call('getStack', { params });
-  if (fork === undefined) throw usageError(`stack ${name} is not a fork`, `shoal stack fork ${name} NAME`);
-  if (session.options.json) return session.json(fork);
-  session.lines(fieldLines(Object.entries(forkFields(fork)), session.paint));
+/** Implements the flags of `withLimitFlags`. */
+export async function changeLimits(session: Session, flags: LimitFlags, stack: string): Promise<ForkOrigin> {
+  const body = { lift: limitsOf(flags.lift), apply: limitsOf(flags.apply) };
+  return (await session.api()).call('setForkLimits', { params: { stack }, body });
 }

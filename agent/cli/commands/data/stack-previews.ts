@@ -13,7 +13,9 @@ import { parseDuration, parseName, wholeNumber } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { fieldLines, tableLines } from '../../view/table.ts';
 
-interface SettingFlags {
+interface SettingFlags extends ConfirmFlags {
+  readonly enable?: boolean;
+  readonly disable?: boolean;
   readonly max?: number;
   readonly ttl?: number;
   readonly data?: 'copy' | 'empty';
@@ -40,6 +42,8 @@ function parseCommit(text: string): string {
 
 const withSettingFlags = (command: Command): Command =>
   command
+    .option('--enable', 'Turn previews on')
+    .addOption(new Option('--disable', 'Turn previews off, and remove them with their volumes').conflicts('enable'))
     .addOption(
       option('--max <count>', 'How many previews may exist at once (initially 5)', wholeNumber('count', 1, 25)),
     )
@@ -67,13 +71,11 @@ export function addPreviewCommands(stack: Command, handle: Handle): void {
   const preview = stack.command('preview').description('Give each pull request its own copy of a git stack');
   const named = (name: string, description: string) =>
     preview.command(name).description(description).argument('<stack>');
-  handle(withSettingFlags(named('enable', 'Turn previews on')), (session, flags: SettingFlags, args) =>
-    change(session, flags, args, true),
+  const set = named(
+    'set',
+    'Turn previews on or off, or change their settings; without flags, read the pull requests now',
   );
-  handle(
-    withSettingFlags(named('set', 'Change the limits or the variables of previews')),
-    (session, flags: SettingFlags, args) => change(session, flags, args),
-  );
+  handle(withConfirmFlags(withSettingFlags(set)), change);
   handle(named('show', 'Show the settings, and the preview of each open pull request'), show);
   handle(
     named('approve', 'Let one commit of a fork be built and deployed')
@@ -83,8 +85,6 @@ export function addPreviewCommands(stack: Command, handle: Handle): void {
       ),
     approve,
   );
-  handle(named('refresh', 'Read the pull requests now'), refresh);
-  handle(withConfirmFlags(named('disable', 'Turn previews off, and remove them with their volumes')), disable);
   handle(
     stack
       .command('forge')
@@ -119,18 +119,28 @@ async function variablesOf({ io }: Session, { env = [], envFile = [], unset = []
   return Object.fromEntries<string | null>([...set, ...unset.map((name) => [name, null] as const)]);
 }
 
-async function change(session: Session, flags: SettingFlags, args: readonly string[], isEnabled?: true): Promise<void> {
-  const params = paramsOf(args);
+async function change(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
+  const [params, api] = [paramsOf(args), await session.api()];
+  const variables = await variablesOf(session, flags);
   const body = {
-    isEnabled,
+    isEnabled: flags.disable ? false : flags.enable,
     maxPreviews: flags.max,
     ttlMs: flags.ttl,
     copiesData: flags.data && flags.data === 'copy',
-    variables: await variablesOf(session, flags),
+    variables: Object.keys(variables).length > 0 ? variables : undefined,
   };
-  const previews = await (await session.api()).call('setPreviews', { params, body });
-  session.done(`settings saved; previews of stack ${params.stack} are ${previews.isEnabled ? 'on' : 'off'}`, previews);
-  session.suggest(`shoal stack preview show ${params.stack}`);
+  if (flags.disable) {
+    const stacks = (await api.call('getPreviews', { params })).items.flatMap(({ stack }) => stack ?? []);
+    if (stacks.length > 0 || flags.confirm !== undefined)
+      await confirm(session, flags, params.stack, `This removes ${stacks.join(', ')} and deletes their volumes.`);
+  }
+  const previews = await api.call('setPreviews', { params, body });
+  const saved = `settings saved; previews of stack ${params.stack} are ${previews.isEnabled ? 'on' : 'off'}`;
+  session.done(
+    Object.values(body).some((value) => value !== undefined) ? saved : 'reading the pull requests',
+    previews,
+  );
+  if (!flags.disable) session.suggest(`shoal stack preview show ${params.stack}`);
 }
 
 function previewLines({ paint }: Session, { items }: Previews): string[] {
@@ -162,11 +172,11 @@ async function show(session: Session, _flags: object, args: readonly string[]): 
     data: previews.copiesData ? 'a copy, except for pull requests from forked repositories' : 'empty',
     variables: variables.join(', ') || undefined,
     problem: problem?.detail,
-    statuses: (await api.call('getStackForge', { params })).problem?.detail,
+    statuses: previews.forge.problem?.detail,
   };
   session.lines(fieldLines(Object.entries(fields), session.paint));
   if (items.length > 0) session.lines(previewLines(session, previews));
-  else if (!isEnabled) session.suggest(`shoal stack preview enable ${params.stack}`);
+  else if (!isEnabled) session.suggest(`shoal stack preview set ${params.stack} --enable`);
   else if (problem === undefined) session.info('no open pull requests');
 }
 
@@ -182,21 +192,6 @@ async function approve(
   session.suggest(`shoal stack preview show ${params.stack}`);
 }
 
-async function refresh(session: Session, _flags: object, args: readonly string[]): Promise<void> {
-  const params = paramsOf(args);
-  session.done('reading the pull requests', await (await session.api()).call('refreshPreviews', { params, body: {} }));
-  session.suggest(`shoal stack preview show ${params.stack}`);
-}
-
-async function disable(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
-  const [params, api] = [paramsOf(args), await session.api()];
-  const stacks = (await api.call('getPreviews', { params })).items.flatMap(({ stack }) => stack ?? []);
-  if (stacks.length > 0 || flags.confirm !== undefined)
-    await confirm(session, flags, params.stack, `This removes ${stacks.join(', ')} and deletes their volumes.`);
-  const previews = await api.call('setPreviews', { params, body: { isEnabled: false } });
-  session.done(`previews of stack ${params.stack} are off`, previews);
-}
-
 async function forge(session: Session, flags: ForgeFlags, args: readonly string[]): Promise<void> {
   const [params, api] = [paramsOf(args), await session.api()];
   const omitted = flags.reset ? null : undefined;
@@ -207,7 +202,7 @@ async function forge(session: Session, flags: ForgeFlags, args: readonly string[
       `forge settings of stack ${params.stack} saved`,
       await api.call('setStackForge', { params, body }),
     );
-  const settings = await api.call('getStackForge', { params });
+  const { forge: settings } = await api.call('getPreviews', { params });
   if (session.options.json === true) return session.json(settings);
   const fields = {
     type: settings.type ?? 'automatic',

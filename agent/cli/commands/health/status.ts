@@ -132,7 +132,7 @@ async function showStatus(session: Session): Promise<void> {
     running.map((operation) => `${count(1, 'operation')} running: ${operationTitle(operation)}  ${operation.id}`),
   );
   if (mesh.pausedAt !== undefined) session.suggest(RESUME_HINT);
-  if (awaitedHosts.length > 0) session.suggest('shoal backup restore status');
+  if (awaitedHosts.length > 0) session.suggest('shoal backup restore show');
   if (apps.length === 0) session.suggest(FIRST_COMMAND);
 }
 

@@ -1,33 +1,38 @@
 import type { Command } from 'commander';
 import { deployedApps, deployKeyOf, refPatterns } from '../../../../protocol/build-summary.ts';
-import { exitCodes } from '../../../../protocol/errors.ts';
 import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
-import { CliError } from '../../cli-error.ts';
+import { usageError } from '../../cli-error.ts';
 import { findBuild } from '../../client/find-build.ts';
 import { publicUrl } from '../../client/public-url.ts';
 import type { Handle, Handler } from '../../command-module.ts';
 import { applyFlags, type DefinitionFlags, withDefinitionFlags } from '../../flags/build-definition.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { printWebhook, type WebhookFlags, withWebhookFlags } from '../../flags/webhook.ts';
-import { parseDefinition } from '../../parse/build-name.ts';
+import { parseDefinition, parseStackOrDefinition } from '../../parse/build-name.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
-import { buildLines, definitionLines } from '../../view/builds.ts';
+import { buildColumns, buildLines, definitionLines } from '../../view/builds.ts';
 import { formatAge, printableLine } from '../../view/format.ts';
 
 /** Adds the subcommands of `shoal build` that manage build definitions. */
 export function addBuildDefinitions(build: Command, handle: Handle): void {
   const named = (name: string, description: string) =>
     build.command(name).description(description).argument('<stack/definition>');
-  handle(withDefinitionFlags(named('create', 'Define how a git repository is built')), create);
   handle(
-    withDefinitionFlags(named('update', 'Change a build definition')).addHelpText(
+    withDefinitionFlags(named('set', 'Create or update a definition of how a git repository is built')).addHelpText(
       'after',
       "\nOther settings are kept. To reset one, pass an empty value: --poll ''. A repeatable flag replaces its whole list.",
     ),
-    update,
+    set,
   );
-  handle(build.command('ls').description('List build definitions').argument('[stack]'), list);
+  const listing = build
+    .command('ls')
+    .description('List build definitions, or builds')
+    .argument('[stack]', 'STACK, or STACK/NAME with --history')
+    .option('--history', 'List builds, newest first');
+  handle<{ readonly history?: boolean }>(listing, (session, flags, args) =>
+    (flags.history ? listBuilds : list)(session, flags, args),
+  );
   handle(
     named('show', 'Show a build definition, or one of its builds').argument('[build]', 'Build number or ID'),
     show,
@@ -36,23 +41,14 @@ export function addBuildDefinitions(build: Command, handle: Handle): void {
   handle(withWebhookFlags(named('webhook', "Show a definition's webhook and its latest deliveries")), webhook);
 }
 
-const create: Handler<DefinitionFlags> = async (session, flags, [name = '']) => {
-  const params = parseDefinition(name);
-  const body = applyFlags(name, flags);
-  const api = await session.api();
-  if ((await api.find('getBuildDefinition', { params })).item !== undefined)
-    throw new CliError(exitCodes.conflict, `build definition ${name} already exists`, {
-      next: `shoal build update ${name}`,
-    });
-  reportSaved(session, await api.call('putBuildDefinition', { params, body }));
-};
-
-const update: Handler<DefinitionFlags> = async (session, flags, [name = '']) => {
+const set: Handler<DefinitionFlags> = async (session, flags, [name = '']) => {
   const params = parseDefinition(name);
   const api = await session.api();
-  const { body: before, etag: ifMatch } = await api.send('getBuildDefinition', { params });
-  const body = applyFlags(name, flags, before.spec);
-  reportSaved(session, await api.call('putBuildDefinition', { params, body, ifMatch }), deployKeyOf(before));
+  const { item: before, etag: ifMatch } = await api.find('getBuildDefinition', { params });
+  if (before === undefined && !flags.git)
+    throw usageError(`--git is required, because build definition ${name} does not exist yet`);
+  const body = applyFlags(name, flags, before?.spec);
+  reportSaved(session, await api.call('putBuildDefinition', { params, body, ifMatch }), before && deployKeyOf(before));
 };
 
 function reportSaved(session: Session, definition: BuildDefinition, knownKey?: string): void {
@@ -88,7 +84,18 @@ const list: Handler<object> = async (session, _flags, [stack]) => {
     ],
     definitions,
     nameOf,
-    'no build definitions; to create one: shoal build create STACK/NAME --git URL',
+    'no build definitions; to create one: shoal build set STACK/NAME --git URL',
+  );
+};
+
+const listBuilds: Handler<object> = async (session, _flags, [name]) => {
+  const query = name === undefined ? {} : parseStackOrDefinition(name);
+  const builds = await (await session.api()).list('listBuilds', { query });
+  session.table(
+    buildColumns(Date.now()),
+    builds,
+    ({ id }) => id,
+    'no builds yet; to start one: shoal build run STACK/NAME',
   );
 };
 
@@ -122,10 +129,12 @@ const webhook: Handler<WebhookFlags> = async (session, flags, [name = '']) => {
   const params = parseDefinition(name);
   const api = await session.api();
   if (flags.disable) {
-    await api.call('deleteBuildWebhook', { params });
+    await api.call('setBuildWebhook', { params, body: { isEnabled: false } });
     return session.done(`webhook of ${name} disabled`);
   }
   const origin = await publicUrl(api);
-  const hook = await api.call(flags.enable ? 'setBuildWebhook' : 'getBuildWebhook', { params });
+  const hook = flags.enable
+    ? await api.call('setBuildWebhook', { params, body: { isEnabled: true } })
+    : (await api.call('getBuildDefinition', { params })).webhook;
   printWebhook(session, hook, origin ?? '', `shoal build webhook ${name}`);
 };

@@ -49,7 +49,7 @@ const detect: Handler<DefinitionFlags & { readonly compose?: boolean }> = async 
   if (session.options.json === true) return;
   if (isDirectory)
     session.info('to edit it, save it as Dockerfile, and list .git, .env and installed packages in .dockerignore');
-  else session.info(`to use an edited copy: shoal build update ${source} --dockerfile-inline FILE`);
+  else session.info(`to use an edited copy: shoal build set ${source} --dockerfile-inline FILE`);
 };
 
 async function detectDefinition(session: Session, name: string, flags: DefinitionFlags): Promise<Detection> {

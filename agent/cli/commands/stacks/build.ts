@@ -1,14 +1,14 @@
 import type { Command } from 'commander';
 import { queueName } from '../../../../protocol/build-summary.ts';
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
+import { usageError } from '../../cli-error.ts';
 import { findBuild } from '../../client/find-build.ts';
 import type { CommandModule, Handle, Handler } from '../../command-module.ts';
 import type { DetachFlag } from '../../flags/detach.ts';
 import { buildLogLines, buildParams, followBuild, followDeploy } from '../../follow-build.ts';
-import { parseDefinition, parseStackOrDefinition } from '../../parse/build-name.ts';
+import { parseDefinition } from '../../parse/build-name.ts';
 import type { Session } from '../../session.ts';
 import { untilInterrupt } from '../../until-interrupt.ts';
-import { buildColumns } from '../../view/builds.ts';
 import { printableLine, printableLog } from '../../view/format.ts';
 import { addBuildDefinitions } from './build-definitions.ts';
 import { addDetectCommand } from './build-detect.ts';
@@ -36,49 +36,30 @@ function addBuild(program: Command, handle: Handle): void {
       .argument('[build]', 'Build number (default: the latest build)');
   handle(
     detachable(build.command('run').description('Start a build, and follow its log and its deploy'))
-      .argument('<stack/definition>')
+      .argument('<stack/definition>', 'STACK/NAME, STACK for uploaded directories, or a build ID')
+      .argument('[build]', 'Number of a build whose commit or upload to build again')
       .option('--ref <name>', "Branch or tag to build (default: the definition's)")
       .option('--no-cache', 'Run every step again, even if no input has changed'),
     run,
-  );
-  handle(
-    build
-      .command('history')
-      .description('List builds, newest first')
-      .argument('[stack/definition]', 'STACK or STACK/NAME'),
-    history,
   );
   handle(
     ofBuild('logs', 'Show the log of a build').option('-f, --follow', 'Follow the log until the build ends'),
     logs,
   );
   handle(ofBuild('cancel', 'Stop a queued or running build'), cancel);
-  handle(detachable(ofBuild('rerun', 'Build the same commit or upload again')), rerun);
 }
 
-const run: Handler<DetachFlag & { readonly ref?: string; readonly cache: boolean }> = async (
-  session,
-  flags,
-  [name = ''],
-) => {
-  const params = parseDefinition(name);
-  await reportStarted(
-    session,
-    flags,
-    await (await session.api()).call('startBuild', {
-      params,
-      body: { ref: flags.ref, ...(!flags.cache && { noCache: true }) },
-    }),
-  );
-};
-
-const rerun: Handler<DetachFlag> = async (session, flags, args) => {
+const run: Handler<DetachFlag & { readonly ref?: string; readonly cache: boolean }> = async (session, flags, args) => {
+  const [name = '', number] = args;
+  const isRepeated = number !== undefined || name.startsWith('bd_');
+  if (isRepeated && (flags.ref !== undefined || !flags.cache))
+    throw usageError('--ref and --no-cache cannot be used with an earlier build');
+  const body = { ref: flags.ref, ...(!flags.cache && { noCache: true }) };
   const api = await session.api();
-  await reportStarted(
-    session,
-    flags,
-    await api.call('rerunBuild', { params: buildParams(await findBuild(api, args)) }),
-  );
+  const started = isRepeated
+    ? await api.call('rerunBuild', { params: buildParams(await findBuild(api, args)) })
+    : await api.call('startBuild', { params: parseDefinition(name), body });
+  await reportStarted(session, flags, started);
 };
 
 async function reportStarted(session: Session, { detach }: DetachFlag, started: Build): Promise<void> {
@@ -95,17 +76,6 @@ async function reportStarted(session: Session, { detach }: DetachFlag, started: 
   const deployed = await followDeploy(session, built);
   if (isJson) session.json(deployed);
 }
-
-const history: Handler<object> = async (session, _flags, [name]) => {
-  const query = name === undefined ? {} : parseStackOrDefinition(name);
-  const builds = await (await session.api()).list('listBuilds', { query });
-  session.table(
-    buildColumns(Date.now()),
-    builds,
-    ({ id }) => id,
-    'no builds yet; to start one: shoal build run STACK/NAME',
-  );
-};
 
 const logs: Handler<{ readonly follow?: boolean }> = async (session, { follow = false }, args) => {
   const build = await findBuild(await session.api(), args);

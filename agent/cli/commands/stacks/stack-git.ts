@@ -25,7 +25,7 @@ const webhook: Handler<WebhookFlags & { readonly register?: string | true }> = a
   const params = { stack: parseName(name, 'stack') };
   const api = await session.api();
   if (flags.disable) {
-    await api.call('deleteStackWebhook', { params });
+    await api.call('setStackWebhook', { params, body: { isEnabled: false } });
     return session.done(`webhook of ${name} disabled`);
   }
   const origin = typeof flags.register === 'string' ? flags.register : ((await publicUrl(api)) ?? '');
@@ -33,7 +33,9 @@ const webhook: Handler<WebhookFlags & { readonly register?: string | true }> = a
     const added = await api.call('addForgeWebhook', { params, body: { origin } });
     return session.done(printableLine(`the repository now sends its events to ${added.url}`), added);
   }
-  const hook = await api.call(flags.enable ? 'setStackWebhook' : 'getStackWebhook', { params });
+  const hook = flags.enable
+    ? await api.call('setStackWebhook', { params, body: { isEnabled: true } })
+    : (await api.call('getGitStack', { params })).webhook;
   printWebhook(session, hook, origin, `shoal stack webhook ${name}`);
 };
 

@@ -95,23 +95,15 @@ async function reset(
 async function diff(session: Session, flags: DiffFlags, [from = '', to = '']: readonly string[]): Promise<void> {
   if (Boolean(to) === (flags.revision !== undefined))
     throw usageError('name another stack, or give --revision', `shoal stack show ${from}`);
-  if (flags.revision !== undefined) return diffRevision(session, flags, parseName(from, 'stack'), flags.revision);
-  const request = { params: { stack: parseName(from, 'stack') }, query: { to: parseName(to, 'stack') } };
-  const result = await (await session.api()).call('diffStacks', request);
-  if (flags.exitCode && result.changes.length > 0) session.exitCode = exitCodes.failed;
-  if (session.options.json) return session.json(result);
-  if (result.changes.length === 0) return session.info(`stacks ${from} and ${to} have no differences`);
-  session.lines([`--- ${from}`, `+++ ${to}`, ...fieldChangeLines(result.changes, session.paint)]);
-}
-
-async function diffRevision(session: Session, flags: DiffFlags, stack: string, revision: number): Promise<void> {
-  const result = await (await session.api()).call('diffRevision', { params: { stack, revision } });
+  const query = { to: to ? parseName(to, 'stack') : undefined, revision: flags.revision?.toString() };
+  const result = await (await session.api()).call('diffStacks', { params: { stack: parseName(from, 'stack') }, query });
   const lines = [
     ...fieldChangeLines(result.changes, session.paint),
     ...result.files.map(({ path, change }) => printableLine(`file ${change}: ${path}`)),
   ];
   if (flags.exitCode && lines.length > 0) session.exitCode = exitCodes.failed;
   if (session.options.json) return session.json(result);
-  if (lines.length === 0) return session.info(`revision ${revision} has not changed the source of stack ${stack}`);
-  session.lines(lines);
+  if (lines.length > 0) session.lines(to ? [`--- ${from}`, `+++ ${to}`, ...lines] : lines);
+  else if (to) session.info(`stacks ${from} and ${to} have no differences`);
+  else session.info(`revision ${flags.revision} has not changed the source of stack ${from}`);
 }

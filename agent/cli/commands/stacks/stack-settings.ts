@@ -4,9 +4,13 @@ import { type Handle, positionals } from '../../command-module.ts';
 import { option } from '../../flags/option.ts';
 import { type Limit, limitOrNull, parseMemoryOrNone, parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
+import { limitsText } from '../../view/forks.ts';
 import { formatBytes } from '../../view/format.ts';
+import type { LimitFlags } from '../data/stack-forks.ts';
+import { changeLimits } from '../data/stack-forks.ts';
+import { withLimitFlags } from '../data/stack-forks.ts';
 
-interface StackFlags {
+interface StackFlags extends LimitFlags {
   readonly description?: string;
   readonly defaultMemory?: Limit;
   readonly defaultMemoryReservation?: Limit;
@@ -16,7 +20,7 @@ interface StackFlags {
 export function addSettingsCommands(stack: Command, handle: Handle): void {
   const set = stack
     .command('set')
-    .description("Change a stack's description and memory defaults, or create a stack without a source")
+    .description("Change a stack's description, memory defaults or fork limits, or create a stack without a source")
     .argument('<stack>')
     .option('--description <text>', 'Description of the stack')
     .addOption(
@@ -29,7 +33,7 @@ export function addSettingsCommands(stack: Command, handle: Handle): void {
         parseMemoryOrNone,
       ),
     );
-  handle(set, setStack);
+  handle(withLimitFlags(set), setStack);
 }
 
 const size = (bytes: number | undefined): string | undefined => (bytes === undefined ? undefined : formatBytes(bytes));
@@ -49,6 +53,12 @@ async function setStack(session: Session, flags: StackFlags, args: readonly stri
     defaultMemoryBytes: limitOrNull(flags.defaultMemory),
     defaultMemoryReservationBytes: limitOrNull(flags.defaultMemoryReservation),
   };
+  if (flags.lift ?? flags.apply) {
+    const fork = await changeLimits(session, flags, name);
+    const text = `limits of fork ${name}: ${limitsText(fork)}`;
+    if (Object.values(change).every((value) => value === undefined)) return session.done(text, fork);
+    session.info(text);
+  }
   const { status, body } = await api.send('setStack', { params: { stack: name }, body: change });
   session.done(`stack ${name} ${status === 201 ? 'created' : 'updated'}`, body);
   if (status === 201) session.suggest(`shoal deploy ${name}/APP --image IMAGE --replicas 2`);

@@ -9,23 +9,25 @@ import { repeatable } from '../../flags/option.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { count, formatAge, formatBytes, printableLine } from '../../view/format.ts';
-import {
-  type BackupFlags,
-  listBackups,
-  refuseBackupFlags,
-  restoreBackup,
-  withBackupFlags,
-} from '../data/stack-backups.ts';
+import { type BackupFlags, refuseBackupFlags, restoreBackup, withBackupFlags } from '../data/stack-backups.ts';
 
 /** Adds the snapshot commands to `shoal stack`. */
-export function addStackSnapshotCommands(named: (name: string, description: string) => Command, handle: Handle): void {
-  const take = named('snapshot', "Take one snapshot of a stack's volumes and linked databases").option(
+export function addStackSnapshotCommands(stack: Command, handle: Handle): void {
+  const snapshot = stack.command('snapshot').description("Manage the snapshots of a stack's data");
+  const named = (parent: Command, name: string, text: string) =>
+    parent.command(name).description(text).argument('<stack>');
+  const take = named(snapshot, 'create', "Take one snapshot of a stack's volumes and linked databases").option(
     '--stop',
     'Stop the containers for the last pass, instead of pausing them',
   );
   handle(withDetachFlag(take), takeSnapshot);
-  handle(named('snapshots', "List a stack's snapshots, oldest first"), listSnapshots);
+  handle(named(snapshot, 'ls', "List a stack's snapshots, oldest first"), listSnapshots);
+  handle(
+    withConfirmFlags(named(snapshot, 'rm', 'Delete a snapshot of a stack').argument('<snapshot>')),
+    removeSnapshot,
+  );
   const restore = named(
+    stack,
     'restore',
     "Replace the data of a stack's volumes and linked databases with a snapshot or a backup",
   )
@@ -34,8 +36,6 @@ export function addStackSnapshotCommands(named: (name: string, description: stri
     .addOption(repeatable('--skip-database <stack/name>', 'Leave this database as it is'))
     .option('--dry-run', 'Show what would be replaced without restoring');
   handle(withConfirmFlags(withDetachFlag(withBackupFlags(restore))), restoreSnapshot);
-  handle(named('backups', 'List the off-site backups that have a stack, newest first'), listBackups);
-  handle(withConfirmFlags(named('rm-snapshot', 'Delete a snapshot of a stack').argument('<snapshot>')), removeSnapshot);
 }
 
 const stackOf = (args: readonly string[]): string => parseName(positionals(args)[0], 'stack');
@@ -81,7 +81,7 @@ async function listSnapshots(session: Session, _flags: object, args: readonly st
     ],
     snapshots,
     ({ id }) => id,
-    `no snapshots; to take one: shoal stack snapshot ${stack}`,
+    `no snapshots; to take one: shoal stack snapshot create ${stack}`,
   );
   for (const { id, missing, lastBefore } of snapshots) {
     if (missing.length > 0) warn(session, `${id} is incomplete: it has lost ${missing.join(', ')}`);
@@ -99,12 +99,12 @@ async function findSnapshot(session: Session, args: readonly string[]): Promise<
     throw new CliError(
       exitCodes.conflict,
       `a volume was reset or lost most of its data after snapshot ${earlier.id}; name the snapshot to restore`,
-      { next: `shoal stack snapshots ${stack}` },
+      { next: `shoal stack snapshot ls ${stack}` },
     );
   const found = snapshots.findLast((snapshot) => id === '' || snapshot.id === id);
   if (found !== undefined) return found;
   const message = `stack ${stack} has no ${id === '' ? 'snapshots' : `snapshot ${id}`}`;
-  throw new CliError(exitCodes.notFound, message, { next: `shoal stack snapshots ${stack}` });
+  throw new CliError(exitCodes.notFound, message, { next: `shoal stack snapshot ls ${stack}` });
 }
 
 async function restoreSnapshot(session: Session, flags: BackupFlags, args: readonly string[]): Promise<void> {
@@ -135,5 +135,5 @@ async function removeSnapshot(session: Session, flags: ConfirmFlags, args: reado
 /** Says that a removed stack still has snapshots. The stack may be gone. */
 export async function mentionKeptSnapshots(session: Session, stack: string): Promise<void> {
   const { length } = await fetchSnapshots(session, stack).catch(() => []);
-  if (length > 0) session.info(`it keeps ${count(length, 'snapshot')}; to list them: shoal stack snapshots ${stack}`);
+  if (length > 0) session.info(`it keeps ${count(length, 'snapshot')}; to list them: shoal stack snapshot ls ${stack}`);
 }

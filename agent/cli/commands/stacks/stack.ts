@@ -129,7 +129,7 @@ function addStack(program: Command, handle: Handle): void {
   addSourceCommands(stack, handle);
   addStackReview(stack, handle);
   addForkCommands(stack, handle);
-  addStackSnapshotCommands(named, handle);
+  addStackSnapshotCommands(stack, handle);
   addSettingsCommands(stack, handle);
   addRemoveCommand(stack, handle);
   addGitCommands(named, handle);
@@ -178,7 +178,6 @@ async function showStack(session: Session, _flags: object, args: readonly string
       ...(links.length > 0 && { links }),
       git: git && { ...stack.git, ...git },
     });
-  const webhook = git && !stack.preview ? await api.call('getStackWebhook', { params }) : undefined;
   const { paint } = session;
   const fields = {
     stack: stack.name,
@@ -188,7 +187,7 @@ async function showStack(session: Session, _flags: object, args: readonly string
     expires: stack.expiresAt,
     ...(stack.fork && forkFields(stack.fork)),
     databases: databasesOf(stack, links).join(', ') || undefined,
-    ...(git && repositoryFields(git, webhook)),
+    ...(git && repositoryFields(git, stack.preview ? undefined : git.webhook)),
     ...(template && { template: template.id }),
     'accepted needs': stack.acceptedNeeds?.join(', '),
   };

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { drillLimits } from '../../../../protocol/schemas/data/drill.ts';
+import { NoRequest } from '../../../../protocol/schemas/foundation/request.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
@@ -35,6 +36,14 @@ const commands = [
     decide: startDrill,
   }),
   defineCommand('drill.cancel', {
+    route: {
+      id: 'cancelDrill',
+      at: 'POST /v1/stacks/:stack/drills/cancel',
+      on: 'stack',
+      tag: 'backups',
+      summary: 'Cancel a drill',
+      body: NoRequest,
+    },
     ...onStack('drill.cancelled', (stack) => msg('drills.event-cancelled', { stack })),
     decide: cancelDrill,
   }),
@@ -43,6 +52,14 @@ const commands = [
     decide: setSchedule,
   }),
   defineCommand('drill.unschedule', {
+    route: {
+      id: 'deleteDrillSchedule',
+      at: 'DELETE /v1/stacks/:stack/drills/schedule',
+      on: 'stack',
+      tag: 'backups',
+      summary: 'Turn drills off',
+      description: 'Removes the schedule, and ends the incident of a failed drill.',
+    },
     ...onStack('drill.unscheduled', (stack) => msg('drills.event-unscheduled', { stack })),
     decide: turnOff,
   }),

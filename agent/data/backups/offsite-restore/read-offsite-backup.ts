@@ -3,16 +3,18 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { BackupManifest } from '../../../../protocol/schemas/data/backup-manifest.ts';
 import type { BackupTargetRecord, Repository } from '../../../../protocol/schemas/data/backup-target.ts';
+import { backupTargets } from '../../../../protocol/schemas/data/backup-target.ts';
 import type { MemberRecord } from '../../../../protocol/schemas/foundation/member.ts';
 import type { AnyRecordKind } from '../../../foundation/catalog/core/record-kind.ts';
 import { SecretCipher } from '../../../foundation/catalog/secret-cipher.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import { encryptSecret } from '../../../foundation/resources/secrets.ts';
 import type { BlobStore } from '../../../images/blobs/blob-store/blob-store.ts';
 import { valuesOf } from '../core/restored-records.ts';
 import { listBackups, readCatalog, readImageBlobs, readManifest, type StoredBackup } from '../offsite/manifests.ts';
 import { targetRecords } from '../offsite/records.ts';
 import type { Restic } from '../offsite/restic.ts';
-import { encryptKeys, repositoryOf } from '../offsite/target-keys.ts';
+import { repositoryOf } from '../offsite/target-keys.ts';
 import { readBackup, storeBlob } from '../read-backup.ts';
 import { initialRecords } from './core/initial-records.ts';
 
@@ -137,21 +139,21 @@ function targetOf(repository: Repository, { records, repositoryId, firstKey, key
   // Evicted hosts know the first key.
   const newest = keys.toSorted((a, b) => a.record.generation - b.record.generation).at(-1);
   if (newest !== undefined) cipher.currentId = newest.record.id;
-  const {
-    region: _region,
-    caCertificate: _ca,
-    hostKey: _hostKey,
-    ...before
-  } = known ?? { name: 'restored', createdAt: at };
-  const { address, region, caCertificate, hostKey } = repository;
+  const { name = 'restored', createdAt = at, isAppendOnly } = known ?? {};
+  const { passphrase, secretAccessKey, sshPrivateKey, ...plain } = repository;
+  const encrypted = Object.entries({ passphrase, secretAccessKey, sshPrivateKey }).flatMap(([field, value]) =>
+    value === undefined ? [] : [[field, encryptSecret(cipher, backupTargets, { name }, field, value)]],
+  );
   const target: BackupTargetRecord = {
-    ...before,
-    address,
-    ...(region && { region }),
-    ...(caCertificate && { caCertificate }),
-    ...(hostKey && { hostKey }),
+    name,
+    ...plain,
+    isPassphraseStored: true,
+    ...(isAppendOnly && { isAppendOnly }),
     repositoryId,
-    encryptedKeys: encryptKeys(cipher, repository),
+    encrypted: Object.fromEntries(encrypted),
+    createdAt,
+    updatedAt: at,
+    updatedBy: 'restore',
   };
   return { target, isChanged: true };
 }

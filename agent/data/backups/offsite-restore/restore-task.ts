@@ -46,7 +46,7 @@ async function restoreHere(
 ): Promise<void> {
   const { records, cipher, restic, name: host } = deps;
   const { snapshotId, sizeBytes, neededBytes = sizeBytes } = backup;
-  const target = records.get(targetRecords.key(backup.target));
+  const target = records.get(targetRecords.key({ name: backup.target }));
   if (target === undefined)
     throw new ShoalError('not-found', msg('offsite-restore.no-target', { target: backup.target }));
   const freeBytes = (await deps.freeDiskBytes()) ?? Number.POSITIVE_INFINITY;

@@ -1,15 +1,16 @@
 import Type from 'typebox';
 import { VolumeBackup } from '../../../../protocol/schemas/data/backup-source.ts';
-import { BackupRestoreRequest, RestoreReport } from '../../../../protocol/schemas/data/offsite-restore.ts';
+import { BackupRestoreRequest, RestoreProgress } from '../../../../protocol/schemas/data/offsite-restore.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { VolumeParams } from '../../../../protocol/schemas/storage/snapshot.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
-import { ref } from '../../../foundation/http/schemas.ts';
+import { flag, ref } from '../../../foundation/http/schemas.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
 import type { VolumesPlatform } from '../../../storage/volumes/api.ts';
+import type { BackupsApi } from '../api.ts';
 import type { OffsiteRestoreApi } from './api.ts';
 
 const path = '/v1/stacks/:stack/volumes/:volume';
@@ -17,7 +18,7 @@ const LOOKUP_MS = 120_000;
 const CHOOSE_HOST_MS = 15_000;
 const REPORT_MS = 20_000;
 
-export const offsiteRestoreRoutes = defineRoutes<OffsiteRestoreApi & VolumesPlatform>(
+export const offsiteRestoreRoutes = defineRoutes<OffsiteRestoreApi & BackupsApi & VolumesPlatform>(
   'snapshots',
   (api, { platform }) => {
     api.get(`${path}/backups`, {
@@ -62,13 +63,22 @@ export const offsiteRestoreRoutes = defineRoutes<OffsiteRestoreApi & VolumesPlat
       },
     });
 
-    api.get('/v1/restore/report', {
-      id: 'getRestoreReport',
+    api.get('/v1/restore', {
+      id: 'getRestore',
       needs: ['restore.finish', 'mesh'],
-      summary: 'Get the report of a restore from an off-site backup',
-      description: 'Lists what does not run yet and why, and the DNS records to change.',
-      returns: RestoreReport,
-      handle: () => platform.offsiteRestore.report(deadlineAfter(REPORT_MS)),
+      summary: 'Get the progress of a restore',
+      description: 'Reports which hosts a restored mesh waits for, and which containers do not match the backup.',
+      query: {
+        report: flag(
+          'After a restore from an off-site backup, list what does not run yet, and the DNS records to change.',
+        ),
+      },
+      returns: RestoreProgress,
+      async handle({ query }) {
+        const status = platform.restoreStatus();
+        if (query.report !== 'true' || !status.hasReport) return status;
+        return { ...status, report: await platform.offsiteRestore.report(deadlineAfter(REPORT_MS)) };
+      },
     });
   },
 );

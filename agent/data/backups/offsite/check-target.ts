@@ -1,35 +1,32 @@
 import Type from 'typebox';
 import { PASSPHRASE_LENGTH_MIN } from '../../../../protocol/backup-file.ts';
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
-import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import { msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { BACKUP_DETAIL_MAX } from '../../../../protocol/schemas/data/backup-manifest.ts';
-import { BackupTargetRecord, type Repository } from '../../../../protocol/schemas/data/backup-target.ts';
-import type { BackupHostCheck, BackupTargetRequest } from '../../../../protocol/schemas/data/offsite-backup.ts';
-import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import type { BackupTargetValues } from '../../../../protocol/schemas/data/backup-target.ts';
+import { backupTargets, type Repository } from '../../../../protocol/schemas/data/backup-target.ts';
+import type { BackupHostCheck } from '../../../../protocol/schemas/data/offsite-backup.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
 import { Limiter } from '../../../foundation/lib/limiter.ts';
 import { defineCall, NoFields } from '../../../foundation/mesh/define-call.ts';
-import { problemOfRepository } from './core/address.ts';
+import { invalidField } from '../../../foundation/resources/serve-resource.ts';
 import { paths, tagsOf } from './core/layout.ts';
 import type { OffsiteDeps } from './deps.ts';
 import { listBackups, readManifest } from './manifests.ts';
 import { targetRecords } from './records.ts';
-import { encryptKeys, repositoryOf } from './target-keys.ts';
+import { repositoryOf } from './target-keys.ts';
 
 const PROBE = Buffer.from('Shoal wrote this file to check the repository.\n');
 const PROBES_AT_ONCE = 16;
 
 /** Without a target, the host checks only that it has restic. */
 const probeCall = defineCall('backups.probe', {
-  request: Type.Object({ target: Type.Optional(BackupTargetRecord) }),
+  request: Type.Object({ target: Type.Optional(backupTargets.record) }),
   response: NoFields,
   timeoutMs: 90_000,
   isEndedByHostLoss: true,
 });
 
-const invalid = (field: string, detail: Message) =>
-  new ShoalError('invalid-request', detail, { fieldErrors: [{ pointer: `/${field}`, detail }] });
 const hasCode = (error: unknown, code: string) => error instanceof ShoalError && error.code === code;
 
 /** Tests targets before they are stored. A paused mesh only reads them. */
@@ -52,47 +49,29 @@ export class TargetChecks {
     return outsidePauseOf(this.#deps.records) === undefined;
   }
 
-  /** Opens or creates the repository, and writes, reads and deletes a file in it. Returns the command that stores the target. */
-  async prepare(
-    name: string,
-    request: BackupTargetRequest,
-    signal: AbortSignal,
-  ): Promise<{ command: CommandOf<'backup-target.put'>; isNewRepository: boolean }> {
-    const { restic, records, cipher } = this.#deps;
-    const before = records.get(targetRecords.key(name));
-    const { isPassphraseStored, isAppendOnly = before?.isAppendOnly, ...given } = request;
-    const { address, passphrase, ...rest } = { ...(before && repositoryOf(cipher, before)), ...given };
-    if (address === undefined) throw invalid('address', msg('restic.bad-address'));
-    if (before !== undefined && address !== before.address)
-      throw invalid('address', msg('offsite.address-fixed', { name }));
-    if (passphrase === undefined || (given.passphrase !== undefined && !isPassphraseStored))
-      throw invalid('passphrase', msg('offsite.store-passphrase'));
-    const repository: Repository = { address, passphrase, ...rest };
-    const problem = problemOfRepository(repository);
-    if (problem !== undefined) throw invalid(problem.field, problem.message);
+  /** Opens or creates the repository, and writes, reads and deletes a file in it. */
+  async open(target: BackupTargetValues, isNew: boolean, signal: AbortSignal) {
+    const { restic } = this.#deps;
+    const { isPassphraseStored: _stored, isAppendOnly = false, ...repository } = target;
     const found = await restic.open(repository, false, signal).catch((error: unknown) => {
       if (!hasCode(error, 'not-found')) throw error;
     });
     if (found === undefined) {
-      if (passphrase.length < PASSPHRASE_LENGTH_MIN)
-        throw invalid('passphrase', msg('offsite.short-passphrase', { min: PASSPHRASE_LENGTH_MIN }));
+      if (repository.passphrase.length < PASSPHRASE_LENGTH_MIN)
+        throw invalidField('passphrase', msg('offsite.short-passphrase', { min: PASSPHRASE_LENGTH_MIN }));
       await restic.init(repository, signal);
-    } else if (before === undefined) await this.#refuseOtherFormat(repository, signal);
+    } else if (isNew) await this.#refuseOtherFormat(repository, signal);
     const repositoryId = found ?? (await restic.open(repository, false, signal));
-    if (this.#canWrite) await this.#roundTrip(repository, isAppendOnly === true, signal).catch(ignoreLock);
-    const { region, caCertificate, hostKey } = repository;
-    const settings = withoutUndefined({ region, caCertificate, hostKey, isAppendOnly });
-    const encryptedKeys = encryptKeys(cipher, repository);
-    return {
-      command: { kind: 'backup-target.put', name, address, ...settings, repositoryId, encryptedKeys },
-      isNewRepository: found === undefined,
-    };
+    if (this.#canWrite) await this.#roundTrip(repository, isAppendOnly, signal).catch(ignoreLock);
+    return { repositoryId, ...(found === undefined && { isNewRepository: true }) };
   }
 
   /** Returns the hosts that cannot use a target. Without a name, it returns the live hosts that lack restic. */
   async checkHosts(name: string | undefined, signal: AbortSignal): Promise<BackupHostCheck> {
     const { calls, view, records } = this.#deps;
-    const target = name === undefined ? undefined : records.get(targetRecords.key(name));
+    const target = name === undefined ? undefined : records.get(targetRecords.key({ name }));
+    if (name !== undefined && target === undefined)
+      throw new ShoalError('not-found', msg('offsite.no-target', { name }));
     const limiter = new Limiter(PROBES_AT_ONCE);
     const results = (target ? view.memberIds() : view.aliveIds()).map((hostId) =>
       limiter
@@ -135,7 +114,7 @@ export class TargetChecks {
     if (isAppendOnly) return;
     await restic.forget(repository, [snapshotId], signal).catch((error: unknown) => {
       throw hasCode(error, 'forbidden')
-        ? invalid('isAppendOnly', msg('offsite.cannot-delete', { reason: messageOfError(error) }))
+        ? invalidField('isAppendOnly', msg('offsite.cannot-delete', { reason: messageOfError(error) }))
         : error;
     });
   }

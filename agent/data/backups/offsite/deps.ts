@@ -29,7 +29,7 @@ export function openTarget(
   { records, cipher }: OffsiteDeps,
   name: string,
 ): { target: BackupTargetRecord; repository: Repository } {
-  const target = records.get(targetRecords.key(name));
+  const target = records.get(targetRecords.key({ name }));
   if (target === undefined) throw new ShoalError('not-found', msg('offsite.no-target', { name }));
   return { target, repository: repositoryOf(cipher, target) };
 }

@@ -1,8 +1,9 @@
-import { msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { BACKUP_DETAIL_MAX } from '../../../../protocol/schemas/data/backup-manifest.ts';
-import type { BackupStatus } from '../../../../protocol/schemas/data/offsite-backup.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { operationKindName } from '../../../../protocol/operation-messages.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import { meshResource } from '../../../foundation/catalog/core/permission.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
@@ -10,13 +11,13 @@ import { operationKind } from '../../../foundation/operations/extension-points.t
 import type { OffsiteApi } from './api.ts';
 import { backupOperationKind } from './backup-operation-kind.ts';
 import { TargetChecks } from './check-target.ts';
-import { offsiteCommands } from './commands.ts';
 import { backupRecordsOf, describeBackup } from './core/backup-index.ts';
-import { backupProblems, nextBackupMs, stateOf } from './core/schedule.ts';
+import { startOperation } from './core/decisions.ts';
 import type { OffsiteDeps, OffsiteModuleDeps } from './deps.ts';
 import { currentLeftOut } from './finish-backup.ts';
 import { indexBackups } from './maintenance.ts';
 import {
+  BACKUPS_STEWARD_KEY,
   backupRecords,
   backupScheduleRecord,
   pageRecords,
@@ -24,17 +25,30 @@ import {
   targetStateRecords,
   taskRecords,
 } from './records.ts';
-import { backupListRoutes, scheduleRoutes, targetRoutes } from './routes.ts';
+import { offsiteResources } from './resources.ts';
+import { offsiteRoutes } from './routes.ts';
 import { runOperations } from './run-operations.ts';
 import { runSchedule } from './run-schedule.ts';
 import { runTasks } from './run-tasks.ts';
 
 export type { OffsiteAdapters } from './deps.ts';
 
+const startCommand = defineCommand('backup.start', {
+  resource: meshResource,
+  stewardKey: () => BACKUPS_STEWARD_KEY,
+  references: ({ target }) => [backupScheduleRecord.key(), ...(target ? [targetRecords.key({ name: target })] : [])],
+  decide: startOperation,
+  event: ({ operation }) => ({
+    kind: 'backup.requested',
+    message: msg('offsite.event-requested', { operation: operationKindName(operation) }),
+  }),
+});
+
 export const offsiteModule = {
-  records: [targetRecords, backupScheduleRecord, targetStateRecords, taskRecords, backupRecords, pageRecords],
-  commands: offsiteCommands,
-  routes: [targetRoutes, scheduleRoutes, backupListRoutes],
+  records: [targetStateRecords, taskRecords, backupRecords, pageRecords],
+  resources: offsiteResources,
+  commands: [startCommand],
+  routes: [offsiteRoutes],
   adds: {
     meshResumed: commandCheck('backup.start'),
     operations: operationKind('backup-run', 'backup-prune', 'backup-check'),
@@ -55,15 +69,10 @@ export function createOffsiteModule(base: OffsiteModuleDeps) {
     if (bytes > 0) deps.recordCleanup([msg('runtime.removed-backup-cache', { size: formatBytes(bytes) })]);
   });
   const offsite: OffsiteApi['offsite'] = {
-    targets: () =>
-      records.list(targetRecords.prefix()).map(({ value: { encryptedKeys: _hidden, ...target } }) => {
-        const check = stateOf(records, target.name)['backup-check'];
-        return { ...target, ...(check?.failures === 0 && { checkedAt: check.at }) };
-      }),
-    prepareTarget: (...args) => checks.prepare(...args),
+    openTarget: (...args) => checks.open(...args),
     checkHosts: (...args) => checks.checkHosts(...args),
     scanHostKey: (...args) => restic.scanHostKey(...args),
-    status: () => statusOf(deps),
+    leftOut: () => currentLeftOut(deps),
     backups: ({ id }, mayRead) =>
       backupRecordsOf(records)
         .filter((record) => id === undefined || record.id === id)
@@ -74,19 +83,4 @@ export function createOffsiteModule(base: OffsiteModuleDeps) {
     operations: backupOperationKind(deps),
   };
   return { api: { offsite }, adds };
-}
-
-function statusOf(deps: OffsiteDeps): BackupStatus {
-  const { records, clock } = deps;
-  const schedule = records.get(backupScheduleRecord.key());
-  const nextMs = schedule ? nextBackupMs(records, schedule) : Infinity;
-  return {
-    ...(schedule && { schedule }),
-    ...(nextMs < Infinity && { nextAt: new Date(nextMs).toISOString() }),
-    leftOut: currentLeftOut(deps),
-    problems: backupProblems(records, clock.nowMs()).map(({ message, ...problem }) => ({
-      ...problem,
-      ...toDetail(message, BACKUP_DETAIL_MAX),
-    })),
-  };
 }

@@ -14,11 +14,11 @@ import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { drillsOf } from '../drills/core/history.ts';
 import { backupRecordsOf, indexWrites, unindexWrites, withPages } from './core/backup-index.ts';
 import { expiredBackups, planPrune } from './core/retention.ts';
-import { CHECK_PARTS, stateOf } from './core/schedule.ts';
+import { CHECK_PARTS, readSchedule, stateOf } from './core/schedule.ts';
 import { keyOfVolume } from './core/tasks.ts';
 import { type OffsiteDeps, openTarget, storeInOrder } from './deps.ts';
 import { backupsAmong, readManifest } from './manifests.ts';
-import { BACKUPS_STEWARD_KEY, backupRecords, backupScheduleRecord, targetRecords } from './records.ts';
+import { BACKUPS_STEWARD_KEY, backupRecords, targetRecords } from './records.ts';
 import type { ResticSnapshot } from './restic.ts';
 
 const INDEX_MS = 24 * 3_600_000;
@@ -67,7 +67,7 @@ export function indexBackups(deps: OffsiteDeps): void {
     requires: ['synced'],
     concurrency: 1,
     async reconcile(target, signal) {
-      const revision = catalog.get(targetRecords.key(target))?.revision;
+      const revision = catalog.get(targetRecords.key({ name: target }))?.revision;
       if (revision === undefined)
         return storeInOrder(
           deps,
@@ -131,7 +131,7 @@ async function forgetExpired(
       .map((record) => withPages(records, record));
   const before = own();
   const snapshots = await syncIndex(deps, target, signal);
-  const schedule = records.get(backupScheduleRecord.key());
+  const schedule = readSchedule(records);
   const {
     repository,
     target: { isAppendOnly },

@@ -1,29 +1,19 @@
-import { BackupTargetRecord } from '../../../../protocol/schemas/data/backup-target.ts';
+import { backupSchedule } from '../../../../protocol/schemas/data/backup-schedule.ts';
+import { backupTargets } from '../../../../protocol/schemas/data/backup-target.ts';
 import {
   BackupPage,
   BackupRecord,
-  BackupSchedule,
   BackupTargetState,
   BackupTask,
 } from '../../../../protocol/schemas/data/offsite-backup.ts';
 import { defineRecordKind } from '../../../foundation/catalog/core/record-kind.ts';
+import { resourceRecords } from '../../../foundation/catalog/core/resource-records.ts';
 
 /** One steward decides all targets, and runs their backups, prunes and checks. */
 export const BACKUPS_STEWARD_KEY = 'backups';
 
-export const targetRecords = defineRecordKind({
-  name: 'backuptargets',
-  schema: BackupTargetRecord,
-  path: (name: string) => name,
-  idOf: ({ name }) => [name] as const,
-  topics: ['volumes'],
-});
-
-export const backupScheduleRecord = defineRecordKind({
-  name: 'settings/backups',
-  schema: BackupSchedule,
-  topics: ['volumes'],
-});
+export const targetRecords = resourceRecords(backupTargets);
+export const backupScheduleRecord = resourceRecords(backupSchedule);
 
 export const targetStateRecords = defineRecordKind({
   name: 'backupstates',

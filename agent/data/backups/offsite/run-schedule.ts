@@ -4,7 +4,7 @@ import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import type { Result } from '../../../foundation/lib/controllers/controller.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
-import { dueTimes } from './core/schedule.ts';
+import { dueTimes, readSchedule } from './core/schedule.ts';
 import type { OffsiteDeps } from './deps.ts';
 import { whyNotPrune } from './maintenance.ts';
 import { BACKUPS_STEWARD_KEY, backupScheduleRecord, targetRecords } from './records.ts';
@@ -24,7 +24,7 @@ export function runSchedule(deps: OffsiteDeps): void {
     stewardKey: () => BACKUPS_STEWARD_KEY,
     requires: ['synced', 'resumed'],
     async reconcile(_key, signal): Promise<Result> {
-      const schedule = records.get(backupScheduleRecord.key());
+      const schedule = readSchedule(records);
       if (schedule === undefined || runningOperations.list(isBackupOperation).length > 0) return;
       const nowMs = clock.nowMs();
       const times = dueTimes(records, schedule).map(([kind, atMs]) => ({

@@ -10,14 +10,13 @@ import { repositoryRecords } from '../../../images/registry/records.ts';
 import { deployStack } from '../../../stacks/deploys/core/stacks.ts';
 import { restoreSource } from '../../../stacks/deploys/extension-points.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
-import { isProven } from '../drills/core/history.ts';
 import { fillFromBackup } from '../offsite-restore/restore-task.ts';
 import type { StackBackupsApi } from './api.ts';
 import { backupsOf } from './core/saved-stack.ts';
 import type { StackBackupsModuleDeps } from './deps.ts';
 import { planRestore } from './plan-restore.ts';
 import { restoreImage } from './restore-image.ts';
-import { stackBackupRoutes } from './routes.ts';
+import { backupListRoutes, stackBackupRoutes } from './routes.ts';
 
 /** Each plan runs restic. */
 const PLANS_MAX = 4;
@@ -52,7 +51,7 @@ const commands = [
 
 export const stackBackupsModule = {
   commands,
-  routes: [stackBackupRoutes],
+  routes: [backupListRoutes, stackBackupRoutes],
   adds: {
     restoreImage: commandHandler('image.restore'),
     fillFromBackup: restoreSource('backup'),
@@ -65,13 +64,7 @@ export function createStackBackupsModule(base: StackBackupsModuleDeps) {
   const { records, meshId, access } = deps;
   const plans = new SharedLimit('backup-lookups', PLANS_MAX, { adminSlots: 1 });
   const stackBackups: StackBackupsApi['stackBackups'] = {
-    list: (stack, actor) =>
-      Array.from(backupsOf(records, { stack, meshId }, actor), ({ id, target, startedAt }) => ({
-        id,
-        target,
-        startedAt,
-        isProven: isProven(records, stack, id),
-      })),
+    list: (stack, actor) => [...backupsOf(records, { stack, meshId }, actor)],
     async plan(stack, request, context) {
       using _slot = plans.take(access.tenantOf(context.actor, stack));
       return (await planRestore(deps, stack, request, context)).plan;

@@ -90,7 +90,7 @@ export async function readSavedStack(
   context: PlanContext,
 ): Promise<SavedStack> {
   const { restic, cipher, clock, records: current } = deps;
-  const target = current.get(targetRecords.key(backup.target));
+  const target = current.get(targetRecords.key({ name: backup.target }));
   if (target === undefined)
     throw new ShoalError('not-found', msg('offsite-restore.no-target', { target: backup.target }));
   const late = new AbortController();

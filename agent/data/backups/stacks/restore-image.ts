@@ -23,7 +23,7 @@ export async function restoreImage(
   using _leases = { [Symbol.dispose]: clock.every(LEASE_RENEWAL_MS, renew) };
   const held = await lease();
   const wanted = new Set(digests.filter((digest) => !held.has(digest)));
-  const target = records.get(targetRecords.key(name));
+  const target = records.get(targetRecords.key({ name }));
   if (target !== undefined && wanted.size > 0) {
     const repository = repositoryOf(cipher, target);
     const { images } = await readManifest(restic, repository, snapshotId, signal);

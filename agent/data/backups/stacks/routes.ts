@@ -1,33 +1,67 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
-import { StackBackup, StackBackupPlan, StackBackupRequest } from '../../../../protocol/schemas/data/stack-backup.ts';
-import { Name } from '../../../../protocol/schemas/foundation/common.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { Backup, BackupSummary } from '../../../../protocol/schemas/data/offsite-backup.ts';
+import { StackBackupPlan, StackBackupRequest } from '../../../../protocol/schemas/data/stack-backup.ts';
+import { Name, OperationIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
 import { actorOf } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import type { OperationsPlatform } from '../../../foundation/operations/api.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
+import type { OffsiteApi } from '../offsite/api.ts';
 import type { StackBackupsApi } from './api.ts';
 
 const path = '/v1/stacks/:stack/backups';
 const params = Type.Object({ stack: Name });
 const contextOf = (request: FastifyRequest) => ({ actor: actorOf(request), signal: request.signal });
 
-export const stackBackupRoutes = defineRoutes<StackBackupsApi & OperationsPlatform>('backups', (api, { platform }) => {
-  api.list(path, {
-    id: 'listStackBackups',
+/** Lists backups. Unless the sender is a mesh admin, they have only what concerns the sender's stacks. */
+function visibleTo({ offsite }: OffsiteApi, request: FastifyRequest, filter: { readonly id?: string } = {}) {
+  const mayRead = (stack: string) => request.may('read', { type: 'stack', stack });
+  return offsite.backups(filter, request.may('backup.start', { type: 'mesh' }) ? undefined : mayRead);
+}
+
+const keyOf = ({ id, target }: Pick<Backup, 'id' | 'target'>) => `${id}/${target}`;
+
+export const backupListRoutes = defineRoutes<StackBackupsApi & OffsiteApi>('backups', (api, { platform }) => {
+  api.list('/v1/backups', {
+    id: 'listBackups',
     needs: ['read', 'stack'],
-    description: 'Lists the off-site backups that have a stack, newest first, also after the stack was removed.',
-    params,
-    item: StackBackup,
+    summary: 'List off-site backups',
+    description:
+      'The newest is first. `stack` selects those from which a stack can be restored, also after its removal.',
+    query: { stack: Type.Optional(Name) },
+    item: BackupSummary,
     handle(request) {
-      const backups = platform.stackBackups.list(request.params.stack, actorOf(request));
-      return backups;
+      const { stack } = request.query;
+      if (stack !== undefined) request.authorize('read', { type: 'stack', stack });
+      const wanted = stack && new Set(platform.stackBackups.list(stack, actorOf(request)).map(keyOf));
+      return visibleTo(platform, request)
+        .filter((backup) => !wanted || wanted.has(keyOf(backup)))
+        .map(({ stacks: _s, volumes: _v, hostPaths: _h, leftOut: _l, failed: _f, imageBytes: _i, ...rest }) => rest);
     },
-    keyOf: ({ id, target }) => `${id}/${target}`,
+    keyOf,
     order: 'descending',
   });
 
+  api.get('/v1/backups/:backup', {
+    id: 'getBackup',
+    needs: ['read', 'stack'],
+    summary: 'Get an off-site backup',
+    params: Type.Object({ backup: OperationIdSchema }),
+    returns: Backup,
+    async handle(request) {
+      const { backup: id } = request.params;
+      const [backup] = visibleTo(platform, request, { id });
+      if (backup === undefined) throw new ShoalError('not-found', msg('offsite.no-backup', { id }));
+      return backup;
+    },
+  });
+});
+
+export const stackBackupRoutes = defineRoutes<StackBackupsApi & OperationsPlatform>('backups', (api, { platform }) => {
   api.post(`${path}/restore/plan`, {
     id: 'planStackBackupRestore',
     needs: ['snapshot.restore', 'stack'],

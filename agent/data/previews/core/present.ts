@@ -95,7 +95,7 @@ function presentPreview(view: CatalogView, record: PreviewsRecord, entry: Tracke
   };
 }
 
-export function presentPreviews(view: CatalogView, stack: string): Previews {
+export function presentPreviews(view: CatalogView, stack: string): Omit<Previews, 'forge'> {
   const record = readPreviews(view, stack);
   const { isEnabled, maxPreviews, ttlMs, copiesData } = record;
   const partial = msg('previews.partial', { max: previewLimits.pullRequests, forks: previewLimits.unapproved });

@@ -58,7 +58,6 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'build.cancel',
     'build.rerun',
     'build-webhook.set',
-    'build-webhook.delete',
     'git-stack.put',
     'git-stack.delete',
     'git-stack.push',

@@ -1,5 +1,5 @@
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { BuildWebhook, WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import type { WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import type { GitStack } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackPlan, GitStackRequest } from '../../../../protocol/schemas/stacks/git-stack-requests.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
@@ -18,8 +18,6 @@ export interface GitStacksApi {
     planPush(stack: string, id: string, context: PlanContext): Promise<GitStackPlan>;
   };
   readonly stackWebhooks: {
-    /** Describes a stack's webhook, without its secret. @throws ShoalError not-found */
-    get(stack: string): BuildWebhook;
     generate(stack: string): { secret: string; encrypted: string };
     /** Verifies a forge's request and stores it for the stack's steward. @throws ShoalError unauthenticated, invalid-request */
     receive(stack: string, request: WebhookRequest, signal: AbortSignal): Promise<WebhookReceipt>;

@@ -51,6 +51,14 @@ export const gitStackCommands = [
     }),
   }),
   defineCommand('git-stack.delete', {
+    route: {
+      id: 'disconnectStack',
+      at: 'DELETE /v1/stacks/:stack/git',
+      on: 'stack',
+      tag: 'stacks',
+      summary: 'Stop following a repository',
+      description: 'The apps keep running.',
+    },
     ...onStack,
     decide: ifConnected(disconnect),
     event: ({ stack }) => ({

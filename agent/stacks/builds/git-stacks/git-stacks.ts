@@ -27,10 +27,16 @@ const fieldsOf = <T extends object, P extends object>(request: T, { properties }
 export const createGitStacks = (deps: GitStacksDeps): GitStacksApi['gitStacks'] => ({
   get(stack) {
     const gitStack = connectedStack(deps.records, stack);
-    const { head, problem } = readPushState(deps.records, gitStack);
+    const { head, problem, deliveries } = readPushState(deps.records, gitStack);
     const pushes = pushesOf(deps.records, stack);
     const { settings } = gitStack;
-    return { name: stack, settings, pushes, ...(head && { head }), ...(problem && { problem }) };
+    const webhook = {
+      path: `/v1/webhooks/${stack}`,
+      isEnabled: gitStack.webhookSecret !== undefined,
+      deliveries: deliveries.toReversed(),
+      ...(problem && { pollProblem: problem }),
+    };
+    return { name: stack, settings, webhook, pushes, ...(head && { head }), ...(problem && { problem }) };
   },
 
   async connectCommands(stack, request, context) {

@@ -13,14 +13,14 @@ import { deployPush } from './deploy-push.ts';
 import type { GitStacksModuleDeps } from './deps.ts';
 import { createGitStacks } from './git-stacks.ts';
 import { recordPushes } from './record-pushes.ts';
-import { gitStackRoutes, stackWebhookRoutes } from './routes.ts';
+import { gitStackRoutes } from './routes.ts';
 import { watchHeads } from './watch-heads.ts';
 import { createStackWebhooks } from './webhooks.ts';
 
 export const gitStacksModule = {
   records: [gitStackRecords, pushRecords],
   commands: gitStackCommands,
-  routes: [gitStackRoutes, stackWebhookRoutes],
+  routes: [gitStackRoutes],
   adds: {
     putGitStack: commandHandler('git-stack.put'),
     deleteGitStack: commandHandler('git-stack.delete'),

@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { limits } from '../../../../protocol/limits.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
-import { BuildWebhook } from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import { BuildWebhook, WebhookChange } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import { GitStack, PushIdSchema } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import {
   ConfirmPushRequest,
@@ -25,7 +25,7 @@ export const gitStackRoutes = defineRoutes<GitStacksApi & CatalogApi>('stacks', 
   api.get(path, {
     id: 'getGitStack',
     needs: ['read', 'stack'],
-    summary: "Get a stack's repository and its latest pushes",
+    summary: "Get a stack's repository, its webhook and its latest pushes",
     params,
     returns: GitStack,
     handle: (request) => platform.gitStacks.get(request.params.stack),
@@ -63,15 +63,6 @@ export const gitStackRoutes = defineRoutes<GitStacksApi & CatalogApi>('stacks', 
     handle: (request) => platform.gitStacks.plan(request.params.stack, request.body, contextOf(request)),
   });
 
-  api.delete(path, {
-    id: 'disconnectStack',
-    needs: ['git-stack.delete', 'stack'],
-    summary: 'Stop following a repository',
-    description: 'The apps keep running.',
-    params,
-    handle: (request, reply) => run(platform, request, reply, { kind: 'git-stack.delete', ...request.params }),
-  });
-
   api.get(`${path}/pushes/:push/plan`, {
     id: 'getPushPlan',
     needs: ['git-stack.confirm', 'stack'],
@@ -96,39 +87,21 @@ export const gitStackRoutes = defineRoutes<GitStacksApi & CatalogApi>('stacks', 
       return reply.removeHeader('etag').send(platform.gitStacks.get(stack));
     },
   });
-});
-
-export const stackWebhookRoutes = defineRoutes<GitStacksApi & CatalogApi>('stacks', (api, { platform }) => {
-  api.get(`${path}/webhook`, {
-    id: 'getStackWebhook',
-    needs: ['read', 'stack'],
-    summary: "Get a stack's webhook and its latest deliveries",
-    params,
-    returns: BuildWebhook,
-    handle: (request) => platform.stackWebhooks.get(request.params.stack),
-  });
 
   api.put(`${path}/webhook`, {
     id: 'setStackWebhook',
     needs: ['git-stack.set-webhook', 'stack'],
-    summary: "Enable a stack's webhook, or replace its secret",
-    description: 'Generates a secret, which only this response contains. The previous secret stops working.',
+    summary: "Enable or disable a stack's webhook",
     params,
+    body: WebhookChange,
+    example: { isEnabled: true },
     returns: BuildWebhook,
     async handle(request, reply) {
       const { stack } = request.params;
-      const { secret, encrypted } = platform.stackWebhooks.generate(stack);
-      await run(platform, request, reply, { kind: 'git-stack.set-webhook', stack, encrypted });
-      return reply.header('cache-control', 'no-store').send({ ...platform.stackWebhooks.get(stack), secret });
+      const { secret, encrypted } = request.body.isEnabled ? platform.stackWebhooks.generate(stack) : {};
+      await run(platform, request, reply, { kind: 'git-stack.set-webhook', stack, ...(encrypted && { encrypted }) });
+      return reply.header('cache-control', 'no-store').send({ ...platform.gitStacks.get(stack).webhook, secret });
     },
-  });
-
-  api.delete(`${path}/webhook`, {
-    id: 'deleteStackWebhook',
-    needs: ['git-stack.set-webhook', 'stack'],
-    summary: "Disable a stack's webhook",
-    params,
-    handle: (request, reply) => run(platform, request, reply, { kind: 'git-stack.set-webhook', ...request.params }),
   });
 
   addDeliveryRoute(api.app, { operationId: 'deliverStackWebhook', tags }, ['stack'], ({ stack }, request, signal) =>

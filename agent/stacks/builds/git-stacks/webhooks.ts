@@ -3,14 +3,13 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import { type StackId, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
-import { gitStackRecords, readPushState } from '../../deploys/git-records.ts';
+import { gitStackRecords } from '../../deploys/git-records.ts';
 import { stackWebhookHandler } from '../extension-points.ts';
 import { deliveryOf, isSigned, newWebhookSecret } from '../triggers/webhook-request.ts';
 import type { GitStacksApi } from './api.ts';
 import { mayFollow } from './core/connections.ts';
 import { pushActor } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
-import { connectedStack } from './repository.ts';
 
 export const webhookPurposeOf = (stackId: StackId) => `webhook ${stackId}`;
 
@@ -22,17 +21,6 @@ export const createStackWebhooks = ({
   clock,
   extensions,
 }: GitStacksDeps): GitStacksApi['stackWebhooks'] => ({
-  get(stack) {
-    const gitStack = connectedStack(records, stack);
-    const { deliveries, problem } = readPushState(records, gitStack);
-    return {
-      path: `/v1/webhooks/${stack}`,
-      isEnabled: gitStack.webhookSecret !== undefined,
-      deliveries: deliveries.toReversed(),
-      ...(problem && { pollProblem: problem }),
-    };
-  },
-
   generate(stack) {
     const secret = newWebhookSecret();
     return { secret, encrypted: cipher.encrypt(secret, webhookPurposeOf(stackIdOf(records, stack))) };

@@ -5,7 +5,7 @@ import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { Build, StartBuildRequest } from '../../../../protocol/schemas/stacks/build.ts';
 import { BuildDefinition, BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import { DetectBuildRequest, Detection } from '../../../../protocol/schemas/stacks/build-detection.ts';
-import { actorOf, run, sendItem } from '../../../foundation/http/command.ts';
+import { actorOf, run } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { inReadableStacks } from '../../../foundation/http/permission.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
@@ -16,9 +16,6 @@ const path = '/v1/stacks/:stack/build-definitions/:definition';
 const params = Type.Object({ stack: Name, definition: Name });
 
 export const definitionRoutes = defineRoutes<BuildsPlatform>('builds', (api, { platform }) => {
-  const find = ({ stack, definition }: Type.Static<typeof params>) =>
-    platform.builds.definitions(stack).find(({ item }) => item.name === definition);
-
   api.list('/v1/build-definitions', {
     id: 'listBuildDefinitions',
     needs: ['read', 'stack'],
@@ -29,14 +26,6 @@ export const definitionRoutes = defineRoutes<BuildsPlatform>('builds', (api, { p
       return inReadableStacks(request, all);
     },
     keyOf: ({ stack, name }) => `${stack}/${name}`,
-  });
-
-  api.get(path, {
-    id: 'getBuildDefinition',
-    needs: ['read', 'stack'],
-    params,
-    returns: BuildDefinition,
-    handle: (request, reply) => sendItem(reply, find(request.params), definitionNotFound(request.params)),
   });
 
   api.put(path, {
@@ -94,7 +83,8 @@ export const definitionRoutes = defineRoutes<BuildsPlatform>('builds', (api, { p
     example: { ref: 'main' },
     returns: { 201: Build },
     async handle(request, reply) {
-      const definition = find(request.params)?.item;
+      const { stack, definition: name } = request.params;
+      const definition = platform.builds.definitions(stack).find(({ item }) => item.name === name)?.item;
       if (definition === undefined) throw new ShoalError('not-found', definitionNotFound(request.params));
       const signal = AbortSignal.any([request.signal, deadlineAfter(limits.apiCommandMs)]);
       const head = await platform.builds.resolveRef(definition, request.body.ref, signal);

@@ -13,12 +13,6 @@ import { definitionRecords } from '../records.ts';
 import { acceptDelivery } from './core/deliveries.ts';
 import { webhookRecords } from './records.ts';
 
-const eventCodes = {
-  set: 'triggers.event-set',
-  deleted: 'triggers.event-deleted',
-  delivered: 'triggers.event-delivered',
-} as const;
-
 interface Named {
   readonly stack: string;
   readonly name: string;
@@ -26,7 +20,6 @@ interface Named {
 
 /** Returns the rules of a command on an existing definition. */
 const onDefinition = <C extends Named>(
-  event: 'set' | 'deleted' | 'delivered',
   decide: (definition: BuildDefinition, command: C, view: CatalogView, context: DecideContext) => Verdict,
 ) => ({
   resource: ({ stack }: C): Resource => ({ type: 'stack', stack }),
@@ -38,11 +31,6 @@ const onDefinition = <C extends Named>(
     if (definition === undefined) return refuse('not-found', definitionNotFound({ stack, definition: name }));
     return decide(definition, command, view, context);
   },
-  event: ({ stack, name }: C) => ({
-    kind: `build-webhook.${event}`,
-    message: msg(eventCodes[event], { definition: `${stack}/${name}` }),
-    stack,
-  }),
 });
 
 function storeSecret({ stack, name, uid }: BuildDefinition, { encrypted }: Named & { encrypted?: string }): Verdict {
@@ -52,9 +40,20 @@ function storeSecret({ stack, name, uid }: BuildDefinition, { encrypted }: Named
 }
 
 export const webhookCommands = [
-  defineCommand('build-webhook.set', { ...onDefinition('set', storeSecret) }),
-  defineCommand('build-webhook.delete', { ...onDefinition('deleted', storeSecret) }),
+  defineCommand('build-webhook.set', {
+    ...onDefinition(storeSecret),
+    event: ({ stack, name, encrypted }) => ({
+      kind: encrypted ? 'build-webhook.set' : 'build-webhook.deleted',
+      message: msg(encrypted ? 'triggers.event-set' : 'triggers.event-deleted', { definition: `${stack}/${name}` }),
+      stack,
+    }),
+  }),
   defineCommand('build-webhook.deliver', {
-    ...onDefinition('delivered', acceptDelivery),
+    ...onDefinition(acceptDelivery),
+    event: ({ stack, name }) => ({
+      kind: 'build-webhook.delivered',
+      message: msg('triggers.event-delivered', { definition: `${stack}/${name}` }),
+      stack,
+    }),
   }),
 ];

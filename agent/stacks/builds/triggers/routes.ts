@@ -1,56 +1,56 @@
 import Type from 'typebox';
 import { limits } from '../../../../protocol/limits.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
-import { BuildWebhook, WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
-import type { CatalogApi } from '../../../foundation/catalog/api.ts';
-import { run } from '../../../foundation/http/command.ts';
+import {
+  BuildDefinitionDetails,
+  BuildWebhook,
+  WebhookChange,
+  WebhookReceipt,
+} from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import { run, sendItem } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { publicRoute } from '../../../foundation/http/permission.ts';
 import type { Routes } from '../../../foundation/http/route-context.ts';
 import { responses } from '../../../foundation/http/schemas.ts';
 import type { Api } from '../../../foundation/http/typed.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
+import type { BuildsPlatform } from '../api.ts';
+import { definitionNotFound } from '../core/queue.ts';
 import type { BuildTriggersApi } from './api.ts';
 import type { WebhookRequest } from './webhook-request.ts';
 
 const tags = ['builds'];
-const path = '/v1/stacks/:stack/build-definitions/:definition/webhook';
+const path = '/v1/stacks/:stack/build-definitions/:definition';
 const params = Type.Object({ stack: Name, definition: Name });
 
-/** Registers the routes that manage a definition's webhook. */
-export const webhookRoutes = defineRoutes<BuildTriggersApi & CatalogApi>('builds', (api, { platform }) => {
+/** Registers the routes that return a definition's webhook. */
+export const webhookRoutes = defineRoutes<BuildTriggersApi & BuildsPlatform>('builds', (api, { platform }) => {
   api.get(path, {
-    id: 'getBuildWebhook',
+    id: 'getBuildDefinition',
     needs: ['read', 'stack'],
-    summary: "Get a build definition's webhook and its latest deliveries",
+    summary: 'Get a build definition, with its webhook',
     params,
-    returns: BuildWebhook,
-    handle: ({ params: { stack, definition } }) => platform.webhooks.get(stack, definition),
-  });
-
-  api.put(path, {
-    id: 'setBuildWebhook',
-    needs: ['build-webhook.set', 'stack'],
-    summary: 'Enable a webhook, or replace its secret',
-    description: 'Generates a secret, which only this response contains. The previous secret stops working.',
-    params,
-    returns: BuildWebhook,
-    async handle(request, reply) {
-      const { stack, definition } = request.params;
-      const { secret, command } = platform.webhooks.generate(stack, definition);
-      await run(platform, request, reply, command);
-      return reply.header('cache-control', 'no-store').send({ ...platform.webhooks.get(stack, definition), secret });
+    returns: BuildDefinitionDetails,
+    handle({ params: { stack, definition } }, reply) {
+      const found = platform.builds.definitions(stack).find(({ item }) => item.name === definition);
+      const shown = found && { ...found, item: { ...found.item, webhook: platform.webhooks.get(stack, definition) } };
+      return sendItem(reply, shown, definitionNotFound({ stack, definition }));
     },
   });
 
-  api.delete(path, {
-    id: 'deleteBuildWebhook',
-    needs: ['build-webhook.delete', 'stack'],
-    summary: 'Disable a webhook',
+  api.put(`${path}/webhook`, {
+    id: 'setBuildWebhook',
+    needs: ['build-webhook.set', 'stack'],
+    summary: "Enable or disable a build definition's webhook",
     params,
+    body: WebhookChange,
+    example: { isEnabled: true },
+    returns: BuildWebhook,
     async handle(request, reply) {
       const { stack, definition: name } = request.params;
-      await run(platform, request, reply, { kind: 'build-webhook.delete', stack, name });
+      const { secret, command } = request.body.isEnabled ? platform.webhooks.generate(stack, name) : {};
+      await run(platform, request, reply, command ?? { kind: 'build-webhook.set', stack, name });
+      return reply.header('cache-control', 'no-store').send({ ...platform.webhooks.get(stack, name), secret });
     },
   });
 });

@@ -1,4 +1,6 @@
 import { msg } from '../../../../protocol/messages/message.ts';
+import { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { StackSnapshotRequest } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../../foundation/catalog/core/permission.ts';
 import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
@@ -14,6 +16,16 @@ const inStack = {
 
 export const stackSnapshotCommands = [
   defineCommand('stack-snapshot.create', {
+    route: {
+      id: 'createStackSnapshot',
+      at: 'POST /v1/stacks/:stack/snapshots',
+      on: 'stack',
+      tag: 'snapshots',
+      description: 'Copies the local volumes of a stack and of its linked databases within one pause.',
+      body: StackSnapshotRequest,
+      example: { stop: false },
+      returns: { 202: Operation },
+    },
     ...inStack,
     action: 'snapshot.create',
     references: ({ stack }) => [stackRecords.key(stack)],
@@ -41,6 +53,13 @@ export const stackSnapshotCommands = [
     }),
   }),
   defineCommand('stack-snapshot.delete', {
+    route: {
+      id: 'deleteStackSnapshot',
+      at: 'DELETE /v1/stacks/:stack/snapshots/:snapshot',
+      on: 'stack',
+      tag: 'snapshots',
+      description: 'Deletes a stack snapshot, with the snapshots of its volumes.',
+    },
     ...inStack,
     action: 'snapshot.delete',
     references: ({ stack, snapshot }) => [stackSnapshotRecords.key(stack, snapshot)],

@@ -6,9 +6,7 @@ import {
   StackRestoreRequest,
   StackSnapshot,
   StackSnapshotParams,
-  StackSnapshotRequest,
 } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
-import { run } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { runOperation } from '../../../foundation/operations/run-operation.ts';
@@ -27,18 +25,6 @@ export const stackSnapshotRoutes = defineRoutes<StackSnapshotsPlatform>('snapsho
     item: StackSnapshot,
     handle: (request) => platform.stackSnapshots.list(request.params.stack),
     keyOf: ({ id }) => id,
-  });
-
-  api.post(path, {
-    id: 'createStackSnapshot',
-    needs: ['snapshot.create', 'stack'],
-    description: 'Copies the local volumes of a stack and of its linked databases within one pause.',
-    params,
-    body: StackSnapshotRequest,
-    example: { stop: false },
-    returns: { 202: Operation },
-    handle: (request, reply) =>
-      runOperation(platform, request, reply, { kind: 'stack-snapshot.create', ...request.params, ...request.body }),
   });
 
   api.post(`${path}/:snapshot/restore/plan`, {
@@ -67,13 +53,5 @@ export const stackSnapshotRoutes = defineRoutes<StackSnapshotsPlatform>('snapsho
       const command = await platform.stackSnapshots.restoreCommand(stack, snapshot, request.body, signal);
       return runOperation(platform, request, reply, command);
     },
-  });
-
-  api.delete(`${path}/:snapshot`, {
-    id: 'deleteStackSnapshot',
-    needs: ['snapshot.delete', 'stack'],
-    description: 'Deletes a stack snapshot, with the snapshots of its volumes.',
-    params: StackSnapshotParams,
-    handle: (request, reply) => run(platform, request, reply, { kind: 'stack-snapshot.delete', ...request.params }),
   });
 });

@@ -4,69 +4,51 @@ import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { checkRestrictedFields } from '../../../foundation/access/core/access.ts';
 import { actorOf, run } from '../../../foundation/http/command.ts';
-import { requires } from '../../../foundation/http/permission.ts';
-import type { Routes } from '../../../foundation/http/route-context.ts';
-import { ref, responses } from '../../../foundation/http/schemas.ts';
+import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import type { StacksPlatform } from '../api.ts';
 
 const path = '/v1/stacks/:stack';
-const shared = {
-  tags: ['stacks'],
-  params: Type.Object({ stack: Name }),
-  response: responses({ 200: ref(StackExport) }),
-};
+const params = Type.Object({ stack: Name });
 
-export const sourceRoutes: Routes<StacksPlatform> = (app, { platform }) => {
-  app.get(
-    `${path}/source`,
-    {
-      config: requires('read', 'stack'),
-      schema: {
-        ...shared,
-        operationId: 'getStackSource',
-        description:
-          "Returns a stack's files, its options and the names of its variables. A Compose file can contain values, so a guest gets only the names of the files.",
-      },
-    },
-    (request) => {
+export const sourceRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platform }) => {
+  api.get(`${path}/source`, {
+    id: 'getStackSource',
+    needs: ['read', 'stack'],
+    description:
+      "Returns a stack's files, its options and the names of its variables. A Compose file can contain values, so a guest gets only the names of the files.",
+    params,
+    returns: StackExport,
+    handle(request) {
       const { stack } = request.params;
       return platform.stacks.source(stack, request.may('config.read', { type: 'stack', stack }) ? 'files' : 'names');
     },
-  );
+  });
 
-  app.get(
-    `${path}/source/values`,
-    {
-      config: requires('config.read', 'stack'),
-      schema: {
-        ...shared,
-        operationId: 'getStackValues',
-        description:
-          'Like `getStackSource`, with env files and the values of variables, but no secrets. The request is audited.',
-      },
-    },
-    ({ params }) => platform.stacks.source(params.stack, 'values'),
-  );
+  api.get(`${path}/source/values`, {
+    id: 'getStackValues',
+    needs: ['config.read', 'stack'],
+    description:
+      'Like `getStackSource`, with env files and the values of variables, but no secrets. The request is audited.',
+    params,
+    returns: StackExport,
+    handle: (request) => platform.stacks.source(request.params.stack, 'values'),
+  });
 
-  app.put(
-    `${path}/settings`,
-    {
-      config: requires('stack.deploy', 'stack'),
-      bodyLimit: limits.apiSpecBodyBytes,
-      schema: {
-        ...shared,
-        operationId: 'saveStackSettings',
-        description:
-          'Saves variables and options for the next deploy. Creates the stack if needed. To apply them at once, send them as `compose` to `deployStack` instead.',
-        body: ref(StackSettings),
-        response: responses({ 200: Type.Object({}) }),
-      },
-    },
-    async (request, reply) => {
+  api.put(`${path}/settings`, {
+    id: 'saveStackSettings',
+    needs: ['stack.deploy', 'stack'],
+    bodyLimit: limits.apiSpecBodyBytes,
+    description:
+      'Saves variables and options for the next deploy. Creates the stack if needed. To apply them at once, send them as `compose` to `deployStack` instead.',
+    params,
+    body: StackSettings,
+    example: { set: { LOG_LEVEL: 'debug' } },
+    returns: Type.Object({}),
+    async handle(request, reply) {
       // Saved settings would reach the next deploy of a user without a plan of their own.
       checkRestrictedFields(actorOf(request), request.body, []);
       await run(platform, request, reply, await platform.stacks.settingsCommand(request.params.stack, request.body));
       return {};
     },
-  );
-};
+  });
+});

@@ -28,7 +28,7 @@ const timeOf = (at: string) => formatDateTime(at, language.value);
 /** Asks how to restore a stack from an off-site backup, and then shows the plan. */
 export function RestoreStackDialog({ stack, backup = '' }: { readonly stack: string; readonly backup?: string }) {
   const params = { stack };
-  const backups = useList('listStackBackups', { params, topics: ['volumes'], keyOf: ({ id }) => id });
+  const backups = useList('listBackups', { query: { stack }, topics: ['volumes'], keyOf: ({ id }) => id });
   const [draft, setDraft] = useState({ backup, as: '', secrets: '', include: '', skip: '', allowMissing: false });
   const [errors, setErrors] = useState<StackBackupPlan['errors']>([]);
   const field = (name: 'as' | 'secrets' | 'include' | 'skip') => ({
@@ -66,9 +66,11 @@ export function RestoreStackDialog({ stack, backup = '' }: { readonly stack: str
               <ChoiceField
                 label={text('backup')}
                 value={draft.backup || (items[0]?.id ?? '')}
-                choices={items.map(({ id, startedAt, target, isProven }) => ({
+                choices={items.map(({ id, startedAt, target, provenStacks }) => ({
                   value: id,
-                  label: [timeOf(startedAt), target, ...(isProven ? [text('proven')] : [])].join(' · '),
+                  label: [timeOf(startedAt), target, ...(provenStacks.includes(stack) ? [text('proven')] : [])].join(
+                    ' · ',
+                  ),
                 }))}
                 onChoice={(id) => setDraft({ ...draft, backup: id })}
               />

@@ -1,5 +1,7 @@
 import { useState } from 'preact/hooks';
-import type { BackupHostCheck, BackupTarget } from '../../../../protocol/schemas/data/offsite-backup.ts';
+import type { BackupTarget } from '../../../../protocol/schemas/data/backup-target.ts';
+import { backupTargets } from '../../../../protocol/schemas/data/backup-target.ts';
+import type { BackupHostCheck } from '../../../../protocol/schemas/data/offsite-backup.ts';
 import { call } from '../../../api/client.ts';
 import { backupAddress, type Cells } from '../../../format/row-formats.ts';
 import { refresh } from '../../../store/resource.ts';
@@ -9,10 +11,11 @@ import { detailText, t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog, openDialog, STAY_OPEN } from '../../../ui/dialog.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
+import { resources } from '../../foundation/resources/item-dialogs.tsx';
 import { LineRows, type RowColumn } from '../../workloads/fields/rows.tsx';
 import { InfoDialog } from './info-dialog.tsx';
 
-/** The agent tests the target from every host before it responds. */
+/** The test of a target waits for every host. */
 const timeoutMs = 330_000;
 const keysOf = {
   s3: ['accessKeyId', 'secretAccessKey', 'region', 'caCertificate'],
@@ -76,12 +79,9 @@ export function TargetDialog({ target }: { readonly target?: BackupTarget }) {
       ...Object.fromEntries(keys.map((key) => [key, given(key)])),
       ...(passphrase && { passphrase, isPassphraseStored: true }),
     };
-    const { unreachable } = await call('putBackupTarget', {
-      params: { target: name },
-      body: { address, ...secrets, isAppendOnly },
-      timeoutMs,
-    });
+    await resources.put(backupTargets, { name }, { address, ...secrets, isAppendOnly });
     refresh('listBackupTargets');
+    const { unreachable } = await call('checkBackupHosts', { query: { target: name }, timeoutMs });
     if (unreachable.length > 0) openDialog(() => <UnreachableDialog unreachable={unreachable} />);
   };
   const isPassphraseReady = passphrase === undefined ? target !== undefined : stored === passphrase;

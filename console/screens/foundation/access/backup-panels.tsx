@@ -90,15 +90,18 @@ const FinishDialog = () => (
     title={text('finish')}
     action={text('finish')}
     description={text('finishDescription')}
-    onSubmit={() => call('finishRestore').then(() => refresh('getRestore'))}
+    onSubmit={() => call('resumeRestore', { body: { work: 'scheduling' } }).then(() => refresh('getRestore'))}
   />
 );
 
 function RestorePanels() {
-  const { value: status } = useItem('getRestore', { topics: ['members', 'containers'] });
+  const { value: status } = useItem('getRestore', {
+    query: { report: true },
+    topics: ['members', 'containers', 'volumes', 'operations'],
+  });
   return (
     <>
-      {status?.hasReport && <RestoreReportPanel />}
+      {status?.report && <RestoreReportPanel report={status.report} />}
       {status && <RestorePanel status={status} />}
     </>
   );

@@ -1,22 +1,21 @@
-import type { UnfinishedItem } from '../../../../protocol/schemas/data/offsite-restore.ts';
+import type { RestoreReport, UnfinishedItem } from '../../../../protocol/schemas/data/offsite-restore.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { formatDateTime } from '../../../format/time.ts';
-import { refresh, useItem } from '../../../store/resource.ts';
+import { refresh } from '../../../store/resource.ts';
 import { offsiteRestoreText as text } from '../../../text/offsite-restore-text.ts';
 import { detailText, language } from '../../../text/text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { Notices } from '../../../ui/notices.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
-import { ResourceView } from '../../../ui/resource-view.tsx';
 
 const ResumeDialog = () => (
   <ConfirmDialog
     title={text('resume')}
     action={text('resume')}
     description={text('resumeDescription')}
-    onSubmit={() => call('resumeRestore').then(() => refresh('getRestoreReport'))}
+    onSubmit={() => call('resumeRestore', { body: { work: 'outside' } }).then(() => refresh('getRestore'))}
   />
 );
 
@@ -27,42 +26,38 @@ function stateOf(item: UnfinishedItem): string {
 }
 
 /** Shows the report of a restore from an off-site backup, and ends its pause. */
-export function RestoreReportPanel() {
-  const result = useItem('getRestoreReport', { topics: ['members', 'containers', 'volumes', 'operations'] });
-  const resume = result.value?.isPaused && (
+export function RestoreReportPanel({ report }: { readonly report: RestoreReport }) {
+  const { isPaused, backupId, backedUpAt, volumeCount, volumesLeft, unfinished, notes, dns, delegation } = report;
+  const resume = isPaused && (
     <button type="button" onClick={() => openDialog(ResumeDialog)}>
       {text('resume')}
     </button>
   );
   return (
     <Panel title={text('report')} actions={resume}>
-      <ResourceView of={result}>
-        {({ isPaused, backupId, backedUpAt, volumeCount, volumesLeft, unfinished, notes, dns, delegation }) => (
-          <div class="column">
-            {isPaused && <p class="note">{text('paused')}</p>}
-            <Facts
-              facts={[
-                [text('backup'), `${formatDateTime(backedUpAt, language.value)} · ${backupId}`],
-                [text('volumes'), `${volumeCount - volumesLeft} / ${volumeCount}`],
-              ]}
-            />
-            {unfinished.map((item) => (
-              <p key={`${item.kind} ${item.name} ${item.detail}`} class="lines">
-                <strong>{item.name}</strong> {stateOf(item)}
-              </p>
-            ))}
-            <Notices of={notes} />
-            {delegation.length > 0 && <p>{text('delegation')}</p>}
-            {delegation.length > 0 && (
-              <pre class="code-block">
-                {delegation.map(({ name, type, value }) => `${name} ${type} ${value}`).join('\n')}
-              </pre>
-            )}
-            {dns.length > 0 && <p>{text('dns')}</p>}
-            {dns.length > 0 && <Facts facts={dns.map(({ name, addresses }) => [name, addresses.join(', ')])} />}
-          </div>
+      <div class="column">
+        {isPaused && <p class="note">{text('paused')}</p>}
+        <Facts
+          facts={[
+            [text('backup'), `${formatDateTime(backedUpAt, language.value)} · ${backupId}`],
+            [text('volumes'), `${volumeCount - volumesLeft} / ${volumeCount}`],
+          ]}
+        />
+        {unfinished.map((item) => (
+          <p key={`${item.kind} ${item.name} ${item.detail}`} class="lines">
+            <strong>{item.name}</strong> {stateOf(item)}
+          </p>
+        ))}
+        <Notices of={notes} />
+        {delegation.length > 0 && <p>{text('delegation')}</p>}
+        {delegation.length > 0 && (
+          <pre class="code-block">
+            {delegation.map(({ name, type, value }) => `${name} ${type} ${value}`).join('\n')}
+          </pre>
         )}
-      </ResourceView>
+        {dns.length > 0 && <p>{text('dns')}</p>}
+        {dns.length > 0 && <Facts facts={dns.map(({ name, addresses }) => [name, addresses.join(', ')])} />}
+      </div>
     </Panel>
   );
 }

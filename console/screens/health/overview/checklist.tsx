@@ -28,12 +28,12 @@ export const Checklist = (props: ChecklistProps) =>
 
 function Steps({ hostCount }: ChecklistProps) {
   const ingress = useItem('getSettings', { topics: ['hosts'] }).value?.ingress;
-  const { value: backups } = useItem('getBackupSchedule', { topics: ['volumes'] });
+  const { value: settings } = useItem('getSettings', { topics: ['volumes'] });
   const { value: channels } = useItem('listNotificationChannels', {});
   const steps = [
     { id: 'domain', isDone: Boolean(ingress?.domain), href: '#/settings?tab=domains' },
     { id: 'host', isDone: hostCount > 1, href: undefined },
-    { id: 'backups', isDone: backups?.schedule !== undefined, href: '#/settings?tab=backups' },
+    { id: 'backups', isDone: settings?.['backup-schedule'] !== undefined, href: '#/settings?tab=backups' },
     { id: 'alerts', isDone: Boolean(channels?.items.length), href: '#/settings?tab=notifications' },
   ] as const;
   const count = steps.filter(({ isDone }) => isDone).length;
@@ -42,7 +42,7 @@ function Steps({ hostCount }: ChecklistProps) {
   useEffect(() => {
     if (isComplete) dismiss();
   }, [isComplete]);
-  if (isComplete || ingress === undefined || backups === undefined || channels === undefined) return null;
+  if (isComplete || ingress === undefined || settings === undefined || channels === undefined) return null;
   return (
     <Panel
       title={homeText('checklist')}

@@ -46,7 +46,11 @@ export function DefinitionScreen(params: DefinitionName) {
                       <CopyField label={buildText('keyHint')} value={key} />
                     </Panel>
                   )}
-                  <DefinitionWebhook {...params} />
+                  <WebhookPanel
+                    webhook={definition.webhook}
+                    permission="build-webhook.set"
+                    set={(body) => call('setBuildWebhook', { params, body })}
+                  />
                 </div>
                 <Settings definition={definition} />
               </div>
@@ -57,15 +61,6 @@ export function DefinitionScreen(params: DefinitionName) {
     </>
   );
 }
-
-const DefinitionWebhook = (params: DefinitionName) => (
-  <WebhookPanel
-    result={useItem('getBuildWebhook', { params, topics: ['builds'] })}
-    permission="build-webhook.set"
-    enable={() => call('setBuildWebhook', { params })}
-    disable={() => call('deleteBuildWebhook', { params })}
-  />
-);
 
 interface ActionsProps {
   readonly params: DefinitionName;

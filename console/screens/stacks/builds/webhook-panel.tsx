@@ -3,14 +3,12 @@ import { refName } from '../../../../protocol/build-summary.ts';
 import { publicOrigin } from '../../../../protocol/public-origin.ts';
 import type { BuildWebhook, WebhookDelivery } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import { useHosts } from '../../../store/lists.ts';
-import type { ResourceState } from '../../../store/resource.ts';
 import { buildText } from '../../../text/build-text.ts';
 import { detailText, t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { ActionDialog, closeDialog, openDialog } from '../../../ui/dialog.tsx';
 import { Panel } from '../../../ui/panel.tsx';
-import { ResourceView } from '../../../ui/resource-view.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { BuildStatus } from './build-table.tsx';
 import { CopyField } from './copy-field.tsx';
@@ -18,46 +16,39 @@ import { DialogButton } from './dialog-button.tsx';
 
 interface WebhookActions {
   readonly permission: AccessAction;
-  /** Generates a new secret. */
-  readonly enable: () => Promise<BuildWebhook>;
-  readonly disable: () => Promise<unknown>;
+  /** Enabling it generates a new secret. */
+  readonly set: (body: { readonly isEnabled: boolean }) => Promise<BuildWebhook>;
 }
 
 /** Shows the webhook of a definition or a stack, its latest deliveries, and any problem with polling. */
-export function WebhookPanel({
-  result,
-  ...actions
-}: WebhookActions & { readonly result: ResourceState<BuildWebhook> }) {
+export function WebhookPanel({ webhook, ...actions }: WebhookActions & { readonly webhook: BuildWebhook }) {
+  const { path, isEnabled, deliveries, pollProblem } = webhook;
   return (
-    <ResourceView of={result}>
-      {({ path, isEnabled, deliveries, pollProblem }) => (
-        <>
-          {pollProblem && (
-            <p class="note">
-              {buildText('trigger.poll')}: {detailText(pollProblem)}
-            </p>
-          )}
-          <Panel title={buildText('trigger.webhook')} actions={<Actions {...actions} isEnabled={isEnabled} />} isFlush>
-            <div class="panel-body column-tight">
-              {isEnabled && <WebhookUrl path={path} />}
-              {(!isEnabled || deliveries.length === 0) && (
-                <p class="muted">{buildText(isEnabled ? 'noDeliveries' : 'webhookHint')}</p>
-              )}
-            </div>
-            {deliveries.length > 0 && (
-              <Table caption={buildText('deliveries')} columns={columns()} items={deliveries} keyOf={({ id }) => id} />
-            )}
-          </Panel>
-        </>
+    <>
+      {pollProblem && (
+        <p class="note">
+          {buildText('trigger.poll')}: {detailText(pollProblem)}
+        </p>
       )}
-    </ResourceView>
+      <Panel title={buildText('trigger.webhook')} actions={<Actions {...actions} isEnabled={isEnabled} />} isFlush>
+        <div class="panel-body column-tight">
+          {isEnabled && <WebhookUrl path={path} />}
+          {(!isEnabled || deliveries.length === 0) && (
+            <p class="muted">{buildText(isEnabled ? 'noDeliveries' : 'webhookHint')}</p>
+          )}
+        </div>
+        {deliveries.length > 0 && (
+          <Table caption={buildText('deliveries')} columns={columns()} items={deliveries} keyOf={({ id }) => id} />
+        )}
+      </Panel>
+    </>
   );
 }
 
-function Actions({ permission, enable, disable, isEnabled }: WebhookActions & { readonly isEnabled: boolean }) {
+function Actions({ permission, set, isEnabled }: WebhookActions & { readonly isEnabled: boolean }) {
   const label = buildText(isEnabled ? 'rotate' : 'enable');
   const generate = async (): Promise<void> => {
-    const webhook = await enable();
+    const webhook = await set({ isEnabled: true });
     openDialog(() => <NewSecret {...webhook} />);
   };
   return (
@@ -73,7 +64,7 @@ function Actions({ permission, enable, disable, isEnabled }: WebhookActions & { 
             title={buildText('trigger.webhook')}
             action={buildText('disable')}
             description={buildText('disableHint')}
-            onSubmit={disable}
+            onSubmit={() => set({ isEnabled: false })}
           />
         </DialogButton>
       )}

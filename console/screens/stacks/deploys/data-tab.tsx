@@ -15,6 +15,7 @@ import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { LeftOutList } from '../../data/backups/backup-list.tsx';
 import { RestoreStackDialog } from '../../data/backups/restore-stack-dialog.tsx';
+import { useBackupTargets } from '../../data/backups/schedule-panel.tsx';
 import { useLinks } from '../../data/databases/display.tsx';
 import { StackDatabasesPanel } from '../../data/databases/links-panel.tsx';
 import { useVolumes } from '../../storage/volumes/use-volumes.ts';
@@ -59,9 +60,9 @@ export function DataTab({ stack: whole }: { readonly stack: Stack }) {
 }
 
 function BackupsPanel({ stack }: StackName) {
-  const result = useItem('listStackBackups', { params: { stack }, query: { limit: 1 }, topics: ['volumes'] });
+  const result = useItem('listBackups', { query: { stack, limit: 1 }, topics: ['volumes'] });
   const [last] = result.value?.items ?? [];
-  const canSchedule = can('backup.schedule');
+  const canSchedule = can('backup-schedule.put');
   const actions = (
     <>
       {last && (
@@ -78,7 +79,8 @@ function BackupsPanel({ stack }: StackName) {
   );
   const lastBackup = last ? (
     <span key="last">
-      <Age at={last.startedAt} /> · {last.target} {last.isProven && <Status tone="ok">{drillText('proven')}</Status>}
+      <Age at={last.startedAt} /> · {last.target}{' '}
+      {last.provenStacks.includes(stack) && <Status tone="ok">{drillText('proven')}</Status>}
     </span>
   ) : (
     <Status key="last" tone="warn">
@@ -93,17 +95,22 @@ function BackupsPanel({ stack }: StackName) {
   );
 }
 
-/** The mesh has one schedule, which only its admins can read. It covers all data that it does not list as left out. */
-const Schedule = ({ stack }: StackName) => (
-  <ResourceView of={useItem('getBackupSchedule', { topics: ['volumes'] })}>
-    {({ nextAt, leftOut, problems }) => (
-      <div class="column-tight">
-        <Status tone={nextAt ? 'ok' : 'warn'}>
-          {nextAt ? text('scheduled', { time: formatDateTime(nextAt, language.value) }) : text('notScheduled')}
-        </Status>
-        <LeftOutList items={leftOut.filter((each) => each.stack === stack)} />
-        <Notices of={problems} />
-      </div>
-    )}
-  </ResourceView>
-);
+/** The mesh has one schedule. It covers all data that it does not list as left out. */
+function Schedule({ stack }: StackName) {
+  const targets = useBackupTargets().value ?? [];
+  return (
+    <ResourceView of={useItem('getSettings', { topics: ['volumes'] })}>
+      {({ 'backup-schedule': schedule }) => (
+        <div class="column-tight">
+          <Status tone={schedule?.nextAt ? 'ok' : 'warn'}>
+            {schedule?.nextAt
+              ? text('scheduled', { time: formatDateTime(schedule.nextAt, language.value) })
+              : text('notScheduled')}
+          </Status>
+          <LeftOutList items={schedule?.leftOut.filter((each) => each.stack === stack) ?? []} />
+          <Notices of={targets.flatMap(({ problems }) => problems)} />
+        </div>
+      )}
+    </ResourceView>
+  );
+}

@@ -25,11 +25,11 @@ import { DialogButton } from '../builds/dialog-button.tsx';
 type Props = { readonly stack: string };
 
 const tones = { waiting: 'idle', restoring: 'busy', passed: 'ok', failed: 'bad', cancelled: 'idle' } as const;
-const useDrills = (stack: string) => useItem('getDrills', { params: { stack }, topics: ['volumes'] });
-const andRefresh = (request: Promise<unknown>) => request.then(() => refresh('getDrills'));
+const useDrills = (stack: string) => useItem('listDrills', { query: { stack }, topics: ['volumes'] });
+const andRefresh = (request: Promise<unknown>) => request.then(() => refresh('listDrills'));
 
 /** Shows a failed or missed drill at the top of the stack's page. */
-export const DrillProblems = ({ stack }: Props) => <Notices of={useDrills(stack).value?.problems ?? []} />;
+export const DrillProblems = ({ stack }: Props) => <Notices of={useDrills(stack).value?.items[0]?.problems ?? []} />;
 
 function Result({ drill: { result, phase, operationId, problem, notices } }: { readonly drill: Drill }) {
   const state = result ?? (phase === 'waiting' ? phase : 'restoring');
@@ -56,7 +56,8 @@ const columns = (): readonly Column<Drill>[] => [
 /** Lists the drills of a stack, and runs and schedules them. */
 export function DrillsPanel({ stack }: Props) {
   const result = useDrills(stack);
-  const { schedule, nextAt } = result.value ?? {};
+  const [status] = result.value?.items ?? [];
+  const { schedule, nextAt, drills = [] } = status ?? {};
   const next =
     schedule &&
     nextAt &&
@@ -65,9 +66,9 @@ export function DrillsPanel({ stack }: Props) {
       time: formatDateTime(nextAt, language.value),
     });
   return (
-    <Panel title={text('title')} isFlush actions={result.value && <Actions status={result.value} />}>
+    <Panel title={text('title')} isFlush actions={status && <Actions status={status} />}>
       <ResourceView of={result}>
-        {({ drills }) =>
+        {() =>
           drills.length === 0 ? (
             <Empty title={text('none')}>{next || text('description')}</Empty>
           ) : (

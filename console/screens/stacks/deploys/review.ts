@@ -6,7 +6,7 @@ import type { Change } from '../changes/change.ts';
 import { pushLink } from './display.ts';
 
 /** The agent fetches a commit before it can answer, and limits that time itself. */
-export const GIT_TIMEOUT_MS = 300_000;
+const GIT_TIMEOUT_MS = 300_000;
 
 /** A plan, with the request that applies it. */
 export interface Review {

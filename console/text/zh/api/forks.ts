@@ -5,10 +5,10 @@ export const forks = {
   'forks.lifted-and-applied': '不能同时解除和应用限制“{limit}”。请只指定一次。',
   'forks.cannot-apply': '以下内容会绕过限制“{limit}”：{names}。请先修改或移除它们。',
   'forks.breaks-limit':
-    '这会绕过分叉“{stack}”的限制“{limit}”。请删除该设置，或运行：shoal stack limits {stack} --lift {limit}',
+    '这会绕过分叉“{stack}”的限制“{limit}”。请删除该设置，或运行：shoal stack set {stack} --lift {limit}',
   'forks.link-outside':
     '分叉的数据库只供该分叉使用，带有“network”限制的分叉也不能使用其他数据库。请使用同一堆栈中的数据库。',
-  'forks.cron-suspended': '此分叉中的定时任务已暂停。要运行它们：shoal stack limits {stack} --lift cron',
+  'forks.cron-suspended': '此分叉中的定时任务已暂停。要运行它们：shoal stack set {stack} --lift cron',
   'forks.copying': '复制“{source}”的修订版 {revision}，包括其正在运行的镜像和覆盖项。',
   'forks.unknown-secret': '堆栈“{source}”没有使用这些名称的密钥或变量：{names}。请检查拼写。',
   'forks.withheld': '这些密钥将使用随机值：{names}。要复制其中某个，请使用：shoal stack fork --secret NAME',

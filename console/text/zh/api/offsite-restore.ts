@@ -9,7 +9,7 @@ export const offsiteRestore: Record<keyof typeof english, string> = {
     '原网格可能仍在使用网络 {network} 的地址。请先停止原网格，然后运行 "shoal backup restore resume"。',
   'offsite-restore.not-paused': '此网格未暂停。',
   'offsite-restore.event-resumed': '备份、定时任务和对外部系统的更改已恢复',
-  'offsite-restore.no-target': '没有名为 {target} 的备份目标。请用 "shoal backup target add" 重新添加。',
+  'offsite-restore.no-target': '没有名为 {target} 的备份目标。请用 "shoal backup target set" 重新添加。',
   'offsite-restore.no-backup': '没有符合条件的异地备份包含 {volume}。请用 "shoal volume backups {volume}" 列出其备份。',
   'offsite-restore.disk-too-small': '{host} 的可用磁盘空间为 {free}，但数据需要 {needed}。请释放空间或使用其他主机。',
   'offsite-restore.already-replaced': '{volume} 在此期间已被恢复或重置。',
@@ -21,7 +21,7 @@ export const offsiteRestore: Record<keyof typeof english, string> = {
   'offsite-restore.host-not-fresh': '{dataDir} 中有原网格某台主机的身份。请移走该目录后重试。',
   'offsite-restore.no-rejoin':
     '主机无法重新加入从异地备份恢复的网格。此主机未更改。请从该网格中移除 {name}，然后在此运行 "install.sh uninstall --purge"，并作为新主机加入。',
-  'offsite-restore.volume-awaited': '{volume} 正在等待来自异地备份的数据。请查看 "shoal backup restore status"。',
+  'offsite-restore.volume-awaited': '{volume} 正在等待来自异地备份的数据。请查看 "shoal backup restore show"。',
   'offsite-restore.volume-not-backed-up':
     '备份中没有 {volume} 的数据。请用 "shoal volume reset {volume}" 以空卷启动，或用 "shoal volume restore {volume}" 填充。',
   'offsite-restore.volume-left-behind':

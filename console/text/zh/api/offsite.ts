@@ -2,9 +2,8 @@ import type { offsite as english } from '../../../../protocol/messages/offsite.t
 
 export const offsite: Record<keyof typeof english, string> = {
   'offsite.no-target': '备份目标“{name}”不存在。请用 "shoal backup target ls" 查看。',
-  'offsite.no-targets': '还没有备份目标。请用 "shoal backup target add" 添加。',
+  'offsite.no-targets': '还没有备份目标。请用 "shoal backup target set" 添加。',
   'offsite.choose-target': '存在多个备份目标且没有计划。请指定目标。',
-  'offsite.too-many-targets': '一个网格最多只能有 {max} 个备份目标。请先移除一个。',
   'offsite.other-format': '无法使用 {address} 中的备份。{reason} 新的备份请使用其他路径。',
   'offsite.address-fixed': '备份目标“{name}”已有其他地址，且地址不能更改。请用其他名称添加目标。',
   'offsite.same-repository': '备份目标“{name}”已在使用此仓库。',
@@ -14,8 +13,7 @@ export const offsite: Record<keyof typeof english, string> = {
   'offsite.probe-differs': '{address} 返回的数据与写入的不同。请检查服务器。',
   'offsite.cannot-delete': '这些密钥无法删除旧备份。请授予该权限，或将目标设为仅追加。{reason}',
   'offsite.repository-replaced':
-    '备份目标“{name}”的仓库与添加时不同。如果这是有意的，请运行 "shoal backup target update {name}"。',
-  'offsite.no-schedule': '没有备份计划。',
+    '备份目标“{name}”的仓库与添加时不同。如果这是有意的，请运行 "shoal backup target set {name}"。',
   'offsite.no-host': '主机“{host}”不是成员。请从计划中移除它的主机路径。',
   'offsite.no-backup': '备份 {id} 不存在。请用 "shoal backup ls" 查看。',
   'offsite.busy': '操作 {id} 正在运行。请用 "shoal op watch {id}" 等待它结束。',
@@ -50,9 +48,5 @@ export const offsite: Record<keyof typeof english, string> = {
   'offsite.operation-run': '备份',
   'offsite.operation-prune': '删除旧备份',
   'offsite.operation-check': '检查备份',
-  'offsite.event-target-set': '已设置备份目标 {name}',
-  'offsite.event-target-deleted': '已移除备份目标 {name}',
-  'offsite.event-scheduled': '已设置到 {target} 的备份计划',
-  'offsite.event-unscheduled': '已移除备份计划',
   'offsite.event-requested': '已请求：{operation}',
 };

@@ -14,13 +14,13 @@ export const previews = {
   'previews.secret-missing':
     '预览不会获得“{parent}”的密钥“{name}”。请为预览单独设置：shoal stack preview set {parent} --env {name}=VALUE',
   'previews.is-a-preview': '堆栈“{stack}”是一个预览。请使用其父堆栈“{parent}”。',
-  'previews.turned-off': '预览未开启。开启方法：shoal stack preview enable {stack}',
+  'previews.turned-off': '预览未开启。开启方法：shoal stack preview set {stack} --enable',
   'previews.no-variable': '预览没有变量“{name}”。请检查拼写。',
   'previews.too-many-variables': '预览最多可以有 {max} 个变量，其值总共约 32 KiB。请删除一些。',
   'previews.no-pull-request':
-    'Shoal 未发现指向“{stack}”分支的未关闭拉取请求 #{number}。如果它是新建的，请先运行：shoal stack preview refresh {stack}',
+    'Shoal 未发现指向“{stack}”分支的未关闭拉取请求 #{number}。如果它是新建的，请先运行：shoal stack preview set {stack}',
   'previews.other-commit':
-    '拉取请求 #{number} 已知的最新提交是 {commit}。请审查并批准该提交，或查找更新的提交：shoal stack preview refresh {stack}',
+    '拉取请求 #{number} 已知的最新提交是 {commit}。请审查并批准该提交，或查找更新的提交：shoal stack preview set {stack}',
   'previews.too-many-approved': '已批准且未关闭的拉取请求过多。请关闭其中一些。',
   'previews.needs-approval':
     '成员需先审查此提交，然后运行：shoal stack preview approve {stack} {number} --commit {commit}',

@@ -1,5 +1,5 @@
 export const stackBackups = {
-  'stack-backups.not-found': '堆栈“{stack}”没有这样的异地备份。列出备份：shoal stack backups {stack}',
+  'stack-backups.not-found': '堆栈“{stack}”没有这样的异地备份。列出备份：shoal backup ls {stack}',
   'stack-backups.too-large': '此备份中堆栈“{stack}”的定义超过 {max}。请用 shoal volume restore 逐个恢复其卷。',
   'stack-backups.lacks':
     '备份缺少以下数据：{names}。请选择其他备份，或使用 --allow-missing 在没有这些数据的情况下继续。',

@@ -2,14 +2,14 @@ export const stackSnapshots = {
   'stack-snapshots.not-found': '堆栈“{stack}”没有快照 {id}。',
   'stack-snapshots.no-data': '堆栈“{stack}”的本地卷和关联数据库中没有数据，无法创建快照。',
   'stack-snapshots.host-down': '卷“{volume}”位于 {host}，该主机无法访问。堆栈快照需要所有卷。请在主机恢复后重试。',
-  'stack-snapshots.too-many': '一个堆栈最多可有 {max} 个快照。请用 shoal stack rm-snapshot 删除一些。',
+  'stack-snapshots.too-many': '一个堆栈最多可有 {max} 个快照。请用 shoal stack snapshot rm 删除一些。',
   'stack-snapshots.too-many-volumes':
     '一个堆栈快照最多包含 {max} 个卷，同一主机上同一堆栈的卷最多 {perHost} 个。请用 shoal volume snapshot create 逐个创建快照。',
   'stack-snapshots.too-many-running': '该团队正在创建快照或恢复的堆栈过多。请等待以下操作之一结束：{ids}。',
   'stack-snapshots.left-out-nfs': '快照不包含 NFS 卷：{names}。',
   'stack-snapshots.left-out-plugin': '快照不包含插件卷：{names}。',
   'stack-snapshots.left-out-paths': '快照不包含主机路径：{names}。',
-  'stack-snapshots.use-stop': '{reason} 也可以运行 shoal stack snapshot --stop，改为停止容器。',
+  'stack-snapshots.use-stop': '{reason} 也可以运行 shoal stack snapshot create --stop，改为停止容器。',
   'stack-snapshots.not-taken': '未创建快照。',
   'stack-snapshots.unchanged': '未更改任何卷。',
   'stack-snapshots.volume-taken': '卷“{volume}”上已开始另一个操作。请在其结束后重试。',
@@ -18,11 +18,11 @@ export const stackSnapshots = {
   'stack-snapshots.repeated': '本次恢复多次指定了卷“{volume}”。',
   'stack-snapshots.is-part': '操作 {id} 是操作 {parent} 的一部分。请取消后者：shoal op cancel {parent}',
   'stack-snapshots.is-member':
-    '快照 {id} 是堆栈“{stack}”的快照 {set} 的一部分。如需一并删除，请运行 shoal stack rm-snapshot {stack} {set}。',
+    '快照 {id} 是堆栈“{stack}”的快照 {set} 的一部分。如需一并删除，请运行 shoal stack snapshot rm {stack} {set}。',
   'stack-snapshots.member-missing':
     '卷“{volume}”的快照已被删除，或属于其他团队。请使用其他堆栈快照，或用 shoal volume restore 恢复单个卷。',
   'stack-snapshots.stack-not-empty':
-    '堆栈“{stack}”仍有 {count} 个堆栈快照。请用 shoal stack snapshots {stack} 列出并先删除它们。',
+    '堆栈“{stack}”仍有 {count} 个堆栈快照。请用 shoal stack snapshot ls {stack} 列出并先删除它们。',
   'stack-snapshots.nothing-left':
     '没有可恢复的数据：堆栈“{stack}”的这份副本不含卷，或只含已跳过的数据库的卷。如需回到先前的代码，请运行 shoal stack rollback {stack}。',
   'stack-snapshots.database-unknown': '快照中没有数据库“{database}”。请以 STACK/NAME 的形式指定数据库。',

@@ -12,6 +12,7 @@ export const stacks = {
   'stacks.changed': '规划此请求期间，堆栈“{stack}”已被修改。请重试。',
   'stacks.superseded': '该堆栈上的另一个操作取代了此操作。',
   'stacks.no-revision': '堆栈“{stack}”没有该历史修订。查看修订：shoal stack show {stack}',
+  'stacks.diff-needs-one': '请用 "to" 指定另一个堆栈，或指定 "revision"，二者只能选其一。',
   'stacks.revision-not-stored': '未保存堆栈“{stack}”的修订 {revision}。列出其修订：shoal stack show {stack}',
   'stacks.too-large': '此堆栈的文件压缩后超过 2 MB。请将大文件放入镜像或卷中。',
   'stacks.duplicate': '有两个应用名为“{name}”。',

@@ -17,14 +17,10 @@ export const templates: Record<keyof typeof english, string> = {
     '多个应用共用一个主机名，而网格没有域名。请用 shoal stack deploy --route {service}=NAME:{port} 指定名称',
   'templates.by-address':
     '{service} 没有主机名，因此它得到的 URL 是 {url}。如需指定：shoal stack deploy {stack} --route {service}=NAME:{port}',
-  'templates.library-saved': '已从 {url} 的提交 {commit} 读取模板库 {name}',
-  'templates.library-deleted': '已删除模板库 {name}',
-  'templates.library-not-found': '未找到模板库 {name}',
   'templates.library-reserved': '名称 {name} 属于内置模板，请换一个',
-  'templates.too-many-libraries': '最多只能有 {max} 个模板库，请先删除一个',
   'templates.library-needs-http': '模板库的 URL 必须以 https:// 或 http:// 开头',
   'templates.no-branch': '{url} 没有分支 {branch}',
   'templates.library-empty':
-    '{url} 的 {directory} 中没有模板；请用 shoal stack template library add --directory 指定文件夹',
+    '{url} 的 {directory} 中没有模板；请用 shoal stack template library set --directory 指定文件夹',
   'templates.library-too-large': '模板库太大：最多 {count} 个模板，总计 {size}，压缩后 {packed}',
 };

@@ -53,8 +53,8 @@ export const whatif = {
   'whatif.update-standby': '请等待下一次更新。如果失败，查看原因：shoal volume show {volume}',
   'whatif.shorter-interval': '要减少丢失的写入，请缩短间隔：shoal volume set {volume} --standby INTERVAL',
   'whatif.snapshot': '创建快照，它会存储在其他主机上。用 shoal volume set --schedule 定期创建。',
-  'whatif.back-up': '创建异地备份。用 shoal backup schedule 定期创建。',
-  'whatif.add-target': '用 shoal backup target add 设置异地备份，然后运行 shoal backup run。',
+  'whatif.back-up': '创建异地备份。用 shoal setting set backup-schedule 定期创建。',
+  'whatif.add-target': '用 shoal backup target set 设置异地备份，然后运行 shoal backup run。',
   'whatif.uncordon': '让 {host} 重新接收容器。',
   'whatif.label': '如果 {host} 适合该应用，请为其添加应用所需的标签。',
   'whatif.unpin':

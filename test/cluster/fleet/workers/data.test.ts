@@ -55,7 +55,7 @@ it.runIf(minioProgram)('backs up and restores through the member', { timeout: 30
   await writeFile(join(servers.folder, 'pass'), passphrase);
   await writeFile(join(servers.folder, 'secret'), secretAccessKey);
   const keys = '--ca-file ca.crt --access-key-id shoal --secret-key-file secret --passphrase-file pass';
-  await run(`cd ${servers.folder}; shoal backup target add main ${address} ${keys} --yes`);
+  await run(`cd ${servers.folder}; shoal backup target set main --address ${address} ${keys} --yes`);
   const startedMs = Date.now();
   await run('shoal backup run');
   await writer.stop();

@@ -68,7 +68,7 @@ describe("a team's own host", { timeout: 300_000 }, () => {
     await cluster.host(2).stop('agent');
     await rm(cluster.dataDirOf(cluster.host(2)), { recursive: true });
     await run(`shoal host rm h2 --force --yes
-      shoal backup target add nas ${sftp.address} --ssh-key-file key --host-key "$(cat host.pub)" --passphrase-file pass --yes
+      shoal backup target set nas --address ${sftp.address} --ssh-key-file key --host-key "$(cat host.pub)" --passphrase-file pass --yes
       shoal team set data; shoal host cluster set lab --team data
       shoal token create lead --type robot --team data --role admin -o team.token
       docker tag shoal-test:1 127.0.0.1:5000/data/app:1; docker push -q 127.0.0.1:5000/data/app:1

@@ -11,7 +11,7 @@ const { mesh, folder, cli, fails, json, pushImage } = await startStackCli();
 const { restic } = mesh.host(1);
 const secret = join(folder, 'secret');
 writeFileSync(secret, repository.secretAccessKey);
-const add = `backup target add main ${repository.address} --access-key-id id --secret-key-file ${secret} --passphrase-file -`;
+const add = `backup target set main --address ${repository.address} --access-key-id id --secret-key-file ${secret} --passphrase-file -`;
 const withPassphrase = { input: repository.passphrase };
 const asDeveloper = { user: 'developer' };
 
@@ -20,9 +20,11 @@ it('adds a target once the passphrase is stored and the host key is confirmed', 
   expect(await fails(`${add} --yes`, { input: 'short' })).toContain('at least 12 characters');
   expect(mesh.backupServer.repositories.size).toBe(0);
   expect(await cli(`${add} --confirm stored`, withPassphrase)).toContain('a new repository');
-  expect(await cli('backup target ls --json')).not.toMatch(/secret|passphrase|encrypted/i);
+  expect(await cli('backup target ls --json')).not.toMatch(/the-secret|long passphrase|encrypted/);
+  expect(await json('backup target set main')).toMatchObject({ changed: [], unreachable: [] });
+  expect(await fails('backup target set main --address s3:https://evil.test/b')).toContain('cannot change');
 
-  const sftp = `backup target add nas sftp:ann@nas:/srv --ssh-key-file ${secret} --passphrase-file ${secret} --yes`;
+  const sftp = `backup target set nas --address sftp:ann@nas:/srv --ssh-key-file ${secret} --passphrase-file ${secret} --yes`;
   const [fingerprint] = /SHA256:[\w+/]+/.exec(await fails(sftp)) ?? [];
   expect(await fails(`${sftp} --host-key SHA256:other`)).toContain('does not match');
   await cli(`${sftp} --host-key ${fingerprint}`);
@@ -40,11 +42,11 @@ it('lists what it leaves out, and uploads each image once', async () => {
     }),
   });
   await cli('volume set shop/logs --no-backup');
-  const leftOut =
-    /left out +volume shop\/cache \(opted out\)\nleft out +volume shop\/logs .*\nleft out +host path h1:\/srv\/up of shop .*\n(?!left)/;
-  expect(await cli('backup schedule @yearly --keep-last 5')).toMatch(leftOut);
+  const leftOut = /REASON\nshop +cache +opted-out\nshop +logs +opted-out\nshop +h1:\/srv\/up +host-path\n(?!shop)/;
+  expect(await cli('setting set backup-schedule --schedule @yearly --keep-last 5')).toMatch(leftOut);
   restic.hostPaths.set('/srv', new Map());
-  expect(await cli('backup schedule --host-path h1:/srv/')).not.toContain('/srv/up');
+  expect(await cli('setting set backup-schedule --host-path h1:/srv/')).not.toContain('/srv/up');
+  expect(await cli('setting set backup-schedule --host-path h1:/srv')).toContain('unchanged');
   await backUp();
   await backUp();
   expect(await json('backup show')).toMatchObject({
@@ -89,7 +91,7 @@ it('shows a team only the backups that were made while it owned the stack', asyn
 
 it('finds the backups of a target that is added again', async () => {
   expect(await fails('backup target rm main --yes')).toContain('The schedule uses');
-  await cli('backup schedule --off');
+  await cli('setting rm backup-schedule --yes');
   await cli('backup target rm main --yes');
   expect(await json('backup ls')).toEqual([]);
   expect(await cli(`${add} --yes`, withPassphrase)).toContain('its existing repository');

@@ -13,7 +13,7 @@ import { begin, deployed, deployOf, keptBy, MiB, onEngines, onMesh } from '../..
 import { push, testImage } from '../../images/registry/image-scenario.ts';
 import { data, onData, onlyReplica, replicasOf, volumesOf } from '../../storage/volumes/scenario.ts';
 import { backUp, join, onRestored, restoredAgent, signal } from './offsite-restore-scenario.ts';
-import { putTarget, repository } from './offsite-scenario.ts';
+import { putTarget, repository, scheduleCommand } from './offsite-scenario.ts';
 
 const admin: Actor = { id: 'admin', role: 'admin' };
 const developerOf = (team: string): Actor => ({ id: team, role: 'member', teams: [{ team, role: 'developer' }] });
@@ -214,17 +214,9 @@ describe('the restore of a mesh', () => {
       await deployed(old, 1, deployOf('files', 1, { ...pinnedTo('h1'), binds: ['/srv/files:/files'] }));
       await old.run(1, { kind: 'route.put', stack: 'team', app: 'wiki', host: 'wiki.example.com', targetPort: 80 });
       old.host(1).restic.hostPaths.set('/srv/files', new Map([['a', 'b']]));
-      const keep = { last: 9, daily: 0, weekly: 0, monthly: 0 };
-      const hostPaths = [{ host: 'h1', path: '/srv/files' }];
       await push(old, 1, testImage('unused', 100), 'team/unused', '1');
       const first = await backUp(old);
-      await old.run(1, {
-        kind: 'backup.schedule',
-        target: 'main',
-        schedule: { expression: '@yearly' },
-        keep,
-        hostPaths,
-      });
+      await old.run(1, scheduleCommand({ keepLast: 9, hostPaths: ['h1:/srv/files'] }));
       await old.advance(20_000);
       onlyReplica(old, 'wiki').files.set('row', 'second');
       await backUp(old, 'data');

@@ -1,11 +1,15 @@
 import { expect } from 'vitest';
+import { backupProblems } from '../../../../agent/data/backups/offsite/core/schedule.ts';
 import { listBackups, readManifest } from '../../../../agent/data/backups/offsite/manifests.ts';
 import { BACKUPS_STEWARD_KEY } from '../../../../agent/data/backups/offsite/records.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { BackupOperationKind, BackupTargetRequest } from '../../../../protocol/schemas/data/offsite-backup.ts';
+import { findRecord } from '../../../../agent/foundation/resources/core/items.ts';
+import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { BackupTargetValues } from '../../../../protocol/schemas/data/backup-target.ts';
+import { backupTargets } from '../../../../protocol/schemas/data/backup-target.ts';
+import type { BackupOperationKind } from '../../../../protocol/schemas/data/offsite-backup.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { webhookChannel } from '../../../framework/put-command.ts';
+import { putCommand, webhookChannel } from '../../../framework/put-command.ts';
 import { begin, deployed, onMesh } from '../../framework/agent-scenario.ts';
 import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { replicasOf } from '../../storage/volumes/scenario.ts';
@@ -17,15 +21,31 @@ export const repository = {
   passphrase: 'a long passphrase',
 };
 
-/** Adds the target `main` through a host, as the API does. */
+/** Sets the target `main` through a host, as the API does. */
 export async function putTarget(
   mesh: MemoryMesh,
   host: MemoryHost,
-  request: BackupTargetRequest = { ...repository, isPassphraseStored: true },
+  change: Partial<BackupTargetValues> = {},
 ): Promise<void> {
-  const { command } = await mesh.settle(host.platform.offsite.prepareTarget('main', request, context.signal));
-  await mesh.run(host.number, command);
+  const { platform } = host;
+  const request = { ...repository, isPassphraseStored: true, ...change };
+  const isNew = findRecord(platform.resources.view, backupTargets, { name: 'main' }) === undefined;
+  const opened = await mesh.settle(platform.offsite.openTarget(request, isNew, context.signal));
+  await mesh.run(host.number, putCommand(platform, backupTargets, { name: 'main' }, { ...request, ...opened }));
 }
+
+/** Returns the command for a schedule that keeps one backup, and makes none during a test. */
+export const scheduleCommand = (change: Partial<CommandOf<'backup-schedule.put'>> = {}): Command => ({
+  kind: 'backup-schedule.put',
+  target: 'main',
+  schedule: '@yearly',
+  timeZone: 'UTC',
+  keepLast: 1,
+  keepDaily: 0,
+  keepWeekly: 0,
+  keepMonthly: 0,
+  ...change,
+});
 
 /** Deploys a stack with one volume on each of two hosts, and adds a target. The third host is the steward of the backups. */
 async function backupsOn(mesh: MemoryMesh) {
@@ -58,22 +78,15 @@ async function backupsOn(mesh: MemoryMesh) {
       return problem?.detail;
     },
     run: async (operation?: BackupOperationKind) => site.ended(await site.start(operation)),
-    schedule: (change: Partial<CommandOf<'backup.schedule'>> = {}) =>
-      mesh.run(first.number, {
-        kind: 'backup.schedule',
-        target: 'main',
-        schedule: { expression: '@yearly' },
-        keep: { last: 1, daily: 0, weekly: 0, monthly: 0 },
-        hostPaths: [],
-        ...change,
-      }),
+    schedule: (change?: Parameters<typeof scheduleCommand>[0]) => mesh.run(first.number, scheduleCommand(change)),
     isIdle: () => first.platform.operations().every(({ state }) => state !== 'running'),
     async idle(): Promise<void> {
       await mesh.advance(500);
       await mesh.until('no operation runs', site.isIdle);
       await mesh.advance(1_500);
     },
-    problems: () => first.platform.offsite.status().problems.map(({ kind }) => kind),
+    problems: () =>
+      backupProblems(first.platform.resources.view, first.platform.resources.clock.nowMs()).map(({ kind }) => kind),
     reported: (kind: string) => mesh.until(`the incident ${kind}`, () => incidents.includes(kind), 180_000),
     /** Reads the manifests from the repository alone, newest first. */
     async manifests() {

@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { stateOf } from '../../../../agent/data/backups/offsite/core/schedule.ts';
 import { readCatalog } from '../../../../agent/data/backups/offsite/manifests.ts';
 import { readBackup } from '../../../../agent/data/backups/read-backup.ts';
 import { backupLimits } from '../../../../protocol/schemas/data/offsite-backup.ts';
@@ -18,7 +19,7 @@ it('backs up a stack within one pause on its schedule, and then checks and prune
       if (replicas.every(({ state }) => state === 'running')) site.write(String(row++));
     });
     second.restic.hostPaths.set('/srv', new Map([['file', 'text']]));
-    await site.schedule({ schedule: { expression: '* * * * *' }, hostPaths: [{ host: second.name, path: '/srv' }] });
+    await site.schedule({ schedule: '* * * * *', hostPaths: [`${second.name}:/srv`] });
     await mesh.until('a backup and its maintenance', () => stored.prunes === 1, 90_000);
     stop();
     expect(await site.rows()).toEqual([expect.stringMatching(/^one=(\d+) two=\1$/)]);
@@ -29,7 +30,7 @@ it('backs up a stack within one pause on its schedule, and then checks and prune
     expect(records.map(({ key }) => key)).toContain('apps/shop/db');
     expect(JSON.stringify(records)).not.toMatch(/the-secret-key|a long passphrase/);
     await site.idle();
-    expect(first.platform.offsite.targets()).toMatchObject([{ checkedAt: expect.any(String) }]);
+    expect(stateOf(first.platform.resources.view, 'main')['backup-check']).toMatchObject({ failures: 0 });
     expect(mesh.hosts.flatMap(({ engine }) => [...engine.volumes.keys()])).toHaveLength(2);
   }));
 
@@ -121,7 +122,7 @@ it('reports a stale backup while an earlier one hangs', { tags: 'long' }, () =>
     const { mesh } = site;
     mesh.checksInvariants = false;
     for (const { restic } of mesh.hosts) restic.transferMs = 3 * HOUR_MS;
-    await site.schedule({ schedule: { expression: '* * * * *' } });
+    await site.schedule({ schedule: '* * * * *' });
     await mesh.advance(HOUR_MS);
     expect(site.problems()).toEqual([]);
     await mesh.advance(120_000);

@@ -17,7 +17,7 @@ it('refuses an off-site backup of 0.3.0 for a mesh, a volume and a new target, a
       () => readOffsiteBackup({ restic, repository, signal }, undefined),
       () => platform.offsiteRestore.sourceOf(volume, 'shop', actor, signal),
       // A stack is restored only from a target of the mesh.
-      () => platform.offsite.prepareTarget('old', { ...repository, isPassphraseStored: true }, signal),
+      () => platform.offsite.openTarget({ ...repository, isPassphraseStored: true }, true, signal),
     ];
     for (const attempt of attempts) await expect(mesh.settle(attempt())).rejects.toThrow('0.3.0 or earlier');
     expect([...stored.snapshots.keys()]).toEqual(before);

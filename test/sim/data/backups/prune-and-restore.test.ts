@@ -1,15 +1,9 @@
 import { expect, it } from 'vitest';
 import type { Shop } from '../forks/fork-scenario.ts';
+import { scheduleCommand } from './offsite-scenario.ts';
 import { withBackups } from './stack-scenario.ts';
 
-const keepLast = ({ mesh }: Shop) =>
-  mesh.run(1, {
-    kind: 'backup.schedule',
-    target: 'main',
-    schedule: { expression: '@yearly' },
-    keep: { last: 1, daily: 0, weekly: 0, monthly: 0 },
-    hostPaths: [],
-  });
+const keepLast = ({ mesh }: Shop) => mesh.run(1, scheduleCommand());
 const idle = async ({ mesh, platform }: Shop) => {
   await mesh.advance(2_000);
   await mesh.until('no operation runs', () =>

@@ -79,7 +79,7 @@ it('adopts matching containers without a restart, and reports and keeps the othe
     const before = containers(mesh);
     await restore();
     expect(status(mesh)).toMatchObject({ state: 'waiting', missingHosts: ['h1', 'h2'] });
-    await expect(mesh.run(FRESH, scaleOf('same', 3))).rejects.toThrow('shoal backup restore finish');
+    await expect(mesh.run(FRESH, scaleOf('same', 3))).rejects.toThrow('shoal backup restore resume');
     for (const number of [1, 2]) await rejoin(mesh, mesh.host(number));
     expect(containers(mesh)).toEqual(before);
     expect(status(mesh)).toMatchObject({ state: 'finished', adopted: 4 });

@@ -35,7 +35,7 @@ it('runs drills, and shows a failure in status and doctor', async () => {
   expect(await cli('backup drill shop --history')).toMatch(/secrets +API_TOKEN.*2 .*passed.*1 .*failed/s);
   expect(await cli('backup drill')).toMatch(/shop +@yearly.*passed/);
   expect(await cli('backup show')).toMatch(/proven +shop/);
-  expect(await cli('stack backups shop')).toMatch(/main.*yes/);
+  expect(await cli('backup ls shop')).toMatch(/main.*complete +shop/);
   expect(await cli('status')).not.toContain('drill');
   await cli('backup drill shop --off');
 });

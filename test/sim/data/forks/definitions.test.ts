@@ -119,7 +119,7 @@ it('never shares a host path, and says so', async () => {
     ['/data'],
     undefined,
   ]);
-  expect((await json('stack limits bare')).emptyVolumes).toEqual(['/srv/data', '/var/run/docker.sock']);
+  expect((await json('stack show bare')).fork.emptyVolumes).toEqual(['/srv/data', '/var/run/docker.sock']);
 });
 
 it('gives a template its own URL and new keys', async () => {

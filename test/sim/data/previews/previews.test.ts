@@ -173,7 +173,7 @@ describe('a push to the branch', () => {
 
   it('has a status that says why it failed, which outlasts an outage and has no output', () =>
     withPreviews({}, async ({ mesh, repository, shows }) => {
-      const forge = () => mesh.host(1).platform.previews.forge('shop');
+      const forge = () => mesh.host(1).platform.previews.get('shop').forge;
       mesh.forges.failure = new ForgeError(
         'git-unavailable',
         msg('forges.unavailable', { host: 'git.test', reason: '' }),

@@ -121,7 +121,7 @@ it('keeps a new stack with the old name apart', async () => {
   ]);
   const networks = ['store', 'shop'].map((stack) => version(stack).spec.networks?.[1]?.name);
   expect(networks).toEqual(['shop--default', expect.stringMatching(/^shop-2-default-/)]);
-  expect(await cli('stack backups shop')).not.toContain('main');
+  expect(await cli('backup ls shop')).not.toContain('main');
   const volumes = mesh.hosts.flatMap(({ engine }) => [...engine.volumes.values()]);
   expect(volumes.map(({ labels }) => labels['shoal.stack-id']).sort()).toEqual(['shop', 'shop.2']);
   filesOf(mesh, 'shop/web').set('row', 'new');

@@ -131,7 +131,7 @@ describe('a webhook', () => {
       const old = await enableWebhook();
       await enableWebhook();
       await expect(deliver(MAIN, 'a', old)).rejects.toThrow('signature is wrong');
-      await mesh.run(via, { kind: 'build-webhook.delete', ...named });
+      await mesh.run(via, { kind: 'build-webhook.set', ...named });
       await expect(deliver()).rejects.toThrow('signature is wrong');
       await enableWebhook();
       await deliver('refs/heads/other');

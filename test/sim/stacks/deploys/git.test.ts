@@ -104,7 +104,7 @@ describe('connecting a repository', () => {
       await mesh.until('the other deploy', () => gitStacks.get('shop').pushes[0]?.state === 'succeeded');
       await shop.push({ 'api/code': '2' });
       mesh.heal();
-      await mesh.until('one connection', () => !shop.platform.stackWebhooks.get('shop').isEnabled);
+      await mesh.until('one connection', () => !shop.platform.gitStacks.get('shop').webhook.isEnabled);
       const commit = shop.repository.commit({ 'api/code': '3' });
       await mesh.until('its deploy', () => shop.commits()?.at(-1) === commit, 120_000);
     }));

@@ -25,7 +25,7 @@ const FAILS = 'command: [sh, -c, "exit 1"]';
 async function libraryOf(name: string, files: Parameters<ReturnType<typeof mesh.git.repository>['commit']>[0]) {
   const repository = mesh.git.repository(`https://git.test/${name}.git`);
   repository.commit(files);
-  return { repository, output: await cli(`stack template library add ${name} https://git.test/${name}.git`) };
+  return { repository, output: await cli(`stack template library set ${name} --url https://git.test/${name}.git`) };
 }
 
 const passwordOf = async (stack: string, name = 'SERVICE_PASSWORD_ADMIN') =>
@@ -44,7 +44,8 @@ it('installs from a library, keeps the password, and takes a newer version only 
   expect(await cli('stack export blog', { user: 'guest' })).not.toContain(PASSWORD);
 
   repository.commit({ 'templates/compose/blog.yaml': templateOf('hostname: "%SERVICE_USER_NEW"') });
-  await cli('stack template library update apps');
+  expect(await cli('stack template library set apps')).toMatch(/updated\n +Commit: /);
+  expect(await cli('stack template library set apps')).toContain('unchanged');
   expect(await cli('stack deploy blog')).toMatch(/web +unchanged/);
   expect(await cli('stack show blog')).toContain('the template has changed');
   await cli('stack deploy blog --template blog');
@@ -55,7 +56,7 @@ it('installs from a library, keeps the password, and takes a newer version only 
   expect(version('blog').spec.hostname).toBeUndefined();
   await cli('stack deploy blog --template blog');
   expect(version('blog').spec).toMatchObject({ hostname, env: { PASSWORD, TITLE: 'Mine', SERVICE_URL_WEB_8080: url } });
-  await cli('stack template library rm apps');
+  await cli('stack template library rm apps --yes');
   expect(await cli('stack deploy blog')).toMatch(/web +unchanged/);
   expect(await fails('stack deploy blog --template blog')).toContain('not found');
 });
@@ -192,16 +193,19 @@ it('says what it skips in a library, and keeps a library if its update fails', a
     'large.yaml': templateOf(`# ${'x'.repeat(300_000)}`),
     'a b.yaml': templateOf(),
   });
-  expect(output).toMatch(/a b\.yaml.*hidden\.yaml.*large\.yaml.*link\.yaml.*has 2 templates/s);
+  expect(output).toMatch(/a b\.yaml.*hidden\.yaml.*large\.yaml.*link\.yaml/s);
+  expect(output).toContain('Templates: 2');
   expect((await json('stack template show wordpress')).id).toBe('shoal/wordpress');
   expect(await fails('stack template show broken')).toContain('template odd/broken cannot be used');
-  expect(await fails('stack template library rm odd', { user: 'developer' })).toContain('admin');
-  expect(await fails('stack template library add shoal https://git.test/odd.git')).toContain('built-in');
-  expect(await fails('stack template library add odd https://git.test/odd.git --directory ../..')).toContain('../..');
+  expect(await fails('stack template library rm odd --yes', { user: 'developer' })).toContain('admin');
+  expect(await fails('stack template library set shoal --url https://git.test/odd.git')).toContain('built-in');
+  expect(await fails('stack template library set odd --url https://git.test/odd.git --directory ../..')).toContain(
+    '../..',
+  );
   repository.commit(
     Object.fromEntries(Array.from({ length: 30 }, (_, n) => [`${n}.yaml`, templateOf(`# ${'x'.repeat(200_000)}`)])),
   );
-  expect(await fails('stack template library update odd')).toContain('too large');
+  expect(await fails('stack template library set odd')).toContain('too large');
   expect(await cli('stack template ls odd -q', { user: 'developer' })).toBe('odd/broken\nodd/wordpress\n');
 });
 
@@ -211,11 +215,11 @@ it('sends the token of a library only to its own URL, and never returns it', asy
     repository.commit({ 'a.yaml': templateOf() });
     repository.accepts = (login) => login?.type === 'token' && login.token === 'hunter2';
   }
-  await cli('stack template library add private https://git.test/private.git --git-token-file -', {
+  await cli('stack template library set private --url https://git.test/private.git --git-token-file -', {
     input: 'hunter2\n',
   });
-  expect(await cli('stack template library update private --json')).not.toMatch(/hunter2|encrypted/);
-  await fails('stack template library add private https://git.test/other.git');
+  expect(await cli('stack template library set private --json')).not.toMatch(/hunter2|encrypted/);
+  expect(await fails('stack template library set private --url https://git.test/other.git')).toContain('given again');
 });
 
 it('uses the automatic name if the mesh has a domain, also for a team', async () => {

@@ -49,7 +49,7 @@ it('restores all volumes as one, keeps the replaced copies, and says what differ
     );
 
     const member = { kind: 'snapshot.delete', stack: 'shop', snapshot: shop.members()[0]?.id ?? '' } as const;
-    await expect(mesh.run(1, member)).rejects.toThrow(`shoal stack rm-snapshot shop ${snapshot}`);
+    await expect(mesh.run(1, member)).rejects.toThrow(`shoal stack snapshot rm shop ${snapshot}`);
     await shop.succeeds(take);
     expect(shop.list()[1]?.notices).toMatchObject([{ detail: 'The snapshot leaves out host paths: /srv.' }]);
     await mesh.run(via.number, remove);

@@ -127,7 +127,11 @@ describe('the schedule', () => {
   };
   const at = (time: string) => Date.parse(`2026-03-${time}Z`);
   const viewOf = (state: object, others: Record<string, object> = {}) => {
-    const records: Record<string, object> = { 'settings/backups': schedule, 'backupstates/main': state, ...others };
+    const records: Record<string, object> = {
+      'settings/backup-schedule': { ...schedule, schedule: schedule.schedule.expression },
+      'backupstates/main': state,
+      ...others,
+    };
     return { get: (key: string) => records[key], list: () => [] } as CatalogView;
   };
   const kindsAt = (view: CatalogView, time: string) => backupProblems(view, at(time)).map(({ kind }) => kind);

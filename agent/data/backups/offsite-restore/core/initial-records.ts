@@ -66,7 +66,7 @@ export function initialRecords(input: RestoreInput, kinds: readonly AnyRecordKin
   const globals = new Set(valuesOf(records, appRecords).flatMap(({ mode, uid }) => (mode === 'global' ? uid : [])));
   const kept = restoredRecords({ records, backedUpAt }, member, kinds).flatMap((record) => {
     const key = parseHistoryKey(record.key)?.of ?? record.key;
-    if (targetRecords.key(target.name) === key || droppedKinds.some((kind) => kind.owns(key))) return [];
+    if (targetRecords.key(target) === key || droppedKinds.some((kind) => kind.owns(key))) return [];
     const changes = record.deleted ? undefined : changesOf(key, record.value, { ...input, globals, unpinned });
     return changes === undefined
       ? record
@@ -79,7 +79,7 @@ export function initialRecords(input: RestoreInput, kinds: readonly AnyRecordKin
   if (shown.length < notes.length) shown.push(msg('offsite-restore.note-more', { count: notes.length - shown.length }));
   const writes = [
     { key: outsidePauseRecord.key(), value: { hostId, hostName: member.name, pausedAt: restoredAt } },
-    { key: targetRecords.key(target.name), value: target },
+    { key: targetRecords.key(target), value: target },
     {
       key: offsiteRestoreRecord.key(),
       value: {
@@ -110,7 +110,7 @@ interface Unpinning extends Pick<RestoreInput, 'hash' | 'member'> {
 /** Returns the fields that free a record from the old hosts. */
 function changesOf(key: string, json: string, { hash, member, globals, unpinned }: Unpinning): object | undefined {
   if (volumeRecords.owns(key)) return { plannedHostId: undefined };
-  if (backupScheduleRecord.owns(key)) return { hostPaths: [] };
+  if (backupScheduleRecord.owns(key)) return { hostPaths: undefined };
   if (stackRecords.owns(key)) {
     const { deploys }: StackRecord = JSON.parse(json);
     return deploys && { deploys: { ...deploys, inventory: { ...deploys.inventory, pins: {} } } };

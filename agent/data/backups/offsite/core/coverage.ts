@@ -14,8 +14,8 @@ import { volumeRecords } from '../../../../storage/volumes/records.ts';
 import { forkOf } from '../../../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../../../workloads/apps/core/versions.ts';
 import { appRecords, stackRecords } from '../../../../workloads/apps/records.ts';
-import { backupScheduleRecord } from '../records.ts';
 import { backupOwnerOf } from './owners.ts';
+import { readSchedule } from './schedule.ts';
 
 export interface CoveredVolume {
   readonly volume: VolumeRecord;
@@ -69,7 +69,7 @@ export const deployedVersions = (view: CatalogView): Version[] =>
  * @param hostsOf returns the names of the hosts on which an app has containers. The path must be opted in on each
  */
 export function leftOutOf(view: CatalogView, hostsOf: (stack: string, app: string) => readonly string[]): LeftOut[] {
-  const optedIn = view.get(backupScheduleRecord.key())?.hostPaths ?? [];
+  const optedIn = readSchedule(view)?.hostPaths ?? [];
   const paths = new Map<string, LeftOut>();
   for (const { stack, app, spec } of deployedVersions(view)) {
     for (const bind of fromAllContainers(spec, ({ binds }) => binds)) {

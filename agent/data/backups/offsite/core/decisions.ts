@@ -1,8 +1,10 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
 import { checkSchedule } from '../../../../../protocol/schedule.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
-import { backupLimits } from '../../../../../protocol/schemas/data/offsite-backup.ts';
+import type { BackupScheduleRecord } from '../../../../../protocol/schemas/data/backup-schedule.ts';
+import type { BackupTargetRecord } from '../../../../../protocol/schemas/data/backup-target.ts';
 import { type BackupOperationRecord, isBackupOperation } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { Write } from '../../../../foundation/catalog/core/verdict.ts';
 import {
   accept,
   type CatalogView,
@@ -10,14 +12,15 @@ import {
   type Refused,
   refuse,
   refuseField,
-  timestamp,
   type Verdict,
 } from '../../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../../foundation/catalog/records.ts';
 import { memberRecords } from '../../../../foundation/hosts/records.ts';
 import { beginOperation, operationWrite } from '../../../../foundation/operations/core/lifecycle.ts';
-import { backupScheduleRecord, targetRecords, targetStateRecords } from '../records.ts';
-import { isDamaged, nextBackupMs, stateOf, stateWrite } from './schedule.ts';
+import { targetRecords, targetStateRecords } from '../records.ts';
+import { isDamaged, nextBackupMs, readSchedule, scheduleOf, stateOf, stateWrite } from './schedule.ts';
+
+type ItemChange<R> = Readonly<Record<'before' | 'after', R | undefined>>;
 
 const targetsOf = (view: CatalogView) => view.list(targetRecords.prefix()).map(({ value }) => value);
 const refuseUnknown = (name: string): Refused => refuse('not-found', msg('offsite.no-target', { name }));
@@ -28,73 +31,46 @@ const runningOperations = (view: CatalogView): BackupOperationRecord[] =>
     .list(operationRecords.prefix())
     .flatMap(({ value }) => (value.state === 'running' && isBackupOperation(value) ? value : []));
 
-export function putTarget(
-  { kind: _kind, ...fields }: CommandOf<'backup-target.put'>,
-  view: CatalogView,
-  context: DecideContext,
-): Verdict {
-  const { name, address, repositoryId } = fields;
-  const key = targetRecords.key(name);
-  const before = view.get(key);
-  const others = targetsOf(view).filter((target) => target.name !== name);
-  const twin = others.find((target) => target.repositoryId === repositoryId && target.address === address);
+/** A deletion does not touch the repository. A controller removes its backups from the catalog. */
+export function changeTarget({ before, after }: ItemChange<BackupTargetRecord>, view: CatalogView): Refused | Write[] {
+  if (after === undefined) return deleteTarget(before?.name ?? '', view);
+  const { name, address, repositoryId } = after;
+  const twin = targetsOf(view).find(
+    (other) => other.name !== name && other.repositoryId === repositoryId && other.address === address,
+  );
   if (before !== undefined && before.address !== address)
     return refuseField('conflict', '/address', msg('offsite.address-fixed', { name }));
   if (twin !== undefined)
     return refuseField('already-exists', '/address', msg('offsite.same-repository', { name: twin.name }));
-  if (others.length >= backupLimits.targets)
-    return refuse('conflict', msg('offsite.too-many-targets', { max: backupLimits.targets }));
-  const isReplaced = before !== undefined && before.repositoryId !== repositoryId;
+  if (before === undefined || before.repositoryId === repositoryId) return [];
   const { scheduledAt } = stateOf(view, name);
-  const reset = isReplaced
-    ? [{ key: targetStateRecords.key(name), value: { ...(scheduledAt && { scheduledAt }) } }]
-    : [];
-  return accept({}, { key, value: { ...fields, createdAt: before?.createdAt ?? timestamp(context) } }, ...reset);
+  return [{ key: targetStateRecords.key(name), value: { ...(scheduledAt && { scheduledAt }) } }];
 }
 
-/** The repository is not touched. A controller removes its backups from the catalog. */
-export function deleteTarget({ name }: CommandOf<'backup-target.delete'>, view: CatalogView): Verdict {
-  const key = targetRecords.key(name);
+function deleteTarget(name: string, view: CatalogView): Refused | Write[] {
+  if (readSchedule(view)?.target === name) return refuse('conflict', msg('offsite.target-in-use', { name }));
   const running = runningOperations(view).find(({ target }) => target === name);
-  if (view.get(key) === undefined) return refuseUnknown(name);
-  if (view.get(backupScheduleRecord.key())?.target === name)
-    return refuse('conflict', msg('offsite.target-in-use', { name }));
-  return running
-    ? refuseBusy(running)
-    : accept({}, { key, value: undefined }, { key: targetStateRecords.key(name), value: undefined });
+  return running ? refuseBusy(running) : [{ key: targetStateRecords.key(name), value: undefined }];
 }
 
-export function setSchedule(
-  { kind: _kind, ...fields }: CommandOf<'backup.schedule'>,
+export function changeSchedule(
+  { after }: ItemChange<BackupScheduleRecord>,
   view: CatalogView,
   context: DecideContext,
-): Verdict {
-  const { target, schedule, hostPaths } = fields;
+): Refused | undefined {
+  if (after === undefined) return undefined;
+  const { target, schedule, hostPaths } = scheduleOf(after);
   const problem = checkSchedule(schedule, context.nowMs);
   const all = view.list(memberRecords.prefix()).map(({ value }) => value);
   const hosts = all.flatMap(({ name, worker }) => (worker ? [] : name));
   const unknown = hostPaths.find(({ host }) => !hosts.includes(host));
-  if (problem !== undefined) return refuseField('invalid-request', `/schedule/${problem.field}`, problem.message);
-  if (view.get(targetRecords.key(target)) === undefined) return refuseUnknown(target);
-  if (unknown !== undefined && all.some(({ name }) => name === unknown.host))
-    return refuseField('invalid-request', '/hostPaths', msg('worker-data.host-path', { host: unknown.host }));
-  if (unknown !== undefined)
-    return refuseField('not-found', '/hostPaths', msg('offsite.no-host', { host: unknown.host }));
-  const distinct = new Map(hostPaths.map((each) => [`${each.host}:${each.path}`, each]));
-  return accept(
-    {},
-    {
-      key: backupScheduleRecord.key(),
-      value: { ...fields, hostPaths: [...distinct.values()], updatedAt: timestamp(context) },
-    },
-  );
-}
-
-export function deleteSchedule(_command: unknown, view: CatalogView): Verdict {
-  const key = backupScheduleRecord.key();
-  return view.get(key) === undefined
-    ? refuse('not-found', msg('offsite.no-schedule'))
-    : accept({}, { key, value: undefined });
+  if (problem !== undefined)
+    return refuseField('invalid-request', problem.field === 'timeZone' ? '/timeZone' : '/schedule', problem.message);
+  if (view.get(targetRecords.key({ name: target })) === undefined) return refuseUnknown(target);
+  if (unknown === undefined) return undefined;
+  return all.some(({ name }) => name === unknown.host)
+    ? refuseField('invalid-request', '/hostPaths', msg('worker-data.host-path', { host: unknown.host }))
+    : refuseField('not-found', '/hostPaths', msg('offsite.no-host', { host: unknown.host }));
 }
 
 /** Starts a backup, a prune or a check. Only one of them runs at a time, and a repeated request joins it. */
@@ -103,12 +79,12 @@ export function startOperation(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const schedule = view.get(backupScheduleRecord.key());
+  const schedule = readSchedule(view);
   const [only, second] = targetsOf(view);
   const target = wanted ?? schedule?.target ?? (second ? undefined : only?.name);
   if (target === undefined)
     return refuseField('invalid-request', '/target', only ? msg('offsite.choose-target') : msg('offsite.no-targets'));
-  const record = view.get(targetRecords.key(target));
+  const record = view.get(targetRecords.key({ name: target }));
   if (record === undefined) return refuseUnknown(target);
   const [running] = runningOperations(view);
   if (running?.kind === kind && running.target === target)

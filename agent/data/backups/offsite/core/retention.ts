@@ -1,8 +1,8 @@
-import type { BackupRetention } from '../../../../../protocol/schemas/data/offsite-backup.ts';
 import { lastWithData } from '../../../../storage/snapshots/core/last-with-data.ts';
 import type { ResticSnapshot } from '../restic.ts';
 import type { IndexedBackup } from './backup-index.ts';
 import { originOf, paths } from './layout.ts';
+import type { BackupRetention } from './schedule.ts';
 
 const DAY_MS = 86_400_000;
 /** Longer than any backup runs. One that is still running, on the other side of a partition, has no manifest yet. */

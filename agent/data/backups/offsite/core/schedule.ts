@@ -1,13 +1,11 @@
 import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import { nextTick } from '../../../../../protocol/schedule.ts';
 import { BACKUP_DETAIL_MAX } from '../../../../../protocol/schemas/data/backup-manifest.ts';
-import type {
-  BackupOperationKind,
-  BackupSchedule,
-  BackupTargetState,
-} from '../../../../../protocol/schemas/data/offsite-backup.ts';
+import type { BackupScheduleRecord } from '../../../../../protocol/schemas/data/backup-schedule.ts';
+import type { BackupOperationKind, BackupTargetState } from '../../../../../protocol/schemas/data/offsite-backup.ts';
 import type { Problem } from '../../../../../protocol/schemas/foundation/common.ts';
 import type { BackupOperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { Schedule } from '../../../../../protocol/schemas/workloads/schedule.ts';
 import { type CatalogView, timestamp, type Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { outsidePauseOf, resumedAtMs } from '../../../../foundation/hosts/core/outside-pause.ts';
 import { backupScheduleRecord, targetRecords, targetStateRecords } from '../records.ts';
@@ -19,6 +17,34 @@ const ATTEMPTS_MAX = 4;
 const MISSED_MS = HOUR_MS;
 /** A daily check reads one of this many parts of the data. */
 export const CHECK_PARTS = 30;
+
+/** How many backups each rule of the retention keeps. */
+export type BackupRetention = Readonly<Record<'last' | 'daily' | 'weekly' | 'monthly', number>>;
+
+/** The setting `backup-schedule`, in the form in which it is evaluated. */
+interface BackupSchedule {
+  readonly target: string;
+  readonly schedule: Schedule;
+  readonly keep: BackupRetention;
+  readonly hostPaths: readonly { readonly host: string; readonly path: string }[];
+  readonly updatedAt: string;
+}
+
+export const scheduleOf = (record: BackupScheduleRecord): BackupSchedule => ({
+  target: record.target ?? '',
+  schedule: { expression: record.schedule, timeZone: record.timeZone },
+  keep: { last: record.keepLast, daily: record.keepDaily, weekly: record.keepWeekly, monthly: record.keepMonthly },
+  hostPaths: (record.hostPaths ?? []).map((text) => ({
+    host: text.slice(0, text.indexOf(':')),
+    path: text.slice(text.indexOf(':') + 1),
+  })),
+  updatedAt: record.updatedAt,
+});
+
+export function readSchedule(view: CatalogView): BackupSchedule | undefined {
+  const record = view.get(backupScheduleRecord.key());
+  return record && scheduleOf(record);
+}
 
 export const stateOf = (view: CatalogView, target: string): BackupTargetState =>
   view.get(targetStateRecords.key(target)) ?? {};
@@ -54,7 +80,7 @@ export function dueTimes(view: CatalogView, schedule: BackupSchedule): [BackupOp
     const last = state[kind];
     return last === undefined ? 0 : Math.min(retryMs(kind), Date.parse(last.at) + MAINTENANCE_MS);
   };
-  const isAppendOnly = view.get(targetRecords.key(schedule.target))?.isAppendOnly;
+  const isAppendOnly = view.get(targetRecords.key({ name: schedule.target }))?.isAppendOnly;
   return [
     ['backup-run', Math.min(nextBackupMs(view, schedule), retryMs('backup-run'))],
     ['backup-check', maintenanceMs('backup-check')],
@@ -75,7 +101,7 @@ export function outcomeWrites(
   if (
     isStillDamaged ||
     (problem?.code === 'cancelled' && !isScheduled) ||
-    view.get(targetRecords.key(target)) === undefined
+    view.get(targetRecords.key({ name: target })) === undefined
   )
     return [];
   const outcome = {
@@ -98,7 +124,7 @@ export interface BackupProblem {
 /** Lists what is wrong with the backups. Each problem lasts until the next success. */
 export function backupProblems(view: CatalogView, nowMs: number): BackupProblem[] {
   const problems: BackupProblem[] = [];
-  const schedule = view.get(backupScheduleRecord.key());
+  const schedule = readSchedule(view);
   if (schedule !== undefined && outsidePauseOf(view) === undefined) {
     const [{ target }, dueMs] = [schedule, nextBackupMs(view, schedule)];
     if (nowMs - dueMs > MISSED_MS)

@@ -10,10 +10,11 @@ import { scheduleOf } from '../../../../storage/snapshots/core/schedules.ts';
 import { linkedVolumes } from '../../../../storage/volumes/core/mounts.ts';
 import type { VolumeRef } from '../../../../storage/volumes/point-in-time.ts';
 import { stackRecords } from '../../../../workloads/apps/records.ts';
-import { backupScheduleRecord, taskRecords } from '../records.ts';
+import { taskRecords } from '../records.ts';
 import { sumOf } from './backup-index.ts';
 import { type CoveredVolume, volumeCoverage } from './coverage.ts';
 import { backupOwnerOf } from './owners.ts';
+import { readSchedule } from './schedule.ts';
 
 /** With its coded form, a page of these fits in a record. */
 const FAILURE_DETAIL_MAX = 640;
@@ -175,7 +176,7 @@ export function nextStep(
       });
     }
   }
-  const hostPaths = view.get(backupScheduleRecord.key())?.hostPaths ?? [];
+  const hostPaths = readSchedule(view)?.hostPaths ?? [];
   for (const { host, path } of hostPaths) {
     const hostId = hosts.idOf(host);
     if (existing.some((task) => task.hostId === hostId && task.hostPath === path)) continue;

@@ -6,7 +6,8 @@ import Type from 'typebox';
 import { Value } from 'typebox/value';
 import { ShoalError } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { type Repository, ResticId, repositoryAddress } from '../../../../../protocol/schemas/data/backup-target.ts';
+import { ResticId } from '../../../../../protocol/schemas/data/backup-source.ts';
+import { HostKey, type Repository } from '../../../../../protocol/schemas/data/backup-target.ts';
 import { parseSftp } from '../core/address.ts';
 import { resticError } from '../core/restic-errors.ts';
 import type { BackupRequest, BackupResult, Restic, ResticSnapshot } from '../restic.ts';
@@ -67,7 +68,7 @@ export class ContainerRestic implements Restic {
     const keys = output
       .split('\n')
       .map((line) => line.slice(line.indexOf(' ') + 1))
-      .filter((key) => Value.Check(repositoryAddress.hostKey, key));
+      .filter((key) => Value.Check(HostKey, key));
     const key = keys.find((each) => each.startsWith('ssh-ed25519 ')) ?? keys.sort()[0];
     if (key === undefined) throw new ShoalError('upstream-unavailable', msg('restic.no-host-key', { address }));
     return key;

@@ -75,14 +75,14 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('deleted history', (path, fields) => accountOf(path.slice(0, -1).join('/'), fields)),
   // Only mesh admins and hosts add these.
   ...each('settings removedusers quotas grants usage', byAdmins),
-  ...each('templatelibraries templatechunks machinepools machines machinepoolstates', byAdmins),
+  ...each('templatechunks machinepools machines machinepoolstates', byAdmins),
   ...each(
     'members evictions tokens hosts restarts moves features reachability subnets adoptions releases upgrades reboots',
     byAdmins,
   ),
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),
   ...each('buckets bucketobjects dnschallenges dnschecks dnssyncs', byAdmins),
-  ...each('backuptargets backupstates backuptasks backups backuppages', byAdmins),
+  ...each('backupstates backuptasks backups backuppages', byAdmins),
   // These are small, and there is one per user or route, or a fixed number.
   ...each('passwords certificates orders hiddenblobs floatingfailures cancellations', byAdmins),
   ...each('secondfactors codeattempts usedrecoverycodes lastsignins sessionorigins', byAdmins),

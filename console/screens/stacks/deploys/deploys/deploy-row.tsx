@@ -112,8 +112,8 @@ function Result({ deploy: { push, operation } }: Pick<Props, 'deploy'>) {
   return <Status tone={tone}>{operation.state === 'running' ? sourceText('push.deploying') : t(label)}</Status>;
 }
 
-const Changes = (params: { readonly stack: string; readonly revision: number }) => (
-  <ResourceView of={useOnce('diffRevision', { params })}>
+const Changes = ({ stack, revision }: { readonly stack: string; readonly revision: number }) => (
+  <ResourceView of={useOnce('diffStacks', { params: { stack }, query: { revision: String(revision) } })}>
     {({ changes, files }) => (
       <>
         {changes.length + files.length === 0 && <p>{text('noChanges')}</p>}

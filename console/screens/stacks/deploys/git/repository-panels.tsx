@@ -16,7 +16,7 @@ import { DialogButton } from '../../builds/dialog-button.tsx';
 import { WebhookPanel } from '../../builds/webhook-panel.tsx';
 import { ForgePanel } from '../previews/forge-panel.tsx';
 
-export const useGitStack = (stack: string) => useItem('getGitStack', { params: { stack }, topics: ['apps'] });
+export const useGitStack = (stack: string) => useItem('getGitStack', { params: { stack }, topics: ['apps', 'builds'] });
 
 export const pollingText = ({ pollIntervalMs = STACK_POLL_MS }: GitSettings): string =>
   pollIntervalMs === 0 ? sourceText('noPolling') : sourceText('polling', { interval: writeDuration(pollIntervalMs) });
@@ -29,7 +29,11 @@ export function RepositoryPanels({ name }: { readonly name: string }) {
         <div class="grid">
           <SettingsPanel git={git} />
           <div class="column">
-            <StackWebhook stack={name} />
+            <WebhookPanel
+              webhook={git.webhook}
+              permission="git-stack.set-webhook"
+              set={(body) => call('setStackWebhook', { params: { stack: name }, body })}
+            />
             <ForgePanel stack={name} />
           </div>
         </div>
@@ -79,12 +83,3 @@ function SettingsPanel({ git: { name, settings, head } }: { readonly git: GitSta
     </Panel>
   );
 }
-
-const StackWebhook = (params: { readonly stack: string }) => (
-  <WebhookPanel
-    result={useItem('getStackWebhook', { params, topics: ['apps', 'builds'] })}
-    permission="git-stack.set-webhook"
-    enable={() => call('setStackWebhook', { params })}
-    disable={() => call('deleteStackWebhook', { params })}
-  />
-);

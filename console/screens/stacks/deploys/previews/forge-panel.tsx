@@ -21,8 +21,8 @@ const TOKEN_SECRET = 'forge-token';
 /** Shows whether a git stack can call its forge's API, which commit statuses and previews need. */
 export function ForgePanel(params: Params) {
   return (
-    <ResourceView of={useItem('getStackForge', { params, topics: ['apps'] })}>
-      {(forge) => (
+    <ResourceView of={useItem('getPreviews', { params, topics: ['apps'] })}>
+      {({ forge }) => (
         <Panel
           title={previewText('forge')}
           actions={

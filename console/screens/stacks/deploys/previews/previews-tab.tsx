@@ -62,7 +62,7 @@ function PullRequestsPanel({ stack, previews }: Props) {
       <ActionDialog
         title={previewText('pullRequests')}
         action={previewText('refresh')}
-        onSubmit={() => call('refreshPreviews', { params: { stack }, body: {} })}
+        onSubmit={() => call('setPreviews', { params: { stack }, body: {} })}
       >
         <p>{previewText('refreshHint')}</p>
       </ActionDialog>

@@ -1,16 +1,20 @@
 import { databaseEngines, findEngine } from '../../../../../protocol/database-engines.ts';
 import type { TemplateSummary } from '../../../../../protocol/schemas/stacks/template.ts';
+import { templateLibraries } from '../../../../../protocol/schemas/stacks/template.ts';
 import { matchesSearch } from '../../../../../protocol/templates/matches-search.ts';
 import { linkTo } from '../../../../store/link.ts';
 import { useList } from '../../../../store/resource.ts';
 import { route, setQuery } from '../../../../store/router.ts';
 import { templateText } from '../../../../text/template-text.ts';
+import { ActionDialog } from '../../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../../ui/if-allowed.tsx';
 import { Empty } from '../../../../ui/panel.tsx';
 import { ResourceView } from '../../../../ui/resource-view.tsx';
 import { SearchChoice, SearchField } from '../../../../ui/search-field.tsx';
+import { resources } from '../../../foundation/resources/item-dialogs.tsx';
+import { ResourcePanel } from '../../../foundation/resources/resource-panel.tsx';
+import { DialogButton } from '../../builds/dialog-button.tsx';
 import { NewHead } from '../../new/new-parts.tsx';
-import { LibrariesPanel } from './libraries-panel.tsx';
 import { TemplateForm } from './template-form.tsx';
 import '../../../../style/stacks.css';
 
@@ -24,12 +28,24 @@ export function TemplateScreens({ library, name }: Readonly<Record<'library' | '
       <div class="column">
         <TemplateGallery shownMax={99} />
         <IfAllowed permission="template-library.put">
-          <LibrariesPanel />
+          <ResourcePanel kind={templateLibraries} buttons={({ name }) => <UpdateButton name={name} />} />
         </IfAllowed>
       </div>
     </>
   );
 }
+
+const UpdateButton = ({ name }: { readonly name: string }) => (
+  <DialogButton permission="template-library.put" label={templateText('updateLibrary')}>
+    <ActionDialog
+      title={templateText('updateTitle', { name })}
+      action={templateText('updateLibrary')}
+      onSubmit={() => resources.put(templateLibraries, { name }, {})}
+    >
+      <p>{templateText('updateHint')}</p>
+    </ActionDialog>
+  </DialogButton>
+);
 
 /** Shows the templates that match a search, as links to their forms. */
 export function TemplateGallery({ shownMax }: { readonly shownMax: number }) {
