@@ -6,8 +6,8 @@ interface Schemas {
   AccessLogLine: Static<typeof import('../schemas/inspection/access-log.ts').AccessLogLine>;
   AccessLogNotice: Static<typeof import('../schemas/inspection/access-log.ts').AccessLogNotice>;
   AccessTokenRequest: Static<typeof import('../schemas/foundation/user.ts').AccessTokenRequest>;
-  AcmeChange: Static<typeof import('../schemas/traffic/certificate.ts').AcmeChange>;
-  AcmeSettings: Static<typeof import('../schemas/traffic/certificate.ts').AcmeSettings>;
+  Acme: Static<typeof import('../schemas/traffic/certificate.ts').acme.item>;
+  AcmeChange: Static<typeof import('../schemas/traffic/certificate.ts').acme.change>;
   Alert: Static<typeof import('../schemas/health/alert.ts').Alert>;
   App: Static<typeof import('../schemas/workloads/app.ts').App>;
   AppAddress: Static<typeof import('../schemas/traffic/network.ts').AppAddress>;
@@ -26,8 +26,8 @@ interface Schemas {
   BackupSchedule: Static<typeof import('../schemas/data/backup-schedule.ts').backupSchedule.item>;
   BackupScheduleChange: Static<typeof import('../schemas/data/backup-schedule.ts').backupSchedule.change>;
   BackupSummary: Static<typeof import('../schemas/data/offsite-backup.ts').BackupSummary>;
-  BackupTarget: Static<typeof import('../schemas/data/offsite-backup.ts').BackupTarget>;
-  BackupTargetRequest: Static<typeof import('../schemas/data/offsite-backup.ts').BackupTargetRequest>;
+  BackupTarget: Static<typeof import('../schemas/data/backup-target.ts').backupTargets.item>;
+  BackupTargetChange: Static<typeof import('../schemas/data/backup-target.ts').backupTargets.change>;
   Build: Static<typeof import('../schemas/stacks/build.ts').Build>;
   BuildContext: Static<typeof import('../schemas/stacks/build-context.ts').BuildContext>;
   BuildDefinition: Static<typeof import('../schemas/stacks/build-definition.ts').BuildDefinition>;
@@ -39,7 +39,6 @@ interface Schemas {
   CapacityResponse: Static<typeof import('../schemas/workloads/capacity.ts').CapacityResponse>;
   Certificate: Static<typeof import('../schemas/traffic/certificate.ts').Certificate>;
   CertificateUpload: Static<typeof import('../schemas/traffic/certificate.ts').CertificateUpload>;
-  CheckedBackupTarget: Static<typeof import('../schemas/data/offsite-backup.ts').CheckedBackupTarget>;
   Cluster: Static<typeof import('../schemas/foundation/cluster.ts').Cluster>;
   ClusterChange: Static<typeof import('../schemas/foundation/cluster.ts').ClusterChange>;
   CodeRequest: Static<typeof import('../schemas/foundation/second-factor.ts').CodeRequest>;
@@ -97,9 +96,9 @@ interface Schemas {
   ImageLimits: Static<typeof import('../schemas/images/image-settings.ts').imageLimits.item>;
   ImageLimitsChange: Static<typeof import('../schemas/images/image-settings.ts').imageLimits.change>;
   ImageStorage: Static<typeof import('../schemas/images/registry-storage.ts').ImageStorage>;
-  Ingress: Static<typeof import('../schemas/traffic/route.ts').Ingress>;
-  IngressAddressRequest: Static<typeof import('../schemas/traffic/floating.ts').IngressAddressRequest>;
-  IngressChange: Static<typeof import('../schemas/traffic/route.ts').IngressChange>;
+  Ingress: Static<typeof import('../schemas/traffic/ingress.ts').ingress.item>;
+  IngressChange: Static<typeof import('../schemas/traffic/ingress.ts').ingress.change>;
+  IngressStatus: Static<typeof import('../schemas/traffic/ingress.ts').IngressStatus>;
   Invitation: Static<typeof import('../schemas/foundation/user.ts').Invitation>;
   InvitationAcceptance: Static<typeof import('../schemas/foundation/user.ts').InvitationAcceptance>;
   InvitationAnswer: Static<typeof import('../schemas/tenancy/team-requests.ts').InvitationAnswer>;
@@ -173,8 +172,7 @@ interface Schemas {
   RestartRequest: Static<typeof import('../schemas/workloads/app.ts').RestartRequest>;
   RestoreProgress: Static<typeof import('../schemas/data/offsite-restore.ts').RestoreProgress>;
   RestoreRequest: Static<typeof import('../schemas/storage/snapshot.ts').RestoreRequest>;
-  RestoreStatus: Static<typeof import('../schemas/data/backup.ts').RestoreStatus>;
-  RevisionDiff: Static<typeof import('../schemas/stacks/stack-review.ts').RevisionDiff>;
+  RestoreResumption: Static<typeof import('../schemas/data/backup.ts').RestoreResumption>;
   RollbackRequest: Static<typeof import('../schemas/workloads/app.ts').RollbackRequest>;
   RolloutRequest: Static<typeof import('../schemas/workloads/app.ts').RolloutRequest>;
   Route: Static<typeof import('../schemas/traffic/route.ts').Route>;
@@ -273,10 +271,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['InvitationAcceptance'] };
     response: Schemas['UserSession'];
   };
-  acceptTeamInvitation: {
-    request: { params: { team: string | number }; query?: never; body?: Schemas['NoRequest'] };
-    response: Schemas['Membership'];
-  };
   actOnContainer: {
     request: { params: { container: string | number; verb: 'start' | 'stop' | 'restart' | 'kill' | 'remove' }; query?: never; body?: Schemas['KillRequest'] };
     response: Schemas['Container'];
@@ -304,6 +298,10 @@ export interface RouteTypes {
   addSshKey: {
     request: { params?: never; query?: never; body: Schemas['SshKeyRequest'] };
     response: Schemas['SshKey'];
+  };
+  answerTeamInvitation: {
+    request: { params: { team: string | number }; query?: never; body: Schemas['InvitationAnswer'] };
+    response: Schemas['Membership'] | undefined;
   };
   approvePreview: {
     request: { params: { stack: string | number; number: string | number }; query?: never; body: Schemas['PreviewApproval'] };
@@ -508,10 +506,6 @@ export interface RouteTypes {
     request: { params: { kind: 'stack' | 'namespace' | 'cluster' | 'network' | 'domain'; name: string | number }; query?: never; body?: never };
     response: undefined;
   };
-  deleteRebootWindow: {
-    request: { params?: never; query?: never; body?: never };
-    response: undefined;
-  };
   deleteRepository: {
     request: { params: { repository: string | number }; query?: { force?: boolean }; body?: never };
     response: undefined;
@@ -529,7 +523,7 @@ export interface RouteTypes {
     response: undefined;
   };
   deleteSetting: {
-    request: { params: { setting: 'image-limits' | 'image-bucket' | 'smtp' | 'heartbeat' }; query?: never; body?: never };
+    request: { params: { setting: 'oidc' | 'sign-in-policy' | 'audit' | 'stack-defaults' | 'image-limits' | 'image-bucket' | 'acme' | 'console' | 'ingress' | 'floating-range' | 'prices' | 'backup-schedule' | 'release-key' | 'reboot-window' | 'smtp' | 'heartbeat' }; query?: never; body?: never };
     response: undefined;
   };
   deleteSilence: {
@@ -678,10 +672,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number }; query?: { since?: string; until?: string; step?: '5s' | '30s' | '5m' | '1h'; route?: string }; body?: never };
     response: Schemas['TrafficHistory'];
   };
-  getAuditSettings: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['AuditSettings'];
-  };
   getBackup: {
     request: { params: { backup: string | number }; query?: never; body?: never };
     response: Schemas['Backup'];
@@ -733,10 +723,6 @@ export interface RouteTypes {
   getDnsZone: {
     request: { params: { name: string | number }; query?: never; body?: never };
     response: Schemas['DnsZone'];
-  };
-  getDrills: {
-    request: { params: { stack: string | number }; query?: never; body?: never };
-    response: Schemas['StackDrills'];
   };
   getFile: {
     request: { params: { stack: string | number; app: string | number; sha256: string | number }; query?: never; body?: never };
@@ -833,10 +819,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; push: string | number }; query?: never; body?: never };
     response: Schemas['GitStackPlan'];
   };
-  getQuota: {
-    request: { params: { team: string | number }; query?: never; body?: never };
-    response: Schemas['QuotaStatus'];
-  };
   getRecentTraffic: {
     request: { params?: never; query?: { apps?: string }; body?: never };
     response: Schemas['RecentTraffic'];
@@ -849,17 +831,9 @@ export interface RouteTypes {
     request: { params?: never; query?: { report?: boolean }; body?: never };
     response: Schemas['RestoreProgress'];
   };
-  getRoute: {
-    request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body?: never };
-    response: Schemas['Route'];
-  };
-  getSecondFactor: {
-    request: { params?: never; query?: never; body?: never };
-    response: Schemas['SecondFactorStatus'];
-  };
   getSettings: {
     request: { params?: never; query?: never; body?: never };
-    response: { 'image-limits'?: Schemas['ImageLimits']; 'image-bucket'?: Schemas['ImageBucket']; smtp?: Schemas['Smtp']; heartbeat?: Schemas['Heartbeat'] };
+    response: { oidc?: Schemas['Oidc']; 'sign-in-policy'?: Schemas['SignInPolicy']; audit?: Schemas['Audit']; 'stack-defaults'?: Schemas['StackDefaults']; 'image-limits'?: Schemas['ImageLimits']; 'image-bucket'?: Schemas['ImageBucket']; acme?: Schemas['Acme']; console?: Schemas['Console']; ingress?: Schemas['Ingress']; 'floating-range'?: Schemas['FloatingRange']; prices?: Schemas['Prices']; 'backup-schedule'?: Schemas['BackupSchedule']; 'release-key'?: Schemas['ReleaseKey']; 'reboot-window'?: Schemas['RebootWindow']; smtp?: Schemas['Smtp']; heartbeat?: Schemas['Heartbeat'] };
   };
   getSharedLimits: {
     request: { params?: never; query?: never; body?: never };
@@ -877,10 +851,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['Stack'];
   };
-  getStackForge: {
-    request: { params: { stack: string | number }; query?: never; body?: never };
-    response: Schemas['StackForge'];
-  };
   getStackSource: {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['StackExport'];
@@ -896,6 +866,10 @@ export interface RouteTypes {
   getTemplate: {
     request: { params: { library: string | number; template: string | number }; query?: never; body?: never };
     response: Schemas['Template'];
+  };
+  getTemplateLibrary: {
+    request: { params: { name: string | number }; query?: never; body?: never };
+    response: Schemas['TemplateLibrary'];
   };
   getUpstream: {
     request: { params: { name: string | number }; query?: { team?: string }; body?: never };
@@ -1321,6 +1295,10 @@ export interface RouteTypes {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['ImageLimitsChange'] };
     response: Schemas['ImageLimits'] & { isNew: boolean; changed: Array<string> };
   };
+  putIngress: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['IngressChange'] };
+    response: Schemas['Ingress'] & { isNew: boolean; changed: Array<string> };
+  };
   putLogForward: {
     request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['LogForwardChange'] };
     response: Schemas['LogForward'] & { isNew: boolean; changed: Array<string> };
@@ -1348,6 +1326,18 @@ export interface RouteTypes {
   putQuota: {
     request: { params: { team: string | number }; query?: never; body?: Schemas['QuotaChange'] };
     response: Schemas['Quota'];
+  };
+  putRebootWindow: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['RebootWindowChange'] };
+    response: Schemas['RebootWindow'] & { isNew: boolean; changed: Array<string> };
+  };
+  putReleaseKey: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['ReleaseKeyChange'] };
+    response: Schemas['ReleaseKey'] & { isNew: boolean; changed: Array<string> };
+  };
+  putSignInPolicy: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['SignInPolicyChange'] };
+    response: Schemas['SignInPolicy'] & { isNew: boolean; changed: Array<string> };
   };
   putSmtp: {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['SmtpChange'] };
@@ -1414,10 +1404,6 @@ export interface RouteTypes {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['RebootRequest'] };
     response: Schemas['RebootPlan'] | Schemas['Operation'];
   };
-  refreshPreviews: {
-    request: { params: { stack: string | number }; query?: never; body?: Schemas['NoRequest'] };
-    response: Schemas['Previews'];
-  };
   releaseFloatingAddress: {
     request: { params?: never; query?: { stack?: string; app?: string }; body?: never };
     response: undefined;
@@ -1478,6 +1464,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['RestoreResumption'] };
     response: undefined;
   };
+  retryAcmeOrders: {
+    request: { params?: never; query?: never; body?: never };
+    response: undefined;
+  };
   retryOperation: {
     request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
@@ -1534,10 +1524,6 @@ export interface RouteTypes {
     response: { items: Array<Schemas['SelectedApp']>; nextCursor?: string };
     item: Schemas['SelectedApp'];
   };
-  setAcme: {
-    request: { params?: never; query?: never; body: Schemas['AcmeChange'] };
-    response: Schemas['AcmeSettings'];
-  };
   setBuildWebhook: {
     request: { params: { stack: string | number; definition: string | number }; query?: never; body: Schemas['WebhookChange'] };
     response: Schemas['BuildWebhook'];
@@ -1553,14 +1539,6 @@ export interface RouteTypes {
   setGrant: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
     response: { team: string; cluster: string; privileges: Array<string>; uses: Array<Schemas['GrantUse']> };
-  };
-  setIngress: {
-    request: { params?: never; query?: never; body?: Schemas['IngressChange'] };
-    response: Schemas['Ingress'];
-  };
-  setNetworkEgress: {
-    request: { params: { network: string | number }; query?: never; body: Schemas['EgressSettings'] };
-    response: Schemas['EgressSettings'];
   };
   setNetworkExceptions: {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['NetworkExceptions'] };
@@ -1710,7 +1688,6 @@ export interface RouteTypes {
 
 export const routes = {
   acceptInvitation: { method: 'POST', path: '/v1/sessions/invitation', hasBody: true },
-  acceptTeamInvitation: { method: 'POST', path: '/v1/me/team-invitations/{team}/accept', hasBody: true, hasIdempotencyKey: true },
   actOnContainer: { method: 'POST', path: '/v1/containers/{container}/{verb}', hasBody: true, hasIdempotencyKey: true },
   actOnRollout: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/rollout/{action}', hasBody: true, hasIdempotencyKey: true },
   addClusterHost: { method: 'PUT', path: '/v1/clusters/{cluster}/hosts/{host}' },
@@ -1718,6 +1695,7 @@ export const routes = {
   addRelease: { method: 'POST', path: '/v1/releases' },
   addRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   addSshKey: { method: 'POST', path: '/v1/ssh-keys', hasBody: true, hasIdempotencyKey: true },
+  answerTeamInvitation: { method: 'POST', path: '/v1/me/team-invitations/{team}', hasBody: true, hasIdempotencyKey: true },
   approvePreview: { method: 'POST', path: '/v1/stacks/{stack}/previews/{number}/approve', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
   buildUpload: { method: 'POST', path: '/v1/stacks/{stack}/builds', hasBody: true, hasIdempotencyKey: true },
@@ -1729,7 +1707,7 @@ export const routes = {
   changePassword: { method: 'PUT', path: '/v1/me/password', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
   checkBackupHosts: { method: 'GET', path: '/v1/backup-hosts' },
-  checkDnsZone: { method: 'GET', path: '/v1/ingress/dns/{zone}/check' },
+  checkDnsZone: { method: 'GET', path: '/v1/dns-zones/{name}/check' },
   checkMesh: { method: 'GET', path: '/v1/checks' },
   checkRouteDns: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/dns' },
   closeShell: { method: 'DELETE', path: '/v1/containers/{container}/shells/{session}' },
@@ -1769,7 +1747,6 @@ export const routes = {
   deleteNotificationChannel: { method: 'DELETE', path: '/v1/notification-channels/{name}' },
   deleteOldCopy: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}' },
   deleteOwner: { method: 'DELETE', path: '/v1/owners/{kind}/{name}' },
-  deleteRebootWindow: { method: 'DELETE', path: '/v1/reboot-window' },
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
   deleteRoute: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
   deleteSecret: { method: 'DELETE', path: '/v1/stacks/{stack}/secrets/{secret}' },
@@ -1782,7 +1759,7 @@ export const routes = {
   deleteStackSnapshot: { method: 'DELETE', path: '/v1/stacks/{stack}/snapshots/{snapshot}' },
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
-  deleteTemplateLibrary: { method: 'DELETE', path: '/v1/template-libraries/{library}' },
+  deleteTemplateLibrary: { method: 'DELETE', path: '/v1/template-libraries/{name}' },
   deleteUpstream: { method: 'DELETE', path: '/v1/upstreams/{name}' },
   deleteUser: { method: 'DELETE', path: '/v1/users/{user}' },
   deleteVersion: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/versions/{number}' },
@@ -1807,14 +1784,12 @@ export const routes = {
   exportSupportBundle: { method: 'GET', path: '/v1/support-bundle' },
   failOverVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/failover', hasBody: true, hasIdempotencyKey: true },
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
-  finishRestore: { method: 'POST', path: '/v1/restore/finish', hasIdempotencyKey: true },
   forgetImageBuckets: { method: 'DELETE', path: '/v1/image-storage/previous-buckets' },
   forkStack: { method: 'POST', path: '/v1/stacks/{stack}/forks', hasBody: true, hasIdempotencyKey: true },
   forwardPort: { method: 'GET', path: '/v1/containers/{container}/port-forward' },
   getApp: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}' },
   getAppMetrics: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/metrics' },
   getAppRequests: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/requests' },
-  getAuditSettings: { method: 'GET', path: '/v1/audit/settings' },
   getBackup: { method: 'GET', path: '/v1/backups/{backup}' },
   getBackupTarget: { method: 'GET', path: '/v1/backup-targets/{name}' },
   getBuild: { method: 'GET', path: '/v1/stacks/{stack}/builds/{build}' },
@@ -1828,7 +1803,6 @@ export const routes = {
   getDatabaseConnection: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}/connection' },
   getDiskUsage: { method: 'GET', path: '/v1/disk-usage' },
   getDnsZone: { method: 'GET', path: '/v1/dns-zones/{name}' },
-  getDrills: { method: 'GET', path: '/v1/stacks/{stack}/drills' },
   getFile: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/files/{sha256}' },
   getFloatingAddresses: { method: 'GET', path: '/v1/floating-addresses' },
   getGitStack: { method: 'GET', path: '/v1/stacks/{stack}/git' },
@@ -1854,22 +1828,19 @@ export const routes = {
   getOperation: { method: 'GET', path: '/v1/operations/{operation}' },
   getPreviews: { method: 'GET', path: '/v1/stacks/{stack}/previews' },
   getPushPlan: { method: 'GET', path: '/v1/stacks/{stack}/git/pushes/{push}/plan' },
-  getQuota: { method: 'GET', path: '/v1/teams/{team}/quota' },
   getRecentTraffic: { method: 'GET', path: '/v1/traffic' },
   getRepository: { method: 'GET', path: '/v1/repositories/{repository}' },
   getRestore: { method: 'GET', path: '/v1/restore' },
-  getRoute: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
-  getSecondFactor: { method: 'GET', path: '/v1/me/second-factor' },
   getSettings: { method: 'GET', path: '/v1/settings' },
   getSharedLimits: { method: 'GET', path: '/v1/shared-limits' },
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
   getStack: { method: 'GET', path: '/v1/stacks/{stack}' },
-  getStackForge: { method: 'GET', path: '/v1/stacks/{stack}/forge' },
   getStackSource: { method: 'GET', path: '/v1/stacks/{stack}/source' },
   getStackValues: { method: 'GET', path: '/v1/stacks/{stack}/source/values' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
   getTemplate: { method: 'GET', path: '/v1/templates/{library}/{template}' },
+  getTemplateLibrary: { method: 'GET', path: '/v1/template-libraries/{name}' },
   getUpstream: { method: 'GET', path: '/v1/upstreams/{name}' },
   getUsage: { method: 'GET', path: '/v1/usage' },
   getUsageReport: { method: 'GET', path: '/v1/usage-report' },
@@ -1898,7 +1869,7 @@ export const routes = {
   listDatabaseLinks: { method: 'GET', path: '/v1/database-links' },
   listDatabases: { method: 'GET', path: '/v1/databases' },
   listDecisions: { method: 'GET', path: '/v1/operations/{operation}/decisions' },
-  listDnsZones: { method: 'GET', path: '/v1/ingress/dns' },
+  listDnsZones: { method: 'GET', path: '/v1/dns-zones' },
   listDrills: { method: 'GET', path: '/v1/drills' },
   listEvents: { method: 'GET', path: '/v1/events' },
   listHosts: { method: 'GET', path: '/v1/hosts' },
@@ -1963,6 +1934,7 @@ export const routes = {
   putHeartbeat: { method: 'PUT', path: '/v1/settings/heartbeat', hasBody: true },
   putImageBucket: { method: 'PUT', path: '/v1/settings/image-bucket', hasBody: true },
   putImageLimits: { method: 'PUT', path: '/v1/settings/image-limits', hasBody: true },
+  putIngress: { method: 'PUT', path: '/v1/settings/ingress', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{name}', hasBody: true },
   putMachinePool: { method: 'PUT', path: '/v1/machine-pools/{name}', hasBody: true },
   putNamespace: { method: 'PUT', path: '/v1/namespaces/{namespace}', hasBody: true },
@@ -1970,11 +1942,14 @@ export const routes = {
   putOidc: { method: 'PUT', path: '/v1/settings/oidc', hasBody: true },
   putPrices: { method: 'PUT', path: '/v1/settings/prices', hasBody: true },
   putQuota: { method: 'PUT', path: '/v1/teams/{team}/quota', hasBody: true },
+  putRebootWindow: { method: 'PUT', path: '/v1/settings/reboot-window', hasBody: true },
+  putReleaseKey: { method: 'PUT', path: '/v1/settings/release-key', hasBody: true },
+  putSignInPolicy: { method: 'PUT', path: '/v1/settings/sign-in-policy', hasBody: true },
   putSmtp: { method: 'PUT', path: '/v1/settings/smtp', hasBody: true },
   putStackDefaults: { method: 'PUT', path: '/v1/settings/stack-defaults', hasBody: true },
   putTeam: { method: 'PUT', path: '/v1/teams/{team}', hasBody: true },
   putTeamMember: { method: 'PUT', path: '/v1/teams/{team}/members/{user}', hasBody: true },
-  putTemplateLibrary: { method: 'PUT', path: '/v1/template-libraries/{library}', hasBody: true },
+  putTemplateLibrary: { method: 'PUT', path: '/v1/template-libraries/{name}', hasBody: true },
   putUpstream: { method: 'PUT', path: '/v1/upstreams/{name}', hasBody: true },
   putVolumePlugin: { method: 'PUT', path: '/v1/volume-plugins/{name}', hasBody: true },
   readAccessLog: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/access-log' },
@@ -1985,7 +1960,6 @@ export const routes = {
   readStackLogs: { method: 'GET', path: '/v1/stacks/{stack}/logs' },
   rebalance: { method: 'POST', path: '/v1/rebalance', hasBody: true, hasIdempotencyKey: true },
   rebootHosts: { method: 'POST', path: '/v1/reboots', hasBody: true, hasIdempotencyKey: true },
-  refreshPreviews: { method: 'POST', path: '/v1/stacks/{stack}/previews/refresh', hasBody: true, hasIdempotencyKey: true },
   releaseFloatingAddress: { method: 'DELETE', path: '/v1/floating-addresses' },
   removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}', hasBody: true },
@@ -2000,7 +1974,8 @@ export const routes = {
   restoreStackBackup: { method: 'POST', path: '/v1/stacks/{stack}/backups/restore', hasBody: true, hasIdempotencyKey: true },
   restoreStackSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/snapshots/{snapshot}/restore', hasBody: true, hasIdempotencyKey: true },
   restoreVolumeBackup: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/restore-backup', hasBody: true, hasIdempotencyKey: true },
-  resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasIdempotencyKey: true },
+  resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasBody: true, hasIdempotencyKey: true },
+  retryAcmeOrders: { method: 'POST', path: '/v1/acme-retries', hasIdempotencyKey: true },
   retryOperation: { method: 'POST', path: '/v1/operations/{operation}/retry', hasBody: true, hasIdempotencyKey: true },
   revokeAccessToken: { method: 'DELETE', path: '/v1/access-tokens/{accessToken}' },
   revokeInvitation: { method: 'DELETE', path: '/v1/invitations/{invitation}' },
@@ -2015,13 +1990,10 @@ export const routes = {
   scanBackupHostKey: { method: 'POST', path: '/v1/backup-host-key', hasBody: true, hasIdempotencyKey: true },
   scrapeContainer: { method: 'GET', path: '/v1/containers/{container}/scrape' },
   selectApps: { method: 'GET', path: '/v1/app-selection' },
-  setAcme: { method: 'PUT', path: '/v1/acme', hasBody: true },
-  setBuildWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook' },
+  setBuildWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook', hasBody: true },
   setEgress: { method: 'PUT', path: '/v1/egress/{type}/{name}', hasBody: true },
   setForkLimits: { method: 'POST', path: '/v1/stacks/{stack}/limits', hasBody: true, hasIdempotencyKey: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
-  setIngress: { method: 'PUT', path: '/v1/ingress', hasBody: true },
-  setNetworkEgress: { method: 'PUT', path: '/v1/networks/{network}/egress', hasBody: true },
   setNetworkExceptions: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/network-exceptions', hasBody: true },
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
   setPreviews: { method: 'PUT', path: '/v1/stacks/{stack}/previews', hasBody: true },
@@ -2029,7 +2001,7 @@ export const routes = {
   setSnapshotSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/volumes/{volume}/schedule', hasBody: true },
   setStack: { method: 'PATCH', path: '/v1/stacks/{stack}', hasBody: true },
   setStackForge: { method: 'PUT', path: '/v1/stacks/{stack}/forge', hasBody: true },
-  setStackWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/git/webhook' },
+  setStackWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/git/webhook', hasBody: true },
   signInToRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },
   startBackupOperation: { method: 'POST', path: '/v1/backup-operations', hasBody: true, hasIdempotencyKey: true },
   startBuild: { method: 'POST', path: '/v1/stacks/{stack}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },

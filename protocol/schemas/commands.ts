@@ -45,20 +45,26 @@ import { moveCommands } from './workloads/move.ts';
 import { runCommands } from './workloads/run-request.ts';
 import { secretCommands } from './workloads/secret.ts';
 import { stackRecordCommands } from './workloads/stack.ts';
+import { backupSchedule } from './data/backup-schedule.ts';
+import { backupTargets } from './data/backup-target.ts';
 import { machinePools } from './fleet/machine-pool.ts';
 import { rebootWindow } from './fleet/reboot.ts';
 import { releaseKey } from './fleet/release.ts';
 import { auditSettings } from './foundation/audit.ts';
-import { oidcProvider } from './foundation/sign-in-settings.ts';
-import { signInPolicy } from './foundation/sign-in-settings.ts';
+import { oidcProvider, signInPolicy } from './foundation/sign-in-settings.ts';
 import { notificationChannels } from './health/notification.ts';
 import { heartbeat, smtp } from './health/notification-settings.ts';
 import { imageBucket, imageLimits } from './images/image-settings.ts';
 import { upstreams } from './images/upstream.ts';
 import { logForwards } from './inspection/log-forward.ts';
+import { templateLibraries } from './stacks/template.ts';
 import { volumePlugins } from './storage/volume-plugin.ts';
-import { stackDefaults } from './workloads/stack.ts';
 import { usagePrices } from './tenancy/quota.ts';
+import { acme, consoleDomain } from './traffic/certificate.ts';
+import { dnsZones } from './traffic/dns-zone.ts';
+import { floatingRange } from './traffic/floating.ts';
+import { ingress } from './traffic/ingress.ts';
+import { stackDefaults } from './workloads/stack.ts';
 
 /** A change to the desired state. The API turns each write request into one command, and the record's steward accepts or refuses it. */
 export const Command = Type.Union([
@@ -107,6 +113,8 @@ export const Command = Type.Union([
   ...runCommands,
   ...secretCommands,
   ...stackRecordCommands,
+  ...backupSchedule.commands,
+  ...backupTargets.commands,
   ...machinePools.commands,
   ...rebootWindow.commands,
   ...releaseKey.commands,
@@ -120,9 +128,15 @@ export const Command = Type.Union([
   ...imageBucket.commands,
   ...upstreams.commands,
   ...logForwards.commands,
+  ...templateLibraries.commands,
   ...volumePlugins.commands,
-  ...stackDefaults.commands,
   ...usagePrices.commands,
+  ...acme.commands,
+  ...consoleDomain.commands,
+  ...dnsZones.commands,
+  ...floatingRange.commands,
+  ...ingress.commands,
+  ...stackDefaults.commands,
 ]);
 export type Command = Type.Static<typeof Command>;
 export type CommandKind = Command['kind'];

@@ -1,9 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { AppName, Name } from '../../../protocol/schemas/foundation/common.ts';
-import { AppAddress } from '../../../protocol/schemas/traffic/network.ts';
-import { Network } from '../../../protocol/schemas/traffic/network.ts';
-import { NetworkRequest } from '../../../protocol/schemas/traffic/network.ts';
+import { AppAddress, Network, NetworkRequest } from '../../../protocol/schemas/traffic/network.ts';
 import { run } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { inReadableStacks } from '../../foundation/http/permission.ts';
@@ -33,7 +31,6 @@ export const networkRoutes = defineRoutes<NetworkPlatform>('networks', (api, { p
       return reply.code(201).send(body);
     },
   });
-
 
   api.list('/v1/app-addresses', {
     id: 'listAppAddresses',

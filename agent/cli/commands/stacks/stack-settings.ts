@@ -7,8 +7,7 @@ import type { Session } from '../../session.ts';
 import { limitsText } from '../../view/forks.ts';
 import { formatBytes } from '../../view/format.ts';
 import type { LimitFlags } from '../data/stack-forks.ts';
-import { changeLimits } from '../data/stack-forks.ts';
-import { withLimitFlags } from '../data/stack-forks.ts';
+import { changeLimits, withLimitFlags } from '../data/stack-forks.ts';
 
 interface StackFlags extends LimitFlags {
   readonly description?: string;

@@ -10,10 +10,7 @@ import type { Session } from '../../session.ts';
 import { fieldLines } from '../../view/table.ts';
 import { formatAllowList } from '../traffic/egress.ts';
 import type { QuotaFlags } from './quota.ts';
-import { addUsageReports } from './quota.ts';
-import { listQuotas } from './quota.ts';
-import { setQuota } from './quota.ts';
-import { withQuotaFlags } from './quota.ts';
+import { addUsageReports, listQuotas, setQuota, withQuotaFlags } from './quota.ts';
 import { addGrant } from './team-grants.ts';
 
 type Args = readonly string[];
@@ -63,7 +60,6 @@ function addTeam(program: Command, handle: Handle): void {
     onTeam('join', 'Join a team that has invited you').option('--decline', 'Decline the invitation instead'),
     answerInvitation,
   );
-  addEgress(team, handle, 'team');
   handle(
     team
       .command('transfer')

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { resourceRecords } from '../../../../../agent/foundation/catalog/core/resource-records.ts';
 import { accessTokenRecords } from '../../../../../agent/foundation/access/records.ts';
+import { resourceRecords } from '../../../../../agent/foundation/catalog/core/resource-records.ts';
 import { idempotencyRecords, operationRecords } from '../../../../../agent/foundation/catalog/records.ts';
 import { eventRecords } from '../../../../../agent/foundation/events/records.ts';
 import {
