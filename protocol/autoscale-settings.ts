@@ -143,3 +143,6 @@ export function formatMetric(metric: AutoscaleMetric, value: number): string {
   if (metric === 'memoryBytes') return formatBytes(Math.round(value));
   return metric === 'requestsPerSecond' ? String(Number(value.toFixed(2))) : `${Math.round(value)}%`;
 }
+
+/** The target of a policy that has neither a target nor a schedule. It is the default of `kubectl autoscale`. */
+export const DEFAULT_CPU_PERCENT = 80;

@@ -79,6 +79,7 @@ export const exitCodes = {
   timedOut: 7,
   partial: 8,
   unsupportedFormat: 9,
+  differs: 10,
   interrupted: 130,
 } as const;
 

@@ -20,7 +20,7 @@ export function formatVariable(name: string, value: string): string {
 }
 
 /** Lists what a source has besides the content of its files. */
-export function summaryLines(source: StackExport): string[] {
+function summaryLines(source: StackExport): string[] {
   const { revision, commit, files, variables } = source;
   const fields = {
     revision: revision === undefined ? [] : [revision],

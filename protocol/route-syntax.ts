@@ -46,6 +46,12 @@ export function formatRoute({ protocol = 'http', host, path = '', port, targetPo
   return port === undefined || port === targetPort ? `${targetPort}` : `${port}:${targetPort}`;
 }
 
+/** Identifies a route among those of its app, as in `shop.example.com/api` or `tcp/5432`. The address must be normalized. */
+export function routeAddressKeyOf({ protocol = 'http', host, path = '', port, targetPort }: RouteAddress): string {
+  if (protocol !== 'http') return `${protocol}/${host ?? port}`;
+  return host === undefined ? `${port === undefined ? 'http' : 'internal'}/${port ?? targetPort}` : host + path;
+}
+
 const LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 /** Segments of unreserved characters (RFC 3986). They are equal before and after the proxy has normalized a request's path. */
 const PATH = /^(\/(?!\.\.?(\/|$))[A-Za-z0-9._~@-]+)*$/;

@@ -1,6 +1,11 @@
 import { PRIVATE_CLUSTER_LABEL } from './private-cluster.ts';
 import type { Constraint } from './schemas/foundation/common.ts';
 
+/** Labels that a host reports about itself. Overriding one could place containers on a host where they cannot run. */
+export const DETECTED_LABELS: ReadonlySet<string> = new Set(
+  'host arch os distro kernel cores memory virtual engine behind-nat was-reachable worker-host'.split(' '),
+);
+
 /** The label that the mesh gives every worker. */
 export const WORKER_LABEL = 'worker-host';
 

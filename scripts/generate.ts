@@ -21,6 +21,10 @@ const generators: readonly ((root: string) => Promise<readonly Generated[]>)[] =
   async () => (await import('./generate/command-reference.ts')).commandReference(),
   async (root) => (await import('./generate/compose-reference.ts')).composeReference(root),
   async (root) => (await import('./generate/option-reference.ts')).optionReference(root),
+  async () => {
+    const { configSchemaText } = await import('../agent/cli/config/json-schema.ts');
+    return [{ path: 'protocol/generated/shoal.schema.json', text: configSchemaText() }];
+  },
 ];
 
 const root = join(import.meta.dirname, '..');

@@ -32,6 +32,7 @@ export const EXIT_CODES: HelpTable = [
   [`${exitCodes.timedOut}`, 'Timed out; the operation continues'],
   [`${exitCodes.partial}`, 'Partial failure'],
   [`${exitCodes.unsupportedFormat}`, 'Data of an unsupported version of Shoal'],
+  [`${exitCodes.differs}`, 'The mesh differs from the files of a dry run of shoal apply'],
   [`${exitCodes.interrupted}`, 'Interrupted; the operation continues'],
 ];
 

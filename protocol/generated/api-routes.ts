@@ -1553,7 +1553,7 @@ export interface RouteTypes {
     response: Schemas['Previews'];
   };
   setSecret: {
-    request: { params: { stack: string | number; secret: string | number }; query?: never; body?: Schemas['SecretChange'] };
+    request: { params: { stack: string | number; secret: string | number }; query?: { dryRun?: boolean }; body?: Schemas['SecretChange'] };
     response: Schemas['SecretUpdate'];
   };
   setSnapshotSchedule: {

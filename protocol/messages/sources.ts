@@ -34,9 +34,9 @@ export const sources = {
     'The name of a variable may contain only letters, digits, underscores, dots, hyphens and brackets.',
   'sources.invalid-route': 'The route "{text}" is not APP=NAME:PORT.',
   'sources.unknown-route':
-    'The stack has no stored route {route}. If a Compose file defines it, remove it there. List the stored ones with: shoal stack export NAME',
+    'The stack has no stored route {route}. If a Compose file defines it, remove it there. List the stored ones with: shoal export --stack NAME',
   'sources.unknown-profile':
-    'The stack has no stored profile "{profile}". List the stored ones with: shoal stack export NAME',
+    'The stack has no stored profile "{profile}". List the stored ones with: shoal export --stack NAME',
   'sources.unknown-variable': 'The stack has no variable {names}. List its variables with: shoal stack env ls {stack}',
   'sources.too-many': 'A stack can store {variables} variables, and {max} routes or profiles. Remove some first.',
   'sources.settings-too-large':

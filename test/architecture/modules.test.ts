@@ -153,6 +153,14 @@ describe('packages', () => {
     expect(codeOf('agent/cli/commands/foundation/mcp.ts')).not.toMatch(/from '[^']*\/mcp\//);
   });
 
+  it('export and apply are loaded only on demand', () => {
+    const uses = localImports.filter(
+      ({ file, target }) => isIn(target, 'agent/cli/config') && !isIn(file, 'agent/cli/config'),
+    );
+    expect([...new Set(uses.map(({ file }) => file))]).toEqual(['agent/cli/commands/stacks/config.ts']);
+    expect(codeOf('agent/cli/commands/stacks/config.ts')).not.toMatch(/import \{[^}]*\} from '[^']*\/config\//);
+  });
+
   it.each(packageOwners)('$name is imported only in $folders', ({ name, folders }) => {
     const uses = imports.filter(({ isPackage, target }) => isPackage && name.test(target));
     expect(uses).not.toEqual([]);

@@ -252,7 +252,11 @@ export class FakePlatform implements Platform {
     receive: async () => ({ status: 'ignored' }),
   };
   certificates = {} as Platform['certificates'];
-  secrets: Platform['secrets'] = { list: (stack) => listSecrets(this.world, stack), encrypt: () => 'encrypted' };
+  secrets: Platform['secrets'] = {
+    list: (stack) => listSecrets(this.world, stack),
+    encrypt: () => 'encrypted',
+    hasValue: () => false,
+  };
   releases: Platform['releases'] = {
     uploaded: () => [],
     pinnedKey: () => undefined,

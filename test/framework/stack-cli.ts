@@ -11,6 +11,8 @@ import { asAdmin, push, testImage } from '../sim/images/registry/image-scenario.
 import { shoal } from '../unit/cli/io-fake.ts';
 import { MemoryMesh } from './memory-mesh.ts';
 // These are loaded on demand, which would take real time while the virtual clock runs.
+import '../../agent/cli/config/run-apply.ts';
+import '../../agent/cli/config/run-export.ts';
 import '../../agent/cli/stack/deploy-stack.ts';
 import '../../agent/stacks/deploys/source/load-request.ts';
 import '../../agent/stacks/templates/fetch-library.ts';
@@ -90,6 +92,9 @@ export async function startStackCli(hosts = 1, { hasPublicAddresses = false } = 
     registry,
     deployment,
     version,
+    attempt,
+    /** Returns a stack's source with its values, as the API does. */
+    sourceOf: (stack: string) => finish(platform.stacks.source(stack, 'values')),
     cli: outputOf(true),
     fails: outputOf(false),
     json: async (line: string, machine?: Machine) => JSON.parse((await attempt(`${line} --json`, machine)).stdout),

@@ -1,7 +1,10 @@
 import { recordKinds } from '../../agent/daemon/modules.ts';
+import { ResourceClient } from '../../protocol/resources/client.ts';
 import { flags } from './actions/action.ts';
+import { generatedKinds, removalOf } from './actions/resources.ts';
 import { restoreCopies } from './checks/restores.ts';
 import { isAccepted, kindOf, type Reply } from './client.ts';
+import { perform } from './perform.ts';
 import type { Doubt, Run } from './run.ts';
 import { adminDoes, settle } from './settle.ts';
 import { CLUSTER, NETWORK, stacks } from './test-app.ts';
@@ -78,6 +81,12 @@ async function removeCopies(run: Run): Promise<Reply[]> {
 
 async function removeTheRest(run: Run): Promise<void> {
   const admin = run.admin();
+  const resources = new ResourceClient(
+    async (route, request) => (await admin.send(route, request as never)).body ?? { items: [] },
+  );
+  // Items use settings, so they go first.
+  for (const kind of generatedKinds.toSorted((a, b) => Number(!a.collection) - Number(!b.collection)))
+    for (const item of await resources.list(kind)) await perform(run, admin, removalOf(kind, item));
   for (const { name: network } of await admin.list('listNetworks'))
     if (network === NETWORK) await adminDoes(run, `network rm ${network}`, 'deleteNetwork', { params: { network } });
   for (const { name: cluster } of await admin.list('listClusters'))

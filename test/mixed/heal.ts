@@ -1,5 +1,6 @@
 import { Turn } from './actions/action.ts';
 import { deployCompose, pushCommit } from './actions/sources.ts';
+import { checkExport } from './checks/exports.ts';
 import { restoreCopies } from './checks/restores.ts';
 import { doubtsOfSettledMesh, statedReleases } from './checks/settled.ts';
 import type { Visitors } from './checks/visitors.ts';
@@ -33,6 +34,7 @@ export async function heal(run: Run, visitors: Visitors): Promise<boolean> {
       return false;
   await run.operations.checkResults();
   await run.ledger.checkVolumes();
+  await checkExport(run);
   return true;
 }
 

@@ -19,6 +19,7 @@ const needs = {
   forks: ['compose'],
   teams: [],
   hosts: [],
+  resources: [],
   crashes: [],
 } as const;
 export type Feature = keyof typeof needs;

@@ -1,6 +1,7 @@
 import { Turn } from './actions/action.ts';
 import { actions } from './actions/index.ts';
 import { ContainerWatch } from './checks/containers.ts';
+import { checkEmptyMesh } from './checks/exports.ts';
 import { browseAsGuest, browseAsOutsider, checkLog } from './checks/responses.ts';
 import { watchQuietStacks } from './checks/settled.ts';
 import { Visitors } from './checks/visitors.ts';
@@ -15,17 +16,20 @@ import { perform } from './perform.ts';
 import { Run } from './run.ts';
 import type { Scenario, Step } from './scenario.ts';
 import { DOMAIN, REPOSITORY } from './test-app.ts';
-import { enrolUsers } from './users.ts';
+import { createUsers, enrolUsers } from './users.ts';
 import type { Witness, World } from './world.ts';
 
 const LOOK_MS = 1_000;
 const BROWSE_MS = 15_000;
+/** The share of the simulated runs whose export is applied to an empty mesh. */
+const REPRODUCED_SHARE = 0.3;
 
 /** Runs a scenario in a new world: the steps with their faults, then the heal phase, and then the clean-up. */
 export async function play(
   { layout, steps }: Scenario,
   startWorld: (layout: Layout, witness: Witness) => Promise<World>,
   options: JournalOptions = {},
+  isWorldCheap = false,
 ): Promise<Outcome> {
   const journal = new Journal(options);
   options.onProgress?.(journal.outcome());
@@ -35,16 +39,45 @@ export async function play(
     defect: (kind, detail) => journal.fail('no defect', kind, detail),
     reboots: (host) => (run === undefined ? () => {} : expectReboot(run, host)),
   };
+  const reportException = (error: Error) =>
+    journal.fail('no defect', 'exception in the test', error.stack ?? String(error));
   // A real world reads the agents' logs when it is disposed of.
   {
     await using world = await startWorld(layout, witness);
     run = new Run(world, layout, journal);
-    const played = playPhases(run, steps, options).catch((error: Error) =>
-      journal.fail('no defect', 'exception in the test', error.stack ?? String(error)),
-    );
-    await Promise.race([journal.failed, played]);
+    await Promise.race([journal.failed, playPhases(run, steps, options).catch(reportException)]);
+  }
+  const { exported, headFiles, dice } = run;
+  if (
+    isWorldCheap &&
+    exported &&
+    !journal.outcome().failure &&
+    dice.chance('reproduces its export', REPRODUCED_SHARE)
+  ) {
+    const { durationMs } = journal.outcome();
+    journal.elapsedMs = () => durationMs;
+    journal.phase = 'heal';
+    await using world = await startWorld(layout, witness);
+    run = new Run(world, layout, journal);
+    await Promise.race([journal.failed, reproduce(run, exported, headFiles).catch(reportException)]);
   }
   return journal.outcome();
+}
+
+/** Gives an empty mesh what no export has, and then applies one. */
+async function reproduce(run: Run, exported: string, headFiles: Run['headFiles']): Promise<void> {
+  run.journal.say('the export is applied to an empty mesh');
+  await run.require('setIngress', { body: { domain: DOMAIN } });
+  await pushTestApp(run);
+  if (run.layout.features.includes('teams')) await createUsers(run);
+  for (const [repository, files] of headFiles) run.commit(repository, files);
+  await run.world.sleep(LOOK_MS);
+  await checkEmptyMesh(run, exported);
+}
+
+async function pushTestApp({ world }: Run): Promise<void> {
+  for (const tag of ['1', '2'])
+    if (!(await world.pushImage('h1', world.adminToken, REPOSITORY, tag))) throw new Error('cannot push the test app');
 }
 
 async function playPhases(run: Run, steps: readonly Step[], { lastPhase, onProgress }: JournalOptions): Promise<void> {
@@ -89,8 +122,7 @@ async function prepare(run: Run): Promise<void> {
   const { world, layout } = run;
   await run.require('putIngress', { body: { domain: DOMAIN } });
   await run.require('putNamespace', { params: { namespace: 'base' }, body: { isPublic: true } });
-  for (const tag of ['1', '2'])
-    if (!(await world.pushImage('h1', world.adminToken, REPOSITORY, tag))) throw new Error('cannot push the test app');
+  await pushTestApp(run);
   if (layout.features.includes('teams')) await enrolUsers(run);
   if (layout.features.includes('backups'))
     await run.require('putBackupTarget', { params: { name: 'main' }, body: world.backupTarget });

@@ -36,6 +36,10 @@ export class Run {
   readonly webhookSecrets = new Map<string, string>();
   /** The latest commit on the branch of each repository, by its URL. */
   readonly heads = new Map<string, string>();
+  /** The files of that commit, by the name of the repository. */
+  readonly headFiles = new Map<string, Readonly<Record<string, string>>>();
+  /** The export of the healed mesh, with values. */
+  exported: string | undefined;
   /** The numbers of the pull requests that are open. */
   readonly pullRequests = new Set<number>();
   /** The hosts that have a fault. Each has one at a time. */
@@ -75,6 +79,7 @@ export class Run {
 
   /** Commits to the branch `main` of a repository. */
   commit(repository: string, files: Readonly<Record<string, string>>): void {
+    this.headFiles.set(repository, files);
     this.heads.set(this.world.gitUrlOf(repository), this.world.commit(repository, files));
   }
 

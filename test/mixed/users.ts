@@ -12,15 +12,22 @@ export type UserName = 'admin' | keyof typeof roles;
 
 export const teams = ['red', 'blue'] as const;
 
-/** Creates the teams, invites the users and signs them in. */
-export async function enrolUsers(run: Run): Promise<void> {
-  for (const team of [...teams, 'outsiders']) await run.require('putTeam', { params: { team }, body: {} });
-  for (const [user, memberships] of Object.entries(roles)) {
+/** Invites the users and signs them in. */
+export async function createUsers(run: Run): Promise<void> {
+  for (const user of Object.keys(roles)) {
     const { secret } = await run.require('createInvitation', { body: { user, role: 'member' } });
     const body = { secret, user, password: 'correct horse battery staple' };
     const { token } = await run.require('acceptInvitation', { body });
     run.tokens.set(user as UserName, token);
     run.journal.secrets.add(token);
+  }
+}
+
+/** Creates the teams with their users. */
+export async function enrolUsers(run: Run): Promise<void> {
+  for (const team of [...teams, 'outsiders']) await run.require('putTeam', { params: { team }, body: {} });
+  await createUsers(run);
+  for (const [user, memberships] of Object.entries(roles)) {
     for (const [team, role] of Object.entries(memberships))
       await run.require('putTeamMember', { params: { team, user }, body: { role } });
   }

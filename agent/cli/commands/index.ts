@@ -33,6 +33,7 @@ import { sshKeyCommands } from './inspection/ssh-key.ts';
 import { topCommands } from './inspection/top.ts';
 import { autoscaleCommands } from './stacks/autoscale.ts';
 import { buildCommands } from './stacks/build.ts';
+import { configCommands } from './stacks/config.ts';
 import { stackCommands } from './stacks/stack.ts';
 import { volumeCommands } from './storage/volume.ts';
 import { teamCommands } from './tenancy/team.ts';
@@ -95,6 +96,7 @@ export const commandModules: readonly CommandModule[] = [
   loginCommands,
   agentCommands,
   doctorCommands,
+  configCommands,
   mcpCommands,
   completionCommands,
   shoalVersionCommands,

@@ -8,6 +8,7 @@ import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import type { CertificateSource } from '../certificates/certificate-source.ts';
 import { wildcardOf } from '../certificates/core/names.ts';
 import { inRole } from '../network/core/network-state.ts';
@@ -197,7 +198,10 @@ export function createIngressReader({
       if (!plan.ok) throw new ShoalError(plan.code, plan.codedDetail, { fieldErrors: plan.fieldErrors });
       const [current, ids] = [routesOfApp(catalog, stack, app), plan.routes.map(({ id }) => id)];
       const awaited = portsToAwait([...current.filter(({ id }) => !ids.includes(id)), ...plan.routes], ids);
-      return { routes: plan.routes.map(describer(plan.routes)), ...awaitedPortsField(current, awaited) };
+      const stored = new Set(current.map((route) => canonicalJson(route)));
+      const isUnchanged = plan.routes.length > 0 && plan.routes.every((route) => stored.has(canonicalJson(route)));
+      const described = plan.routes.map(describer(plan.routes));
+      return { routes: described, ...awaitedPortsField(current, awaited), ...(isUnchanged && { isUnchanged }) };
     },
 
     async status() {

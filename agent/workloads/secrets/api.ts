@@ -9,6 +9,8 @@ export interface SecretsApi {
     list(stack?: string): readonly Secret[];
     /** Encrypts a value for the command `secret.set`. @throws ShoalError not-ready if this host has no mesh key */
     encrypt(stack: string, name: string, value: Buffer): string;
+    /** Checks whether a secret has this value now. @throws ShoalError not-ready */
+    hasValue(stack: string, name: string, value: Buffer): boolean;
   };
 }
 

@@ -61,6 +61,7 @@ export function createSecretsModule(deps: SecretsModuleDeps) {
     secrets: {
       list: (stack) => listSecrets(catalogView, stack),
       encrypt: (stack, name, value) => values.encrypt(stack, name, value),
+      hasValue: (stack, name, value) => values.hasValue(stack, name, value),
     },
   };
   const adds: Implementations<typeof secretsModule.adds> = {

@@ -8,6 +8,7 @@ import { SecretName } from '../../../protocol/schemas/workloads/secret-ref.ts';
 import { actorOf, run } from '../../foundation/http/command.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { inReadableStacks } from '../../foundation/http/permission.ts';
+import { flag } from '../../foundation/http/schemas.ts';
 import type { SecretsPlatform } from './api.ts';
 import { restartApps } from './restart-apps.ts';
 
@@ -28,12 +29,19 @@ export const secretRoutes = defineRoutes<SecretsPlatform>('secrets', (api, { pla
     description:
       'Adds a version to a secret, and creates the secret and its stack if needed. Running containers keep their value until they restart.',
     params: Type.Object({ stack: Name, secret: SecretName }),
+    query: { dryRun: flag('Change nothing, and say whether the existing secret has this value.') },
     body: SecretChange,
     example: { value: 'SECRET' },
     returns: { 200: SecretUpdate, 201: SecretUpdate },
     async handle(request, reply) {
       const { stack, secret } = request.params;
       const value = sourceOf(request.body);
+      if (request.query.dryRun === 'true') {
+        const found = requireSecret(platform, stack, secret);
+        const isUnchanged =
+          typeof value === 'number' ? value === found.version : platform.secrets.hasValue(stack, secret, value);
+        return reply.code(200).send({ ...found, isUnchanged });
+      }
       const source =
         typeof value === 'number'
           ? { fromVersion: value }
@@ -45,6 +53,13 @@ export const secretRoutes = defineRoutes<SecretsPlatform>('secrets', (api, { pla
     },
   });
 });
+
+/** @throws ShoalError not-found */
+function requireSecret({ secrets }: SecretsPlatform, stack: string, secret: string): Secret {
+  const found = secrets.list(stack).find(({ name }) => name === secret);
+  if (found !== undefined) return found;
+  throw new ShoalError('not-found', msg('secrets.not-found', { secret: `${stack}/${secret}` }));
+}
 
 /** Returns the bytes that a request sets, or the number of the version that it reuses. @throws ShoalError invalid-request */
 function sourceOf({ value, valueBase64, fromVersion }: SecretChange): Buffer | number {

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
@@ -85,6 +86,11 @@ export class SecretValues {
   /** @throws ShoalError not-ready if this host has no mesh key, or another one */
   decrypt({ stack, name, encrypted }: Pick<SecretVersionRecord, 'stack' | 'name' | 'encrypted'>): Buffer {
     return Buffer.from(this.#deps.cipher.decrypt(encrypted, this.#purposeOf(stack, name)), 'base64');
+  }
+
+  /** Compares digests, so that the time that it takes says nothing about the stored value. */
+  hasValue(stack: string, name: string, value: Buffer): boolean {
+    return this.#local(stack, name).some((current) => hash('sha256', this.decrypt(current)) === hash('sha256', value));
   }
 
   #purposeOf(stack: string, name: string): string {

@@ -60,6 +60,10 @@ export const StackPlan = Type.Object(
     suggestedRoute: Type.Optional(Type.Object({ app: AppName, port: Type.Integer() })),
     /** Send this as `promote` to deploy exactly what was planned. */
     promotion: Type.Optional(Promotion),
+    /** For a request with `compose`: what it changes in the stored source, such as `files.compose.yaml` and `variables.MODE`. */
+    sourceChanges: Type.Optional(Type.Array(Type.String())),
+    /** Present if those changes only bring back what the latest rollback has undone: the revision that had them. */
+    rolledBackRevision: Type.Optional(Type.Integer()),
     /** Forks only: what the new stack would say about itself. */
     fork: Type.Optional(ForkOrigin),
     notices: Type.Array(StackNotice),

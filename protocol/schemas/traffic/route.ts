@@ -176,6 +176,19 @@ export const RouteRequest = requestBody(
 );
 export type RouteRequest = Type.Static<typeof RouteRequest>;
 
+/** The value that turns each option off. `route.put` keeps an option that it is not given. */
+export const routeOptionResets: Required<NonNullable<RouteRequest['options']>> = {
+  ...defaultRouteOptions,
+  fallback: null,
+  breakerStatuses: [],
+  breakerTimeouts: false,
+  breakerSlowMs: 0,
+  breakerErrorPercent: 0,
+  autoRedirectHttps: false,
+  accessLog: 'on',
+  policies: [],
+};
+
 const routeFields = {
   id: RouteId,
   stack: Name,
@@ -272,6 +285,8 @@ export type RoutePlanRequest = Type.Static<typeof RoutePlanRequest>;
 export const RoutePlan = Type.Object(
   {
     routes: Type.Array(Route),
+    /** Present if the app has all these routes already, with the same options and passwords. */
+    isUnchanged: Type.Optional(Type.Boolean()),
     /** Present if the routes change the ports that a deploy waits for. Pass it to that deploy. */
     awaitedPorts: Type.Optional(AwaitedPorts),
   },

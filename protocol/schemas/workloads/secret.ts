@@ -53,7 +53,11 @@ const SecretRestart = Type.Object({
 export type SecretRestart = Type.Static<typeof SecretRestart>;
 
 export const SecretUpdate = Type.Object(
-  { ...Secret.properties, restarts: Type.Optional(Type.Array(SecretRestart)) },
+  {
+    ...Secret.properties,
+    restarts: Type.Optional(Type.Array(SecretRestart)),
+    isUnchanged: Type.Optional(Type.Boolean({ description: 'Dry runs only: whether the secret has this value now.' })),
+  },
   {
     $id: 'SecretUpdate',
     description: 'A secret after a change. With `restart`, it lists the restart of each deployment.',

@@ -35,6 +35,7 @@ const StackRevision = Type.Object({
   createdAt: Timestamp,
   createdBy: Type.String({ maxLength: 128 }),
   commit: hash,
+  isRollback: Type.Optional(Type.Boolean()),
 });
 
 const names = Type.Array(Type.String({ maxLength: 256 }), { maxItems: 4_096 });

@@ -57,7 +57,7 @@ describe('a linked PostgreSQL database', { tags: 'long' }, () => {
     const { password } = JSON.parse(await run('shoal db show data/db --url --json'));
     expect(
       await run(
-        'shoal stack show shop; shoal db show data/db; shoal stack export shop --with-values; shoal app show shop/web --json',
+        'shoal stack show shop; shoal db show data/db; shoal export --stack shop --with-values; shoal app show shop/web --json',
       ),
     ).not.toContain(password);
     expect((await attempt('shoal db rm data/db --yes')).err).toContain('shoal db unlink data/db shop');

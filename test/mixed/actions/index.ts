@@ -4,6 +4,7 @@ import { buildActions } from './builds.ts';
 import { copyActions } from './copies.ts';
 import { databaseActions } from './databases.ts';
 import { hostActions } from './hosts.ts';
+import { resourceActions } from './resources.ts';
 import { sourceActions } from './sources.ts';
 import { teamActions } from './teams.ts';
 import { volumeActions } from './volumes.ts';
@@ -18,4 +19,5 @@ export const actions: Readonly<Record<string, Action>> = {
   ...copyActions,
   ...teamActions,
   ...hostActions,
+  ...resourceActions,
 };

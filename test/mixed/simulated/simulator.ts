@@ -12,5 +12,5 @@ export async function createSimulator(): Promise<Simulate> {
   await loadLazyModules();
   const api = await createSharedApi();
   return (scenario, options) =>
-    play(scenario, (layout, witness) => SimulatedWorld.start(layout, witness, api), options);
+    play(scenario, (layout, witness) => SimulatedWorld.start(layout, witness, api), options, true);
 }

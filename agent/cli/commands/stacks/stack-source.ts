@@ -16,7 +16,6 @@ import {
 } from '../../flags/stack.ts';
 import { parseName, wholeNumber } from '../../parse/values.ts';
 import { applyRequest } from '../../stack/apply-request.ts';
-import { type ExportFlags, exportStack } from '../../stack/export-stack.ts';
 import { changeVariables, type EnvFlags, listVariables, setVariables } from '../../stack/stack-env.ts';
 
 const nameOf = (args: readonly string[]) => parseName(positionals(args)[0], 'stack');
@@ -25,7 +24,6 @@ const list: Handler<ValuesFlag> = (session, flags, args) => listVariables(sessio
 const set: Handler<EnvFlags> = (session, flags, args) => setVariables(session, flags, nameOf(args), args.slice(1));
 const remove: Handler<EnvFlags> = (session, flags, args) =>
   changeVariables(session, flags, nameOf(args), { unset: args.slice(1) });
-const exportFiles: Handler<ExportFlags> = (session, flags, args) => exportStack(session, flags, nameOf(args));
 
 const promote: Handler<ApplyFlags & ComposeFlags & SettingsFlags & { readonly revision?: number }> = async (
   session,
@@ -71,12 +69,6 @@ export function addSourceCommands(stack: Command, handle: Handle): void {
     set,
   );
   handle(withEnvFlags(named(env, 'rm', 'Remove variables and deploy the change').argument('<variable...>')), remove);
-  handle(
-    named(stack, 'export', "Print a stack's files, its options and the names of its variables")
-      .option('-o, --output <directory>', 'Write the files to a new directory')
-      .addOption(valuesOption()),
-    exportFiles,
-  );
   const promotion = named(stack, 'promote', "Deploy a stack's files and image digests to another stack")
     .argument('<target>', 'Keeps its variables, secrets, routes and replica counts; created if it does not exist')
     .addOption(

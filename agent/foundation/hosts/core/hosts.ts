@@ -4,16 +4,12 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { HostIntent } from '../../../../protocol/schemas/foundation/host.ts';
+import { DETECTED_LABELS } from '../../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { type CatalogView, type DecideContext, refuse, type Verdict } from '../../catalog/core/verdict.ts';
 import { sortedByKey } from '../../lib/core/order.ts';
 import { hostIntentRecords } from '../records.ts';
 import { activeMember, evictMember } from './members.ts';
-
-/** Labels that a host reports about itself. Overriding one could place containers on a host where they cannot run. */
-export const DETECTED_LABELS: ReadonlySet<string> = new Set(
-  'host arch os distro kernel cores memory virtual engine behind-nat was-reachable worker-host'.split(' '),
-);
 
 /** Updates the labels that operators have set for a host (`null` removes one), cordons or uncordons it, and sets its price. */
 export function setHost(command: CommandOf<'host.set'>, view: CatalogView, { actor }: DecideContext): Verdict {

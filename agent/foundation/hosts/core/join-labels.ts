@@ -2,13 +2,12 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
 import type { Token } from '../../../../protocol/schemas/foundation/join-token.ts';
-import { WORKER_CLUSTER_LABEL } from '../../../../protocol/worker-labels.ts';
+import { DETECTED_LABELS, WORKER_CLUSTER_LABEL } from '../../../../protocol/worker-labels.ts';
 import { ownerOf } from '../../access/core/access.ts';
 import { type CatalogView, type Refused, refuse, refuseField } from '../../catalog/core/verdict.ts';
 import { sortedByKey } from '../../lib/core/order.ts';
 import { readCluster } from './clusters.ts';
 import { match } from './constraints.ts';
-import { DETECTED_LABELS } from './hosts.ts';
 
 /**
  * Returns the labels of a host that joins with a token, on top of those that it has from an earlier join. A cluster adds the labels

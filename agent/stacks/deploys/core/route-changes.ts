@@ -1,12 +1,12 @@
 import type { RouteRecord, RouteRequest } from '../../../../protocol/schemas/traffic/route.ts';
+import { routeOptionResets } from '../../../../protocol/schemas/traffic/route.ts';
 import type { Put } from './change-set.ts';
-import { RESETS } from './overrides/route-fields.ts';
 
 type Options = NonNullable<RouteRequest['options']>;
 
 /** Returns the values that turn off the options that are in use. */
 const resetsOf = (used: object = {}): Options =>
-  Object.fromEntries(Object.entries(RESETS).filter(([name]) => name in used));
+  Object.fromEntries(Object.entries(routeOptionResets).filter(([name]) => name in used));
 
 /**
  * Returns the command that puts a route back as it is.

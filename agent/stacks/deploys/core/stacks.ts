@@ -241,9 +241,10 @@ export function finishWrites(view: CatalogView, operation: StackRun, { revertedT
     (sourceDigest !== undefined && sourceDigest !== deployState.sourceDigest) ||
     input.apps.some(({ change, hasReleaseCommand }) => change !== 'unchanged' || hasReleaseCommand) ||
     steps.some(({ path }) => path[0]?.startsWith('delete-app '));
+  const origin = { ...(commit && { commit }), ...(kind === 'stack-rollback' && { isRollback: true }) };
   const added =
     problem === undefined && isNew
-      ? [{ number: (last?.number ?? 0) + 1, operationId, createdAt, createdBy, ...(commit && { commit }) }]
+      ? [{ number: (last?.number ?? 0) + 1, operationId, createdAt, createdBy, ...origin }]
       : [];
   const revisions = isRemoved ? [] : [...deployState.revisions, ...added].slice(-limits.stackRevisions);
   const isIncomplete =

@@ -16,6 +16,7 @@ import type { StacksDeps } from '../deps.ts';
 import { withListings } from '../directories.ts';
 import { deployedVersion } from '../resolve-document.ts';
 import { applyTemplate } from './apply-template.ts';
+import { compareSource } from './compare-source.ts';
 import { checkLostVariables } from './lost-variables.ts';
 import { movedValues } from './moved-values.ts';
 import type { DirectoryReader, LoadedRequest, PlanRequest } from './plan-request.ts';
@@ -109,6 +110,12 @@ export async function loadRequest(
     ...(unsetVariables.length > 0 && { unsetVariables }),
     ...(promoted && { promotion: promoted.promotion }),
     ...suggestRoute(loaded),
+    // A restricted actor could otherwise test guesses of a value.
+    ...(document &&
+      given.compose &&
+      !given.tree &&
+      !context.actor.restriction &&
+      compareSource(loader, source, given.compose)),
   };
   if (document === undefined || (unbuilt.length > 0 && !request.skipsBuilds)) return { source, notices, facts };
   if (changes && !hasFiles(stored))

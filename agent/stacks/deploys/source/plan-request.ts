@@ -40,5 +40,8 @@ export interface LoadedRequest {
   readonly unbuilt?: readonly string[];
   /** Reads directories by the path that the document has for them. */
   readonly readDirectory?: DirectoryReader;
-  readonly facts?: Pick<StackPlan, 'builds' | 'unsetVariables' | 'promotion' | 'revision' | 'suggestedRoute'>;
+  readonly facts?: Pick<
+    StackPlan,
+    'builds' | 'unsetVariables' | 'promotion' | 'revision' | 'suggestedRoute' | 'sourceChanges' | 'rolledBackRevision'
+  >;
 }

@@ -1,4 +1,4 @@
-import { settingOf, targetsOf } from '../../../../protocol/autoscale-settings.ts';
+import { DEFAULT_CPU_PERCENT, settingOf, targetsOf } from '../../../../protocol/autoscale-settings.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { checkSchedule, previousTick } from '../../../../protocol/schedule.ts';
 import type { AutoscalePolicy, AutoscaleSchedule } from '../../../../protocol/schemas/stacks/autoscale.ts';
@@ -9,9 +9,6 @@ import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { modeOf } from './modes.ts';
 
 /* The rules for an autoscaling policy that deploys and manual scaling must follow. The `autoscaling` module acts on the policy. */
-
-/** The default of `kubectl autoscale`. */
-const DEFAULT_CPU_PERCENT = 80;
 
 /** Returns the schedule with the highest minimum among those whose period includes `nowMs`, if it raises the minimum. */
 export function activeSchedule(

@@ -20,8 +20,8 @@ export const sources = {
   'sources.invalid-name': '变量名只能包含字母、数字、下划线、点、连字符和方括号。',
   'sources.invalid-route': '路由“{text}”不是 APP=NAME:PORT。',
   'sources.unknown-route':
-    '堆栈没有已存储的路由 {route}。如果它由 Compose 文件定义，请在文件中移除。查看已存储的路由：shoal stack export NAME',
-  'sources.unknown-profile': '堆栈没有已存储的 profile“{profile}”。查看已存储的 profile：shoal stack export NAME',
+    '堆栈没有已存储的路由 {route}。如果它由 Compose 文件定义，请在文件中移除。查看已存储的路由：shoal export --stack NAME',
+  'sources.unknown-profile': '堆栈没有已存储的 profile“{profile}”。查看已存储的 profile：shoal export --stack NAME',
   'sources.unknown-variable': '堆栈没有变量 {names}。查看变量：shoal stack env ls {stack}',
   'sources.too-many': '一个堆栈最多存储 {variables} 个变量和 {max} 个路由或 profile。请先移除一些。',
   'sources.settings-too-large': '等待下次部署的变量超过 90 KB。请先部署，或将较大的值放入密钥。',

@@ -3,8 +3,21 @@ import { startStackCli } from '../../../framework/stack-cli.ts';
 // It is loaded on demand, which would take real time while the virtual clock runs.
 import '../../../../agent/data/forks/plan-fork.ts';
 
-const { mesh, cli, fails, json, envOf, hostsOf, version, secretsOf, volumeOf, pushImage, deployment, commandOf } =
-  await startStackCli();
+const {
+  sourceOf,
+  mesh,
+  cli,
+  fails,
+  json,
+  envOf,
+  hostsOf,
+  version,
+  secretsOf,
+  volumeOf,
+  pushImage,
+  deployment,
+  commandOf,
+} = await startStackCli();
 const { platform } = mesh.host(1);
 await cli('setting set ingress --domain apps.test');
 
@@ -42,7 +55,7 @@ secrets: { mail: { file: mail.txt }, root: { file: root.txt }, outside: { extern
   expect(output).toContain("open the fork's databases: DB_PASS, root.");
   expect(output).toContain('a Compose file has their values: API_TOKEN.');
   const everything = async () => {
-    const { files: stored, variables } = await json('stack export safe --with-values');
+    const { files: stored, variables } = await sourceOf('safe');
     const texts = stored.map(({ contentBase64 = '' }) => Buffer.from(contentBase64, 'base64').toString());
     return JSON.stringify([version('safe').spec, version('safe', 'db').spec, secretsOf('safe'), texts, variables]);
   };

@@ -79,7 +79,7 @@ it('creates a target once it has values and secrets of its own', async () => {
   await cli('stack promote beta fresh --unset A -e B=own --route web=fresh.test:80');
   expect([envOf('fresh'), hostsOf('fresh')]).toEqual([{ A: 'default', B: 'own', CODE: 'new' }, ['fresh.test']]);
   expect([mounted('fresh'), [...volumeOf('fresh', './data').keys()]]).toEqual([['new'], ['page']]);
-  expect(await cli('stack export fresh --with-values')).not.toContain('=first');
+  expect(await cli('export --stack fresh --with-values')).not.toContain('=first');
   expect(await cli('stack promote beta fresh')).toMatch(/db +unchanged.*web +unchanged/s);
   expect(await fails('stack promote beta mine', { user: 'developer' })).toMatch(/beta.*does not exist/);
 });

@@ -5,10 +5,10 @@ import { expect, it } from 'vitest';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
 import { deployed } from '../../framework/agent-scenario.ts';
 
-const { mesh, folder, cli, fails, json, envOf, hostsOf, version, secretsOf, volumeOf, pushImage, commandOf } =
+const { mesh, folder, cli, fails, json, envOf, hostsOf, version, secretsOf, volumeOf, pushImage, commandOf, sourceOf } =
   await startStackCli();
 const withA = composeOf('environment: { A: "%{A:-default}" }');
-const revisionOf = async (stack: string) => (await json(`stack export ${stack}`)).revision;
+const revisionOf = async (stack: string) => (await sourceOf(stack)).revision;
 
 it('redeploys from a machine that has fewer files and variables, or none', async () => {
   const compose = composeOf(
@@ -28,9 +28,9 @@ it('redeploys from a machine that has fewer files and variables, or none', async
     /tool +unchanged.*web +unchanged.*stored copy is used: .env/s,
   );
   expect(await cli('stack deploy all')).toMatch(/web +unchanged/);
-  const directory = join(folder, 'all');
-  await cli(`stack export all -o ${directory}`);
-  expect(readdirSync(directory)).toEqual(['compose.yaml', 'conf', 'shoal-stack.txt']);
+  const directory = join(folder, 'all/stacks/all');
+  expect(await cli(`export --stack all -o ${folder}/all`)).toContain('was copied to its volume data-');
+  expect(readdirSync(directory)).toEqual(['compose.yaml', 'conf']);
   await cli('stack deploy all', { directory });
   expect([envOf('all'), hostsOf('all'), await revisionOf('all')]).toEqual([
     { A: '1', B: '2', C: '3' },
@@ -45,8 +45,10 @@ it('redeploys from a machine that has fewer files and variables, or none', async
 
 it('does not empty a volume with the part of its directory that an export has', async () => {
   await cli('up part', { files: { ...composeOf('volumes: [".:/app"]'), code: '1' } });
-  await cli(`stack export part -o ${folder}/part`);
-  expect(await cli('up part', { directory: `${folder}/part` })).toMatch(/web +unchanged.*only a part/s);
+  await cli(`export --stack part -o ${folder}/part`);
+  expect(await cli('up part', { directory: `${folder}/part/stacks/part` })).toMatch(/web +unchanged.*only a part/s);
+  writeFileSync(`${folder}/part/stacks/part/compose.yaml`, composeOf('volumes: [".:/app"], user: "1"')['compose.yaml']);
+  expect(await cli(`apply -f ${folder}/part --yes`)).toMatch(/web +update/);
   expect(volumeOf('part', './').get('code')).toBe('1');
 });
 
@@ -57,8 +59,8 @@ it('counts a mounted file once towards the size of a revision', async () => {
     'conf/b': randomBytes(600_000),
   };
   await cli('up large', { files });
-  await cli(`stack export large -o ${folder}/large`);
-  expect(readFileSync(`${folder}/large/conf/b`).equals(files['conf/b'])).toBe(true);
+  await cli(`export --stack large -o ${folder}/large`);
+  expect(readFileSync(`${folder}/large/stacks/large/conf/b`).equals(files['conf/b'])).toBe(true);
 });
 
 it('keeps a value until it is removed, and says which one applies', async () => {
@@ -101,7 +103,7 @@ it('remembers the chosen files, routes and profiles until they are removed', asy
   expect(await fails('up options --remove-route a.test')).toContain('--yes');
   await cli('up options --remove-route a.test --route web=b.test:81 --yes');
   await cli('up options --remove-profile tools');
-  expect(await json('stack export options')).toMatchObject({ routes: ['web=b.test:81'], profiles: [] });
+  expect(await sourceOf('options')).toMatchObject({ routes: ['web=b.test:81'], profiles: [] });
   expect(hostsOf('options')).toEqual(['b.test']);
 });
 
@@ -113,9 +115,8 @@ it('stores any text, also before the first deploy, and exports it so that it dep
   expect(await fails('stack env set text --env-file -', { input: 'B=pa$word' })).toContain('single quotes');
   await cli('stack env set text --env-file - D=x=y', { input: "B='pa$word'" });
   expect(envOf('text')).toEqual({ A: text, B: 'pa$word', D: 'x=y' });
-  const directory = join(folder, 'text');
-  await cli(`stack export text --with-values -o ${directory}`);
-  await cli('up copy', { directory });
+  const { stacks } = await json('export --stack text --with-values');
+  await cli('apply -f - --yes', { input: JSON.stringify({ stacks: { copy: stacks.text } }) });
   expect(envOf('copy')).toEqual(envOf('text'));
   await cli('stack rollback text');
   await cli('up text');
@@ -141,25 +142,26 @@ it('shows values only to developers who ask, and secrets to nobody', async () =>
   const files = { ...compose(), key: 'hunter-a', '.env': 'B="hunter\nhunter-b"\nA=visible\nD=hunter-d' };
   await cli('up private', { files, env: { C: 'hunter-c' } });
   await cli('up private', { files });
-  expect(await cli('stack export private')).toMatch(/variable: A\n.*inline/s);
-  expect(await cli('stack export private')).not.toMatch(/visible|hunter/);
-  expect(await cli('stack export private', { user: 'guest' })).not.toMatch(/visible|hunter|inline/);
+  expect(await cli('export --stack private')).toMatch(/inline.*MESH_STACK_PRIVATE__C/s);
+  expect(await cli('export --stack private')).not.toMatch(/visible|hunter/);
+  expect(await cli('export --stack private', { user: 'guest' })).not.toMatch(/visible|hunter|inline/);
   const reads = async () => (await cli('audit ls --action getStackValues')).includes('/private/');
   expect(await reads()).toBe(false);
-  await cli(`stack export private --with-values -o ${folder}/private`);
+  await cli(`export --stack private --with-values -o ${folder}/private`);
   expect(await reads()).toBe(true);
-  expect(readFileSync(`${folder}/private/.env`, 'utf8')).toBe('A=visible');
+  expect(readFileSync(`${folder}/private/stacks/private/.env`, 'utf8')).toBe('A=visible');
   expect(
-    (await cli('stack export private --with-values')) + (await cli('stack env ls private --with-values --json')),
+    (await cli('export --stack private --with-values')) + (await cli('stack env ls private --with-values --json')),
   ).not.toContain('hunter');
   await fails('stack env ls private --with-values', { user: 'guest' });
   for (const use of ['mem_limit: "%{C}"', 'label_file: .env', 'env_file: key', 'volumes: ["./key:/key:ro"]'])
     await expect(commandOf('private', { compose: { files: compose(use) } })).rejects.toThrow(
       /belongs to a secret|cannot (be )?read/i,
     );
+  expect(await cli(`apply -f ${folder}/private`)).toContain('nothing to change');
   await cli('mesh key rotate');
   await cli('stack env set private C=new');
-  await cli('up private', { directory: `${folder}/private` });
+  await cli('up private', { directory: `${folder}/private/stacks/private` });
   expect(secretsOf('private')).toEqual(['hunter-a', 'hunter\nhunter-b', 'new']);
 });
 
@@ -222,8 +224,9 @@ it('loses neither routes nor values of a stack that has no stored source', async
     env: { A: 'a', MEMORY: '64m' },
   });
   await deployed(mesh, 1, await commandOf('old', { document }));
-  for (const line of ['env ls old', 'env set old A=1', 'export old', 'promote old new'])
+  for (const line of ['env ls old', 'env set old A=1', 'promote old new'])
     expect(await fails(`stack ${line}`)).toContain('has no stored files');
+  expect(await cli('export --stack old')).toContain('left out: stack old: its source, which is not stored');
   expect(await fails('up old', { files })).toContain('no value for A, MEMORY, which');
   await cli('up old --unset MEMORY', { files, env: { A: 'a' } });
   await cli('up old');

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { startStackCli } from '../../../framework/stack-cli.ts';
 
-const { mesh, cli, fails, json, envOf, hostsOf, version, pushImage, commandOf } = await startStackCli();
+const { sourceOf, mesh, cli, fails, json, envOf, hostsOf, version, pushImage, commandOf } = await startStackCli();
 const { platform } = mesh.host(1);
 
 /** `%` stands for `$`. */
@@ -29,8 +29,7 @@ async function libraryOf(name: string, files: Parameters<ReturnType<typeof mesh.
 }
 
 const passwordOf = async (stack: string, name = 'SERVICE_PASSWORD_ADMIN') =>
-  (await json(`stack export ${stack} --with-values`)).variables.find((each: { name: string }) => each.name === name)
-    ?.value;
+  (await sourceOf(stack)).variables.find((each) => each.name === name)?.value;
 
 it('installs from a library, keeps the password, and takes a newer version only when asked', async () => {
   const { repository } = await libraryOf('apps', { 'templates/compose/blog.yaml': templateOf() });
@@ -41,7 +40,7 @@ it('installs from a library, keeps the password, and takes a newer version only 
   expect([PASSWORD.length, platform.ingress.routes({ stack: 'blog' })[0]?.urls]).toEqual([32, [url]]);
   expect(output).toContain(url);
   expect(await cli('stack env ls blog --with-values')).toContain(PASSWORD);
-  expect(await cli('stack export blog', { user: 'guest' })).not.toContain(PASSWORD);
+  expect(await cli('export --stack blog', { user: 'guest' })).not.toContain(PASSWORD);
 
   repository.commit({ 'templates/compose/blog.yaml': templateOf('hostname: "%SERVICE_USER_NEW"') });
   expect(await cli('stack template library set apps')).toMatch(/updated\n +Commit: /);
@@ -123,7 +122,10 @@ it('asks before it replaces or deletes a password, and does not lock a new insta
 
 it('asks before it replaces edits, and gives the target of a promotion its own values', async () => {
   await cli('stack deploy edited --template t.yaml', local());
-  const compose = (await cli('stack export edited')).replace('Blog', 'Edited');
+  const compose = (await json('export --stack edited')).stacks.edited.source.files['compose.yaml'].replace(
+    'Blog',
+    'Edited',
+  );
   await cli('stack deploy edited', { files: { 'compose.yaml': compose } });
   expect(await fails('stack deploy edited --template t.yaml', local())).toContain('including your edits');
   await cli('stack promote edited live --route web=live.example.com:8080');

@@ -1,34 +1,20 @@
 import { policyPathOf } from '../../../../../protocol/route-policies.ts';
+import { routeAddressKeyOf } from '../../../../../protocol/route-syntax.ts';
 import {
-  defaultRouteOptions,
   type RouteRecord,
   type RouteRequest,
+  routeOptionResets,
 } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { BasicAuthUser, RoutePolicy } from '../../../../../protocol/schemas/traffic/route-policy.ts';
 import { normalizeAddress } from '../../../../traffic/ingress/core/route-validation.ts';
 import { type Fields, fieldsOf, filterFields, parseValue } from './fields.ts';
-
-type Options = NonNullable<RouteRequest['options']>;
-
-/** The value that turns each option off. `route.put` keeps an option that it is not given. */
-export const RESETS: Required<Options> = {
-  ...defaultRouteOptions,
-  fallback: null,
-  breakerStatuses: [],
-  breakerTimeouts: false,
-  breakerSlowMs: 0,
-  breakerErrorPercent: 0,
-  autoRedirectHttps: false,
-  accessLog: 'on',
-  policies: [],
-};
 
 /** Matches `policy.teamOnly` and `policy[/admin].allow.10.0.0.1`. */
 const POLICY_KEY = /^policy(?:\[([^\]]*)\])?\.(\w+)(?:\.(.+))?$/;
 
 /** The values of a route that sets nothing. */
 export const ROUTE_DEFAULTS = fieldsOf({
-  ...RESETS,
+  ...routeOptionResets,
   default: false,
   proxyProtocol: false,
   role: null,
@@ -36,11 +22,7 @@ export const ROUTE_DEFAULTS = fieldsOf({
 });
 
 /** Identifies a route among the fields of its app, as `routeIdOf` does in the catalog. */
-export function routeKeyOf(route: RouteRequest): string {
-  const { protocol, host, path = '', port, targetPort } = normalizeAddress(route);
-  if (protocol !== 'http') return `routes.${protocol}/${host ?? port}`;
-  return `routes.${host === undefined ? `${port === undefined ? 'http' : 'internal'}/${port ?? targetPort}` : host + path}`;
-}
+export const routeKeyOf = (route: RouteRequest): string => `routes.${routeAddressKeyOf(normalizeAddress(route))}`;
 
 export const isRouteKey = (key = ''): boolean => key.startsWith('routes.');
 export const isPolicyKey = (key: string): boolean => key.startsWith('policy');

@@ -130,7 +130,7 @@ function Files({ stack: { name, git, preview }, source }: { readonly stack: Stac
   );
 }
 
-/** Downloads the files that `shoal stack export --output` writes. */
+/** Downloads a stack's files as a directory that `shoal up` can deploy. */
 function ExportDialog({ name }: { readonly name: string }) {
   const [hasValues, setValues] = useState(false);
   const download = async (): Promise<void> => {

@@ -1,0 +1,166 @@
+import Type from 'typebox';
+import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { SnapshotScheduleRequest } from '../../../../protocol/schemas/storage/snapshot.ts';
+import { type Volume, VolumeChange, VolumeRequest } from '../../../../protocol/schemas/storage/volume.ts';
+import { defineKind, type Kind, type Live, refuseChange } from '../kind.ts';
+import { isOwnPart, type Mesh } from '../mesh.ts';
+
+type Names = readonly string[];
+
+/** Where the files describe a volume, which depends on what has created it. */
+interface Place {
+  readonly noun: string;
+  readonly path: string;
+  /** Returns the last name in `path` if the volume is in this place. */
+  nameOf(volume: Volume, stack: Stack, mesh: Mesh): Promise<string | undefined>;
+  /** Finds the volume after what creates it has been applied. */
+  volumeOf(names: Names, mesh: Mesh): Promise<string>;
+}
+
+const databaseOf = async ({ stack, name }: Volume, mesh: Mesh) =>
+  (await mesh.list('listDatabases')).find(
+    (each) => each.stack === stack && (each.volume === name || each.keptVolumes.some(({ volume }) => volume === name)),
+  );
+
+/** Replicas and images create these by themselves. */
+const isGenerated = ({ name, image }: Volume): boolean => name.includes('@') || image !== undefined;
+
+const ofStack: Place = {
+  noun: 'volume',
+  path: 'stacks/*/volumes/*',
+  nameOf: async (volume, stack) =>
+    isOwnPart(stack, 'volume', volume.name) && !isGenerated(volume) ? volume.name : undefined,
+  volumeOf: async ([, volume = '']) => volume,
+};
+
+const ofSource: Place = {
+  ...ofStack,
+  path: 'stacks/*/source/volumes/*',
+  nameOf: async (volume, stack, mesh) =>
+    isOwnPart(stack, 'volume', volume.name) || isGenerated(volume) || (await databaseOf(volume, mesh))
+      ? undefined
+      : volume.name,
+};
+
+/** An upgrade or an import gives a database another volume. */
+const ofDatabase: Place = {
+  noun: 'volume of database',
+  path: 'stacks/*/databases/*/volume',
+  async nameOf(volume, _, mesh) {
+    const database = await databaseOf(volume, mesh);
+    return database?.volume === volume.name && database.status !== 'removed' ? database.name : undefined;
+  },
+  volumeOf: async ([stack = '', database = ''], { api }) =>
+    (await api.call('getDatabase', { params: { stack, database } })).volume,
+};
+
+const SETTING_RESETS = { standbyIntervalMs: 0, autoFailover: false, multiWriter: false, failover: false };
+const SETTING_NAMES = Object.keys(VolumeChange.properties);
+
+const paramsOf = async (place: Place, names: Names, mesh: Mesh) => ({
+  stack: names[0] ?? '',
+  volume: await place.volumeOf(names, mesh),
+});
+
+const settingsIn = (place: Place): Kind =>
+  defineKind({
+    noun: place.noun,
+    path: place.path,
+    schema: VolumeChange,
+    resets: SETTING_RESETS,
+    isImplicit: true,
+    needs: 'volume.update',
+    routes: ['updateVolume'],
+    read: (mesh) =>
+      mesh.fromItems(mesh.list('listVolumes'), async (volume, stack) => {
+        const name = await place.nameOf(volume, stack, mesh);
+        // A Compose file can set these too, so an omitted one is kept.
+        const only = place === ofSource ? SETTING_NAMES : undefined;
+        return name === undefined ? undefined : { names: [stack.name, name], values: volume, only };
+      }),
+    put: async ({ names, change }, mesh) =>
+      mesh.api.call('updateVolume', { params: await paramsOf(place, names, mesh), body: change }),
+  });
+
+const schedulesIn = (place: Place): Kind =>
+  defineKind({
+    noun: `snapshot schedule of ${place.noun}`,
+    path: `${place.path}/snapshots`,
+    schema: SnapshotScheduleRequest,
+    resets: { stop: undefined, live: undefined, exec: undefined },
+    needs: 'snapshot.schedule',
+    routes: ['setSnapshotSchedule', 'deleteSnapshotSchedule'],
+    read: (mesh) =>
+      mesh.fromItems(mesh.list('listSnapshotSchedules'), async (schedule, stack) => {
+        const volumes = await mesh.list('listVolumes');
+        const volume = volumes.find((each) => each.stack === stack.name && each.name === schedule.volume);
+        if (volume === undefined) return undefined;
+        const name = await place.nameOf(volume, stack, mesh);
+        // A schedule that is written under `volumes` is also found if the source has created its volume.
+        if (name === undefined && place === ofStack)
+          return { names: [stack.name, volume.name], values: schedule, only: [] };
+        return name === undefined ? undefined : { names: [stack.name, name], values: schedule };
+      }),
+    put: async ({ names, values }, mesh) =>
+      mesh.api.call('setSnapshotSchedule', { params: await paramsOf(place, names, mesh), body: values }),
+    remove: async ({ names }, mesh) =>
+      mesh.api.call('deleteSnapshotSchedule', { params: await paramsOf(place, names, mesh) }),
+  });
+
+async function volumeOmissions(volume: Volume, mesh: Mesh): Promise<string[]> {
+  const { stack, name } = volume;
+  const database = await databaseOf(volume, mesh);
+  if (database && (database.status === 'removed' || database.volume !== name))
+    return [`all of it, because it has the old data of database ${database.name}`];
+  const hasSchedule = (await mesh.list('listSnapshotSchedules')).some(
+    (each) => each.stack === stack && each.volume === name,
+  );
+  const hasSettings = volume.backup !== undefined || volume.standbyIntervalMs || hasSchedule;
+  return isGenerated(volume) && hasSettings ? ['its settings, because a replica or an image has created it'] : [];
+}
+
+const volumeSchema = Type.Omit(VolumeRequest, ['name', 'host', 'adopt']);
+
+const volumes = defineKind({
+  noun: ofStack.noun,
+  path: ofStack.path,
+  name: VolumeRequest.properties.name,
+  schema: volumeSchema,
+  resets: SETTING_RESETS,
+  texts: { 'plugin.options.*': { level: 'secret', form: 'line' } },
+  needs: 'volume.create',
+  routes: ['createVolume', 'deleteVolume'],
+  read: (mesh) =>
+    mesh.fromItems(mesh.list('listVolumes'), async (volume, stack): Promise<Live<Type.Static<typeof volumeSchema>>> => {
+      const omissions = await volumeOmissions(volume, mesh);
+      return {
+        names: [stack.name, volume.name],
+        values: volume,
+        only: (await ofStack.nameOf(volume, stack, mesh)) ? undefined : [],
+        usedBy: volume.users.map(({ app }) => app),
+        omissions: volume.plugin?.hasOptions
+          ? [...omissions, 'the options of its plugin, which cannot be read']
+          : omissions,
+      };
+    }),
+  async review(update) {
+    const { before, values, change } = update;
+    // The options of a plugin can be neither read nor changed.
+    const isSamePlugin = before !== undefined && before.plugin?.driver === values.plugin?.driver;
+    refuseChange(update, isSamePlugin ? ['nfs'] : ['nfs', 'plugin'], 'give the volume a new name');
+    const notes = change.plugin?.options ? ['it keeps the options that its plugin has'] : [];
+    return isSamePlugin ? { changed: Object.keys(change).filter((name) => name !== 'plugin'), notes } : {};
+  },
+  put({ names: [stack = '', volume = ''], change: { plugin, ...change }, before }, { api }) {
+    if (before) return api.call('updateVolume', { params: { stack, volume }, body: change });
+    return api.call('createVolume', { params: { stack }, body: { name: volume, plugin, ...change } });
+  },
+  dataOf: async () => 'its data',
+  remove: ({ names: [stack = '', volume = ''] }, { api }) => api.call('deleteVolume', { params: { stack, volume } }),
+});
+
+/** The volumes that apps need, and the settings of those that something else creates. */
+export const volumeKinds: Readonly<Record<'beforeApps' | 'afterApps', readonly Kind[]>> = {
+  beforeApps: [volumes],
+  afterApps: [settingsIn(ofSource), settingsIn(ofDatabase), ...[ofStack, ofSource, ofDatabase].map(schedulesIn)],
+};

@@ -1,0 +1,218 @@
+import { formatNotice } from '../../../protocol/compose/format-notice.ts';
+import { exitCodes } from '../../../protocol/errors.ts';
+import { withoutUnit } from '../../../protocol/resources/notation.ts';
+import type { FieldChange } from '../../../protocol/schemas/stacks/stack-review.ts';
+import { withoutUndefined } from '../../../protocol/setting-reader.ts';
+import { canAsk } from '../ask.ts';
+import { CliError, usageError } from '../cli-error.ts';
+import { confirm, isAgreed } from '../flags/confirm.ts';
+import { readInput } from '../io.ts';
+import type { Session } from '../session.ts';
+import { followPush } from '../stack/follow-push.ts';
+import { count, printableLine } from '../view/format.ts';
+import type { Paint } from '../view/paint.ts';
+import { reviewLines } from '../view/stack-review.ts';
+import { stackPlanLines } from '../view/stacks.ts';
+import { watchOperation } from '../watch.ts';
+import { DOCUMENT_BYTES_MAX, filesBelow, readConfigFiles } from './directory.ts';
+import { inFileForm } from './export-config.ts';
+import { type Runner, STORED, titleOf, type Values } from './kind.ts';
+import { sourceKind } from './kinds/source.ts';
+import { type PlanOptions, planApply, type Step } from './plan.ts';
+import { readConfig } from './read-files.ts';
+import { isMapping } from './values.ts';
+
+export interface ApplyFileFlags extends PlanOptions {
+  readonly file: string;
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+  readonly confirm?: readonly string[];
+  readonly deleteData?: readonly string[];
+  readonly allowEnv?: readonly string[];
+}
+
+const HIDDEN = '(hidden)';
+/** Plans end up in CI logs, and these fields often have a password. */
+const FREE_TEXTS = /(^|\.)(command|entrypoint|exec|labels|body|compose|dockerfile\w*|\w+Script)(\.|$)/;
+const TEXT_LENGTH_MAX = 200;
+
+/** Flattens values to one text for each field. A text that must stay hidden starts with NUL. */
+function textsOf({ kind }: Step, values: Values = {}): Map<string, string> {
+  const flatten = (value: unknown, field: string): [string, string][] => {
+    const isList = Array.isArray(value) && value.some(isMapping);
+    if (!isList && !isMapping(value))
+      return value === null ? [] : [[field, Array.isArray(value) ? `[${value.join(', ')}]` : String(value)]];
+    return Object.entries(value).flatMap(([key, part]) => {
+      const label = isList ? (Object(part).name ?? Object(part).path ?? key) : key;
+      return flatten(part, field === '' ? label : `${field}.${label}`);
+    });
+  };
+  return new Map(
+    flatten(
+      inFileForm(kind, values, (text) => `\0${text}`),
+      '',
+    ),
+  );
+}
+
+/** Lists the fields that a step changes, without the value of any secret or variable. */
+function changesOf(step: Step): FieldChange[] {
+  if (step.kind === sourceKind) return step.changed.map((field) => ({ field }));
+  const [before, after] = [textsOf(step, step.before), textsOf(step, step.after)];
+  const show = (field: string, text: string | undefined) =>
+    text?.includes('\0') || (text && FREE_TEXTS.test(field))
+      ? HIDDEN
+      : text?.replace(/\/\/[^/\s]*@/g, `//${HIDDEN}@`).slice(0, TEXT_LENGTH_MAX);
+  const changed = step.changed.map(withoutUnit);
+  return [...new Set([...after.keys(), ...before.keys()])].flatMap((field) => {
+    const [from, to] = [before.get(field), after.get(field)];
+    if (from === to || to === `\0${STORED}` || !changed.includes(field.split('.')[0] ?? '')) return [];
+    return { field, ...withoutUndefined({ from: show(field, from), to: show(field, to) }) };
+  });
+}
+
+const MARKS = { create: ['good', '+'], update: ['busy', '~'], delete: ['bad', '-'] } as const;
+
+function stepLines(step: Step, paint: Paint): string[] {
+  const { action, kind, names, notes, data, plan } = step;
+  const [tone, mark] = MARKS[action];
+  const fields = changesOf(step).map(({ field, from, to }) =>
+    from === undefined && to === undefined
+      ? field
+      : `${field}: ${from === undefined ? '' : `${from} -> `}${to ?? '(not set)'}`,
+  );
+  const warnings = (plan?.notices ?? []).flatMap((notice) =>
+    notice.level === 'warning' ? `warning: ${formatNotice(notice)}` : [],
+  );
+  const risks = (plan?.risks ?? []).map(({ detail }) => `warning: ${detail}`);
+  const texts = [...fields, ...notes, ...(data ? [`This deletes ${data}.`] : []), ...warnings, ...risks].map(
+    printableLine,
+  );
+  const details = [...texts, ...(plan ? [...stackPlanLines(plan, paint), ...reviewLines(plan, paint)] : [])];
+  return [
+    paint(tone, printableLine(`${mark} ${titleOf(kind, names)}`)),
+    ...details.filter(Boolean).map((line) => `    ${line}`),
+  ];
+}
+
+const summaryOf = ({ action, kind, names }: Step): string => printableLine(`${action} ${titleOf(kind, names)}`);
+
+/** Asks for a name to be typed, unless a flag has given it. --yes does not answer this. @throws CliError */
+async function confirmName(
+  session: Session,
+  given: readonly string[] = [],
+  flag: string,
+  name: string,
+  question: string,
+) {
+  if (given.includes(name)) return;
+  if (!canAsk(session) || session.options.json)
+    throw usageError(question, `run the command again with ${flag} ${name}`);
+  await confirm(session, {}, name, question);
+}
+
+function runnerOf(session: Session, flags: ApplyFileFlags): Runner {
+  const confirmed = new Set<string>();
+  return {
+    async follow({ operationId }) {
+      if (operationId) await watchOperation(session, operationId, { untilHeld: 'now', isSilent: session.options.json });
+    },
+    followPush: (stack, push, plan) =>
+      followPush(session, flags.confirm?.includes(stack) ? { confirm: stack } : {}, stack, push, plan),
+    async accept(stack, { risks }) {
+      const open = (risks ?? []).filter(
+        ({ id, needsConfirmation }) => needsConfirmation && !confirmed.has(`${stack} ${id}`),
+      );
+      const question = [
+        `This change to stack ${stack} needs your confirmation:`,
+        ...open.map(({ detail }) => `  ${printableLine(detail)}`),
+      ];
+      if (open.length > 0) await confirmName(session, flags.confirm, '--confirm', stack, question.join('\n'));
+      for (const { id } of open) confirmed.add(`${stack} ${id}`);
+      return risks?.map(({ id }) => id);
+    },
+  };
+}
+
+/** Asks all questions before the first change. @throws CliError unless all are answered */
+async function confirmSteps(session: Session, flags: ApplyFileFlags, steps: readonly Step[], runner: Runner) {
+  if (!flags.yes && (!canAsk(session) || session.options.json))
+    throw usageError('the plan needs your confirmation; nothing was changed', 'run the command again with --yes');
+  if (!flags.yes && !(await isAgreed(session, `Apply ${count(steps.length, 'change')}?`)))
+    throw usageError('not confirmed; nothing was changed');
+  for (const { kind, names, plan, data } of steps) {
+    if (plan) await runner.accept(names[0] ?? '', plan);
+    if (data)
+      await confirmName(
+        session,
+        flags.deleteData,
+        '--delete-data',
+        names.join('/'),
+        `Removing ${titleOf(kind, names)} deletes ${data}.`,
+      );
+  }
+}
+
+async function runSteps(session: Session, steps: readonly Step[], runner: Runner): Promise<void> {
+  for (const [index, step] of steps.entries()) {
+    try {
+      await step.run(runner);
+      session.info(`done: ${summaryOf(step)}`);
+    } catch (error) {
+      if (!(error instanceof CliError) && !session.signal.aborted) throw error;
+      const cause = error instanceof CliError ? error : new CliError(exitCodes.timedOut, '--timeout expired');
+      const [applied, notApplied] = [steps.slice(0, index).map(summaryOf), steps.slice(index + 1).map(summaryOf)];
+      if (session.options.json)
+        session.jsonLine({ applied, failed: summaryOf(step), notApplied, error: cause.message });
+      throw new CliError(
+        index === 0 || session.signal.aborted ? cause.exitCode : exitCodes.partial,
+        `cannot ${summaryOf(step)}: ${cause.message}`,
+        {
+          lines: [
+            ...cause.lines,
+            ...applied.map((text) => `applied: ${text}`),
+            ...notApplied.map((text) => `not applied: ${text}`),
+          ],
+          next: [cause.next, 'when the cause is fixed, the same command applies the rest'].filter(Boolean).join('; '),
+          cause,
+        },
+      );
+    }
+  }
+  if (session.options.json) session.jsonLine({ applied: steps.map(summaryOf) });
+  session.info(`${count(steps.length, 'change')} applied`);
+}
+
+/** Runs `shoal apply`. With --json, it prints the plan and then the result, each on one line. */
+export async function runApply(session: Session, flags: ApplyFileFlags): Promise<void> {
+  const { root, files } =
+    flags.file === '-'
+      ? { root: process.cwd(), files: [{ path: 'stdin', text: await readInput(session.io.in, DOCUMENT_BYTES_MAX) }] }
+      : readConfigFiles(flags.file);
+  const config = readConfig(files, { ...filesBelow(root), env: session.io.env, allowedEnv: flags.allowEnv ?? [] });
+  const { steps, notes } = await planApply(await session.api(), config, flags);
+  if (session.options.json) {
+    const described = steps.map((step) => {
+      const { action, kind, names, plan, data } = step;
+      return {
+        action,
+        kind: kind.noun,
+        name: names.join('/'),
+        changes: changesOf(step),
+        notes: step.notes,
+        data,
+        plan,
+      };
+    });
+    session.jsonLine({ steps: described, notes });
+  } else if (!session.options.quiet) session.lines(steps.flatMap((step) => stepLines(step, session.paint)));
+  for (const note of notes) session.info(`note: ${printableLine(note)}`);
+  if (steps.length === 0) return session.info('nothing to change');
+  if (flags.dryRun) {
+    session.exitCode = exitCodes.differs;
+    return session.info(`${count(steps.length, 'change')} planned; nothing was changed`);
+  }
+  const runner = runnerOf(session, flags);
+  await confirmSteps(session, flags, steps, runner);
+  await runSteps(session, steps, runner);
+}

@@ -1,0 +1,138 @@
+import { Readable } from 'node:stream';
+import { ApiError, CliError, usageError } from '../../../agent/cli/cli-error.ts';
+import { Api } from '../../../agent/cli/client/api.ts';
+import type { Transport } from '../../../agent/cli/client/transport.ts';
+import { exportDocument, readExport } from '../../../agent/cli/config/export-config.ts';
+import type { Runner } from '../../../agent/cli/config/kind.ts';
+import { sourceKind } from '../../../agent/cli/config/kinds/source.ts';
+import { Mesh } from '../../../agent/cli/config/mesh.ts';
+import { planApply } from '../../../agent/cli/config/plan.ts';
+import { readConfig } from '../../../agent/cli/config/read-files.ts';
+import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
+import type { Run } from '../run.ts';
+import { SECRET_MARK } from '../test-app.ts';
+import type { UserName } from '../users.ts';
+import type { HttpRequest } from '../world.ts';
+
+const INVARIANT = 'the export applies';
+const POLL_MS = 1_000;
+
+/**
+ * Why an empty mesh can refuse a correct export: it lacks the images that were built or pushed, or users have kept something running
+ * that they could not deploy again.
+ */
+const EXCUSES =
+  /(?:has not been pushed|image \S+ (?:was not found|does not exist)|exited|quota|does not fit|cannot be placed|no host|three members)/i;
+
+/** Gives the CLI's client a user's connection to a member. */
+function apiOf(run: Run, user: UserName): Api {
+  const { host } = run.admin();
+  async function send({ method, path, body }: HttpRequest) {
+    const headers = {
+      authorization: `Bearer ${run.tokens.get(user)}`,
+      ...(body && { 'content-type': 'application/json' }),
+    };
+    const { status = 503, text = '{}' } = (await run.world.send(host, { method, path, headers, body })) ?? {};
+    if (status >= 400) throw new ApiError(JSON.parse(text));
+    const location = status === 202 ? `/v1/operations/${JSON.parse(text).id}` : undefined;
+    return Object.assign(Readable.from([Buffer.from(text)]), { statusCode: status, headers: { location } });
+  }
+  return new Api({ send } as unknown as Transport);
+}
+
+async function exportOf(api: Api, withValues: boolean): Promise<string> {
+  return exportDocument(await readExport(await Mesh.read(api, { scope: 'mesh', withValues }), 'mesh'), withValues);
+}
+
+function planOf(api: Api, text: string, env: Record<string, string>, prune: boolean) {
+  const config = readConfig([{ path: 'export', text }], { env, allowedEnv: [], read: () => undefined, list: () => [] });
+  return planApply(api, config, { prune });
+}
+
+const textOf = (error: unknown): string => {
+  if (!(error instanceof CliError)) throw error;
+  return [error.message, ...error.lines].join('\n');
+};
+
+/** Checks that applying an export changes nothing, for the mesh admin and for a developer. */
+export async function checkExport(run: Run): Promise<void> {
+  const { journal } = run;
+  for (const user of (['admin', 'bob'] as const).filter((name) => run.tokens.has(name))) {
+    const api = apiOf(run, user);
+    const isAdmin = user === 'admin';
+    const text = await exportOf(api, isAdmin);
+    if (journal.secrets.values().some((secret) => text.includes(secret)))
+      journal.fail('no leak', 'secret in an export', text);
+    // Applying finishes a deploy that has failed.
+    const unfinished = (await api.list('listStacks')).flatMap(({ name, status, git, preview }) =>
+      !preview && (status === 'failed' || (git && git.push?.state !== 'succeeded')) ? name : [],
+    );
+    try {
+      const { steps } = await planOf(api, text, {}, isAdmin);
+      // A deploy without --prune has left apps that its files no longer have.
+      const orphaned = steps.filter(
+        ({ kind, changed }) => kind === sourceKind && changed.every((key) => key.startsWith('apps.')),
+      );
+      unfinished.push(...orphaned.map(({ names: [name = ''] }) => name));
+      const step = steps.find(({ kind, names }) => kind !== sourceKind || !unfinished.includes(names[0] ?? ''));
+      if (step)
+        journal.fail(INVARIANT, `${step.action} ${step.kind.noun}`, `${user}: ${step.names} ${step.changed}\n${text}`);
+    } catch (error) {
+      if (unfinished.length === 0) journal.fail(INVARIANT, 'refused', `${user}: ${textOf(error)}\n${text}`);
+    }
+    journal.count('export applied');
+    if (isAdmin && unfinished.length === 0) run.exported = text;
+  }
+}
+
+function runnerOf({ world }: Run, api: Api): Runner {
+  async function wait(
+    read: () => Promise<{ state: string; detail?: string; problem?: { detail: string } } | undefined>,
+  ) {
+    for (;;) {
+      const { state = 'queued', detail, problem } = (await read()) ?? {};
+      if (state === 'succeeded') return;
+      if (!['running', 'queued', 'building', 'deploying'].includes(state))
+        throw usageError(`${state}: ${problem?.detail ?? detail}`);
+      await world.sleep(POLL_MS);
+    }
+  }
+  return {
+    follow: async ({ operationId: operation }) =>
+      operation === undefined
+        ? undefined
+        : wait(async () => (await api.find('getOperation', { params: { operation } })).item),
+    followPush: (stack, { id }) =>
+      wait(async () => (await api.call('getGitStack', { params: { stack } })).pushes.find((push) => push.id === id)),
+    accept: async (_, { risks }) => risks?.map(({ id }) => id),
+  };
+}
+
+/** Checks that a mesh with only users and images has the same export after it has applied one. */
+export async function checkEmptyMesh(run: Run, text: string): Promise<void> {
+  const { journal } = run;
+  const api = apiOf(run, 'admin');
+  const examples = resourceKinds.flatMap(({ fields }) => Object.entries(fields));
+  const exampleFor = (variable: string) =>
+    examples.find(([name, { isSecret }]) => isSecret && variable.replaceAll('_', '').endsWith(name.toUpperCase()))?.[1]
+      .example;
+  const env = Object.fromEntries(
+    (text.match(/MESH_\w+/g) ?? []).map((name) => [name, String(exampleFor(name) ?? SECRET_MARK)]),
+  );
+  let doing = 'plan';
+  try {
+    for (const step of (await planOf(api, text, env, false)).steps) {
+      doing = step.kind.noun;
+      await step.run(runnerOf(run, api));
+    }
+  } catch (error) {
+    journal.trace(`the empty mesh refuses: ${textOf(error)}`);
+    const [excuse] = EXCUSES.exec(textOf(error)) ?? [];
+    if (excuse) return journal.count(`export not reproducible: ${doing}, ${excuse.replace(/^image .*/i, 'image')}`);
+    return journal.fail(INVARIANT, `an empty mesh refuses ${doing}`, `${textOf(error)}\n${text}`);
+  }
+  // The hosts that were lost or removed are there again, and the labels of their zones with them.
+  const [wanted, found] = [text, await exportOf(api, true)].map((each) => each.replace(/^hosts:\n( .*\n)*/m, ''));
+  if (wanted !== found) journal.fail(INVARIANT, 'an empty mesh has another export', `${wanted}\nbecame\n${found}`);
+  journal.count('export reproduced');
+}
