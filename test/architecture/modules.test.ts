@@ -59,7 +59,7 @@ describe('areas', () => {
     const others = folder.startsWith('test/') ? ['daemon', 'cli', 'console', 'protocol', 'framework'] : [];
     expect(foldersIn(folder).filter((name) => ![...areas, ...others].includes(name))).toEqual([]);
     const loose = globSync('*.{ts,tsx}', { cwd: join(root, folder) });
-    expect(loose.filter((name) => !['index.ts', 'commands.ts'].includes(name))).toEqual([]);
+    expect(loose.filter((name) => !['index.ts', 'commands.ts', 'resource-kinds.ts'].includes(name))).toEqual([]);
   });
 });
 

@@ -67,7 +67,6 @@ export async function play(
 /** Gives an empty mesh what no export has, and then applies one. */
 async function reproduce(run: Run, exported: string, headFiles: Run['headFiles']): Promise<void> {
   run.journal.say('the export is applied to an empty mesh');
-  await run.require('setIngress', { body: { domain: DOMAIN } });
   await pushTestApp(run);
   if (run.layout.features.includes('teams')) await createUsers(run);
   for (const [repository, files] of headFiles) run.commit(repository, files);

@@ -28,6 +28,9 @@ export async function resourcesOf(session: Session): Promise<ResourceClient> {
   );
 }
 
+const findItem = async (session: Session, kind: ResourceKind, id: ResourceId) =>
+  (await (await resourcesOf(session)).list(kind)).find((item) => pathOf(item) === pathOf(id));
+
 /** Returns the item that a command line names. */
 export const idOf = ({ collection }: ResourceKind, { team }: Flags, [name]: readonly string[]): ResourceId =>
   collection === undefined ? {} : { name, team };
@@ -38,20 +41,7 @@ const subjectOf = ({ noun }: ResourceKind, id: ResourceId): string => `${noun} $
 export const commandLineOf = (kind: ResourceKind, verb: string, { name, team }: ResourceId = {}): string =>
   kind.collection === undefined
     ? `shoal setting ${verb} ${kind.name}`
-    : `shoal ${kind.collection.command} ${verb} ${name}${team === undefined ? '' : ` --team ${team}`}`;
-
-async function confirmLoss(
-  session: Session,
-  kind: ResourceKind,
-  id: ResourceId,
-  change: AnyValues,
-  flags: ConfirmFlags,
-) {
-  if (kind.lossOf === undefined) return;
-  const before = (await (await resourcesOf(session)).list(kind)).find((item) => pathOf(item) === pathOf(id));
-  const loss = before && kind.lossOf(before, change);
-  if (loss !== undefined) await confirm(session, flags, id.name ?? kind.name, loss);
-}
+    : ['shoal', kind.collection.command, verb, name, ...(team === undefined ? [] : ['--team', team])].join(' ');
 
 /** Saves a change. On a terminal, it asks for the secrets that the agent misses. */
 async function save(session: Session, kind: ResourceKind, id: ResourceId, change: AnyValues) {
@@ -79,10 +69,10 @@ export function addSet(command: Command, kind: ResourceKind, handle: Handle): vo
   addFieldFlags(command, kind.fields, true);
   handle<Flags & ConfirmFlags>(kind.lossOf ? withConfirmFlags(command) : command, async (session, flags, args) => {
     const id = idOf(kind, flags, args);
-    const stored = async () =>
-      (await (await resourcesOf(session)).list(kind)).find((item) => pathOf(item) === pathOf(id));
-    const change = await readFieldFlags(session, kind.fields, flags, stored);
-    await confirmLoss(session, kind, id, change, flags);
+    const change = await readFieldFlags(session, kind.fields, flags, () => findItem(session, kind, id));
+    const before = kind.lossOf && (await findItem(session, kind, id));
+    const loss = before && kind.lossOf?.(before, change);
+    if (loss !== undefined) await confirm(session, flags, id.name ?? kind.name, loss);
     const saved = await save(session, kind, id, change);
     const columns = allColumnsOf(kind);
     const changes = saved.changed.map((name) => {

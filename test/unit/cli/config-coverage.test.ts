@@ -10,31 +10,23 @@ import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 /** The write operations that `shoal export` and `shoal apply` do not stand for, by the reason. */
 const leftOut = {
   'It is a dry run, or it changes nothing': `planDeployment planRoutes planStack planStackRollback planGitStack planStackRestore
-    planStackFork planStackBackupRestore planReboot detectBuild scanBackupHostKey verifyRelease signInToRoute`,
-  'It is about a password, a session, a token or a key, which only its holder may have': `createCredential revokeCredential
-    createSession acceptInvitation startOidcSignIn finishOidcSignIn deleteSession changePassword createAccessToken createRobot
-    revokeAccessToken resetPassword createInvitation revokeInvitation enableSecondFactor createTotpSecret renewRecoveryCodes
-    disableSecondFactor resetSecondFactor createToken revokeToken createJoinCommand addSshKey revokeSshKey acceptTeamInvitation
-    declineTeamInvitation rotateMeshKey rotateSshHostKey replaceCa`,
-  'It generates a secret that a git server must know. An export lists these': `setBuildWebhook deleteBuildWebhook setStackWebhook
-    deleteStackWebhook addForgeWebhook`,
-  'Files never delete these': `deleteUser removeHost evictMember deleteRepository disconnectStack undeploy`,
-  'It is temporary': `createSilence deleteSilence forkStack setForkLimits refreshPreviews approvePreview`,
+    planStackFork planStackBackupRestore detectBuild scanBackupHostKey verifyRelease signInToRoute`,
+  'It is about a password, a session, a token or a key, which only its holder may have': `createSession acceptInvitation
+    startOidcSignIn finishOidcSignIn deleteSession changePassword createAccessToken revokeAccessToken resetPassword
+    createInvitation revokeInvitation enableSecondFactor createTotpSecret renewRecoveryCodes disableSecondFactor resetSecondFactor
+    createToken revokeToken createJoinCommand addSshKey revokeSshKey answerTeamInvitation rotateMeshKey rotateSshHostKey
+    replaceCa`,
+  'It generates a secret that a git server must know. An export lists these': `setBuildWebhook setStackWebhook addForgeWebhook`,
+  'Files never delete these': `deleteUser removeHost deleteRepository disconnectStack undeploy`,
+  'It is temporary': `createSilence deleteSilence forkStack setForkLimits approvePreview`,
   'It is about data or images': `deleteImage preheatImage verifyImages collectImages moveVolume resetVolume createSnapshot
     restoreSnapshot deleteSnapshot importSnapshot failOverVolume deleteOldCopy convertOldCopy createStackSnapshot
-    restoreStackSnapshot deleteStackSnapshot importDatabase uploadDatabaseDump upgradeDatabase startBackupOperation finishRestore
-    resumeRestore restoreVolumeBackup restoreStackBackup startDrill cancelDrill commitContainer uploadContainerFiles
-    forgetImageBuckets`,
-  'It does something once': `cancelOperation retryOperation removeContainer startContainer stopContainer restartContainer
-    killContainer createVersion deleteVersion rollBack restartApp actOnRollout setRolloutTraffic drainHost cancelDrain rebalance
-    startRun stopRun openShell createShellTicket closeShell rollbackStack startBuild cancelBuild rerunBuild uploadBuildContext
-    buildUpload confirmPush deliverBuildWebhook deliverStackWebhook stopGrantUses addRelease upgradeMesh pauseMeshUpgrade
-    resumeMeshUpgrade rebootHosts`,
-  'It becomes a declared resource, which needs no adapter': `setOidc deleteOidc updateSignInPolicy setAuditSettings
-    changeStackDefaults changeImageSettings putUpstream deleteUpstream setImageBucket retireImageBucket allowVolumePlugin
-    disallowVolumePlugin setAcme setConsole setIngress setFloatingRange deleteFloatingRange serveDnsZone deleteDnsZone
-    connectDnsZone putTemplateLibrary deleteTemplateLibrary putPrices putBackupTarget deleteBackupTarget putBackupSchedule
-    deleteBackupSchedule setReleaseKey putMachinePool deleteMachinePool setRebootWindow deleteRebootWindow`,
+    restoreStackSnapshot deleteStackSnapshot importDatabase uploadDatabaseDump upgradeDatabase startBackupOperation resumeRestore
+    restoreVolumeBackup restoreStackBackup startDrill cancelDrill commitContainer uploadContainerFiles forgetImageBuckets`,
+  'It does something once': `cancelOperation retryOperation actOnContainer createVersion deleteVersion rollBack restartApp
+    actOnRollout retryAcmeOrders drainHost cancelDrain rebalance startRun stopRun openShell createShellTicket closeShell
+    rollbackStack startBuild cancelBuild rerunBuild uploadBuildContext buildUpload confirmPush deliverBuildWebhook
+    deliverStackWebhook stopGrantUses addRelease upgradeMesh controlMeshUpgrade rebootHosts`,
 };
 
 it('every write operation is exported, or has a reason not to be', () => {

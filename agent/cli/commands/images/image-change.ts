@@ -6,9 +6,9 @@ import { expandReference } from '../../client/resolve-image.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { option } from '../../flags/option.ts';
+import { readText } from '../../local-file.ts';
 import { parseImage, parseRepository, parseTagGlobs, stripLocalRegistry } from '../../parse/image.ts';
 import { wholeNumber } from '../../parse/values.ts';
-import { readPassword } from '../../read-password.ts';
 import type { Session } from '../../session.ts';
 
 interface RemoveFlags extends ConfirmFlags {
@@ -156,4 +156,18 @@ async function replicationOf(
   if (username === undefined || passwordFile === undefined)
     throw usageError('--username and --password-file must be used together');
   return { ...target, username, password: await readPassword(session, passwordFile) };
+}
+
+const PASSWORD_MAX_BYTES = 4_096;
+
+/** Reads a password from a file. It is never an argument, because other users can see those. */
+async function readPassword(session: Session, file: string): Promise<string> {
+  const text = await readText(session.io.in, file, PASSWORD_MAX_BYTES + 2);
+  const password = text.replace(/\r?\n$/, '');
+  if (password === '' || password.length > PASSWORD_MAX_BYTES || /[\r\n]/.test(password)) {
+    throw usageError(
+      `--password-file: ${file === '-' ? 'standard input' : file} must contain exactly one line with the password`,
+    );
+  }
+  return password;
 }

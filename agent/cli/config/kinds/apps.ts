@@ -6,7 +6,7 @@ import { routeAddressKeyOf } from '../../../../protocol/route-syntax.ts';
 import { AppName } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { NetworkExceptions } from '../../../../protocol/schemas/traffic/egress.ts';
-import { AppAddressRequest } from '../../../../protocol/schemas/traffic/floating.ts';
+import { FloatingAddressRequest } from '../../../../protocol/schemas/traffic/floating.ts';
 import { RouteRequest, routeOptionResets } from '../../../../protocol/schemas/traffic/route.ts';
 import { type App, AppChange, DeployRequest } from '../../../../protocol/schemas/workloads/app.ts';
 import { FileSpec } from '../../../../protocol/schemas/workloads/file.ts';
@@ -347,19 +347,22 @@ const exceptions = defineKind({
 const floatingAddresses = defineKind({
   noun: 'floating address of app',
   path: 'stacks/*/apps/*/floatingAddress',
-  schema: AppAddressRequest,
+  schema: Type.Object(
+    { ...FloatingAddressRequest.properties, ports: Type.Required(FloatingAddressRequest).properties.ports },
+    { additionalProperties: false },
+  ),
   isOfMeshAdmins: true,
   isPrunedFirst: true,
   needs: 'floating-app.put',
-  routes: ['takeAppAddress', 'releaseAppAddress'],
+  routes: ['takeFloatingAddress', 'releaseFloatingAddress'],
   read: (mesh) =>
     mesh.fromItems(
       mesh.find('getFloatingAddresses').then((found) => found?.items ?? []),
       (values, stack) => ({ names: [stack.name, values.app ?? ''], values }),
     ),
   put: ({ names: [stack = '', app = ''], values }, { api }) =>
-    api.call('takeAppAddress', { params: { stack, app }, body: values }),
-  remove: ({ names: [stack = '', app = ''] }, { api }) => api.call('releaseAppAddress', { params: { stack, app } }),
+    api.call('takeFloatingAddress', { query: { stack, app }, body: values }),
+  remove: ({ names: [stack = '', app = ''] }, { api }) => api.call('releaseFloatingAddress', { query: { stack, app } }),
 });
 
 /** Apps without a source, what was changed by hand in the others, and what belongs to either. */

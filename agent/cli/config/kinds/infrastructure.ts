@@ -8,7 +8,7 @@ import { NamespaceChange, RepositoryChange } from '../../../../protocol/schemas/
 import { ReplicationRequest } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { CertificateUpload } from '../../../../protocol/schemas/traffic/certificate.ts';
 import { EgressSettings } from '../../../../protocol/schemas/traffic/egress.ts';
-import { IngressAddressRequest } from '../../../../protocol/schemas/traffic/floating.ts';
+import { FloatingAddressRequest } from '../../../../protocol/schemas/traffic/floating.ts';
 import { NetworkRequest } from '../../../../protocol/schemas/traffic/network.ts';
 import { DETECTED_LABELS, WORKER_MEMORY_LABEL } from '../../../../protocol/worker-labels.ts';
 import { usageError } from '../../cli-error.ts';
@@ -130,13 +130,13 @@ const networkEgress = defineKind({
   isImplicit: true,
   isOfMeshAdmins: true,
   needs: 'egress.set',
-  routes: ['setNetworkEgress'],
+  routes: ['setEgress'],
   read: async (mesh) =>
     (await mesh.list('listNetworks')).flatMap(({ name, stack, allowList = null }) =>
       stack ? [] : { names: [name], values: { allowList } },
     ),
   put: ({ names: [network = ''], values }, { api }) =>
-    api.call('setNetworkEgress', { params: { network }, body: values }),
+    api.call('setEgress', { params: { type: 'network', name: network }, body: values }),
 });
 
 const namespaces = defineKind({
@@ -160,7 +160,7 @@ async function missingRepository([repository]: readonly string[], _: unknown, me
 const repositories = defineKind({
   noun: 'repository',
   path: 'repositories/*',
-  schema: RepositoryChange,
+  schema: Type.Omit(RepositoryChange, ['replication']),
   resets: { description: '', isBase: false, immutableTags: [], retention: null },
   isImplicit: true,
   needs: 'repository.put',
@@ -180,20 +180,22 @@ const replications = defineKind({
   schema: ReplicationRequest,
   texts: { password: { level: 'secret', form: 'line' } },
   needs: 'replication.put',
-  routes: ['putReplication', 'deleteReplication'],
+  routes: ['changeRepository'],
   obstacle: missingRepository,
   read: async (mesh) =>
-    (await mesh.list('listReplications')).map((each) => ({
-      names: [each.repository],
-      values: { ...each, ...(each.username && { password: STORED }) },
-    })),
+    (await mesh.api.list('listRepositories', { query: { replicated: true } })).flatMap(({ name, replication }) =>
+      replication
+        ? { names: [name], values: { ...replication, ...(replication.username && { password: STORED }) } }
+        : [],
+    ),
   async review({ written }) {
     if (written.password === STORED) throw usageError('a change needs the password again', 'set its reference');
     return {};
   },
   put: ({ names: [repository = ''], values }, { api }) =>
-    api.call('putReplication', { params: { repository }, body: values, isTransfer: true }),
-  remove: ({ names: [repository = ''] }, { api }) => api.call('deleteReplication', { params: { repository } }),
+    api.call('changeRepository', { params: { repository }, body: { replication: values }, isTransfer: true }),
+  remove: ({ names: [repository = ''] }, { api }) =>
+    api.call('changeRepository', { params: { repository }, body: { replication: null } }),
 });
 
 function parseCertificate(pem: string): X509Certificate {
@@ -239,16 +241,16 @@ const certificates = defineKind({
 const ingressAddress = defineKind({
   noun: 'floating address of the ingress',
   path: 'ingressAddress',
-  schema: Type.Required(IngressAddressRequest),
+  schema: Type.Required(Type.Pick(FloatingAddressRequest, ['address'])),
   scalar: 'address',
   needs: 'floating-ingress.put',
-  routes: ['takeIngressAddress', 'releaseIngressAddress'],
+  routes: ['takeFloatingAddress', 'releaseFloatingAddress'],
   read: async (mesh) =>
     ((await mesh.find('getFloatingAddresses'))?.items ?? []).flatMap((each) =>
       each.stack ? [] : { names: [], values: each },
     ),
-  put: ({ values }, { api }) => api.call('takeIngressAddress', { body: values }),
-  remove: (_, { api }) => api.call('releaseIngressAddress'),
+  put: ({ values }, { api }) => api.call('takeFloatingAddress', { body: values }),
+  remove: (_, { api }) => api.call('releaseFloatingAddress'),
 });
 
 /** What the declared resources can name. */

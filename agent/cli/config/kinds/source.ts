@@ -83,7 +83,7 @@ async function readSource(found: Stack, mesh: Mesh): Promise<Live<SourceValues>[
     profiles: profiles.toSorted(),
   };
   if (settings) {
-    const omissions = loginOmissions(settings, await mesh.find('getStackWebhook', { params }));
+    const omissions = loginOmissions(settings, (await mesh.find('getGitStack', { params }))?.webhook);
     return [{ names: [stack], values: { ...values, git: withoutGeneratedKey(settings) }, omissions }];
   }
   if (!hasSource) return own.length + routes.length + profiles.length > 0 ? [{ names: [stack], values }] : [];

@@ -122,7 +122,7 @@ const secrets = defineKind({
 async function buildUseOf({ name: stack, git }: Stack, secret: string, mesh: Mesh) {
   const definitions = (await mesh.list('listBuildDefinitions')).filter((each) => each.stack === stack);
   const settings = git && (await mesh.find('getGitStack', { params: { stack } }))?.settings;
-  const forge = git && (await mesh.find('getStackForge', { params: { stack } }));
+  const forge = git && (await mesh.find('getPreviews', { params: { stack } }))?.forge;
   const logins = [settings, ...definitions.map(({ spec }) => spec.git)].flatMap((each) => each?.auth ?? []);
   const used = [forge?.tokenSecret, ...logins.map((auth) => auth.secret)];
   const isUsed = used.includes(secret) || definitions.some(({ spec }) => spec.recipe.secrets?.includes(secret));
@@ -230,7 +230,7 @@ const buildDefinitions = defineKind({
   routes: ['putBuildDefinition', 'deleteBuildDefinition'],
   read: (mesh) =>
     mesh.fromItems(mesh.list('listBuildDefinitions'), async ({ stack, name, spec }) => {
-      const webhook = await mesh.find('getBuildWebhook', { params: { stack, definition: name } });
+      const { webhook } = (await mesh.find('getBuildDefinition', { params: { stack, definition: name } })) ?? {};
       return {
         names: [stack, name],
         values: { ...spec, git: withoutGeneratedKey(spec.git) },
@@ -253,7 +253,7 @@ const forges = defineKind({
   routes: ['setStackForge'],
   read: (mesh) =>
     mesh.fromStacks(async ({ name: stack, git }) => {
-      const values = git && (await mesh.find('getStackForge', { params: { stack } }));
+      const values = git && (await mesh.find('getPreviews', { params: { stack } }))?.forge;
       return values ? [{ names: [stack], values }] : [];
     }),
   put: ({ names: [stack = ''], change }, { api }) => api.call('setStackForge', { params: { stack }, body: change }),

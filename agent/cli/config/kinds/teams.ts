@@ -126,17 +126,14 @@ const teamEgress = defineKind({
   isImplicit: true,
   isOfMeshAdmins: true,
   needs: 'egress.set',
-  routes: ['setTeamEgress'],
+  routes: ['setEgress'],
   read: async (mesh) => mesh.teams.map(({ name, allowList = null }) => ({ names: [name], values: { allowList } })),
-  put: ({ names: [team = ''], values }, { api }) => api.call('setTeamEgress', { params: { team }, body: values }),
+  put: ({ names: [team = ''], values }, { api }) =>
+    api.call('setEgress', { params: { type: 'team', name: team }, body: values }),
 });
 
-/** Only a mesh admin can assign a name that has no owner. Others reserve it. */
-function assign(mesh: Mesh, kind: OwnedKind, name: string, team: string): Promise<unknown> {
-  if (mesh.me.role !== 'admin' && kind !== 'domain' && mesh.ownerOf(kind, name) === undefined)
-    return mesh.api.call('claimName', { params: { team }, body: { kind, name } });
-  return mesh.api.call('setOwner', { params: { kind, name }, body: { team } });
-}
+const assign = ({ api }: Mesh, kind: OwnedKind, name: string, team: string): Promise<unknown> =>
+  api.call('setOwner', { params: { kind, name }, body: { team } });
 
 /** A team can own a name that nothing has. Naming it in its own section would create the thing. */
 async function isReserved({ kind, name }: Ownership, mesh: Mesh): Promise<boolean> {
@@ -153,7 +150,7 @@ const ownersOf = (kind: OwnedKind): Kind =>
     scalar: 'team',
     isOfMeshAdmins: true,
     needs: 'owner.claim',
-    routes: ['setOwner', 'deleteOwner', 'claimName'],
+    routes: ['setOwner', 'deleteOwner'],
     async read(mesh) {
       const stacks = kind === 'stack' ? await mesh.list('listStacks') : [];
       const networks = kind === 'network' ? await mesh.list('listNetworks') : [];

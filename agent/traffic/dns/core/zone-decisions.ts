@@ -8,7 +8,6 @@ import { type CatalogView, type Refused, refuseField } from '../../../foundation
 import { refuseIngress } from '../../ingress/core/route-decisions.ts';
 import { nameOf, type RouteTable, readRouteTable } from '../../ingress/core/route-table.ts';
 import { ingressSettingsRecord } from '../../ingress/records.ts';
-import { splitServer } from '../providers/core/zone-text.ts';
 import { isWithin, readDnsZones } from './zones.ts';
 
 const HOST = /^([a-z0-9][a-z0-9.-]*|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]+)$/i;
@@ -74,4 +73,10 @@ export function decideZone(zone: DnsZoneRecord, isNew: boolean, view: CatalogVie
   const { updatedAt, updatedBy } = zone;
   const value = { ...before, domain: zone.name, createdAt: before.createdAt || updatedAt, updatedAt, updatedBy };
   return refuseIngress(value, view) ?? [{ key: ingressSettingsRecord.key(), value }];
+}
+
+/** Splits `HOST`, `HOST:PORT`, `IPV6` or `[IPV6]:PORT`. */
+export function splitServer(server: string): { host: string; port: string } {
+  const [, host = server, port = '53'] = /^\[(.+)\](?::(\d+))?$/.exec(server) ?? /^([^:]+):(\d+)$/.exec(server) ?? [];
+  return { host, port };
 }

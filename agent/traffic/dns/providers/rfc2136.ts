@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { splitServer } from '../core/zone-decisions.ts';
 import { withParents } from './core/plan-changes.ts';
-import { parseTransfer, splitServer, updateLines } from './core/zone-text.ts';
+import { parseTransfer, updateLines } from './core/zone-text.ts';
 import { type DnsProvider, ProviderError, type Rfc2136Access } from './dns-provider.ts';
 
 const SERVER_TIMEOUT_SECONDS = 5;

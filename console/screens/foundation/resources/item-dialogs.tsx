@@ -90,7 +90,10 @@ function FieldsDialog({ kind, fields, item, controls = {}, onSubmit, children, .
     return (
       <Fragment key={name}>
         <FieldControl
-          {...{ kind, name, field, isKept }}
+          kind={kind}
+          name={name}
+          field={field}
+          isKept={isKept}
           value={draft[name] ?? ''}
           error={errorOf(name)}
           onText={(text) => onDraft({ [name]: text })}
@@ -126,7 +129,9 @@ interface ItemDialogProps {
 /** Changes an item, or sets up a setting. */
 export const EditDialog = ({ kind, item, controls }: ItemDialogProps) => (
   <FieldsDialog
-    {...{ kind, item, controls }}
+    kind={kind}
+    item={item}
+    controls={controls}
     title={item?.name ?? titleOf(kind)}
     action={t('action.save')}
     onSubmit={(change) => resources.put(kind, item ?? {}, change)}
@@ -147,7 +152,8 @@ export function AddDialog({ kind, controls, others }: ItemDialogProps & { readon
   const error = isTaken ? textOf(kind, commonTexts.taken) : invalid && describeSchemaError(invalid);
   return (
     <FieldsDialog
-      {...{ kind, controls }}
+      kind={kind}
+      controls={controls}
       title={addLabelOf(kind)}
       action={t('action.save')}
       canSubmit={error === undefined}
@@ -185,7 +191,8 @@ export function ItemButtons({ kind, item, controls }: ItemDialogProps & { readon
       {Object.entries(kind.actions ?? {}).map(([verb, { label, help, fields = {} }]) => (
         <DialogButton key={verb} label={textOf(kind, label)}>
           <FieldsDialog
-            {...{ kind, fields }}
+            kind={kind}
+            fields={fields}
             title={`${textOf(kind, label)}: ${subject}`}
             action={textOf(kind, label)}
             onSubmit={(values) => resources.act(kind, verb, item, withoutEmpty(values))}
@@ -195,7 +202,7 @@ export function ItemButtons({ kind, item, controls }: ItemDialogProps & { readon
         </DialogButton>
       ))}
       <DialogButton label={t('action.edit')}>
-        <EditDialog {...{ kind, item, controls }} />
+        <EditDialog kind={kind} item={item} controls={controls} />
       </DialogButton>
       {item.updatedAt !== '' && (
         <DialogButton label={removal} tone="danger">

@@ -53,7 +53,7 @@ function Setting({ kind, item, controls, buttons }: ResourcePanelProps & { reado
   const actions = item && (
     <>
       {buttons?.(item)}
-      <ItemButtons {...{ kind, item, controls }} />
+      <ItemButtons kind={kind} item={item} controls={controls} />
     </>
   );
   return (
@@ -93,7 +93,7 @@ function Collection({ kind, items, controls, buttons }: ResourcePanelProps & { r
       cell: (item) => (
         <>
           {buttons?.(item)}
-          <ItemButtons {...{ kind, item, controls }} />
+          <ItemButtons kind={kind} item={item} controls={controls} />
         </>
       ),
     },

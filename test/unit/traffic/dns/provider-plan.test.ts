@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { splitServer } from '../../../../agent/traffic/dns/core/zone-decisions.ts';
 import { planChanges, type ZoneEntry } from '../../../../agent/traffic/dns/providers/core/plan-changes.ts';
 import { publishedNames } from '../../../../agent/traffic/dns/providers/core/published-names.ts';
-import { splitServer } from '../../../../agent/traffic/dns/providers/core/zone-text.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 
 const name = 'a.example.com';

@@ -5,12 +5,6 @@ import { type NameChange, parseProof, proofOf, type ZoneEntry } from './plan-cha
 const SAFE_NAME = /^(\*\.)?[\w-]+(\.[\w-]+)*$/;
 const SAFE_VALUE = /^[\w.:=,-]+$/;
 
-/** Splits `HOST`, `HOST:PORT`, `IPV6` or `[IPV6]:PORT`. */
-export function splitServer(server: string): { host: string; port: string } {
-  const [, host = server, port = '53'] = /^\[(.+)\](?::(\d+))?$/.exec(server) ?? /^([^:]+):(\d+)$/.exec(server) ?? [];
-  return { host, port };
-}
-
 /** The proofs of a name are TXT records below it, so that they work at the apex, and stay apart from SPF records. */
 const proofNameOf = (name: string): string =>
   name.startsWith('*.') ? `_shoal-wildcard${name.slice(1)}` : `_shoal.${name}`;
