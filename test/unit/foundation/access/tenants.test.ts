@@ -9,7 +9,7 @@ it.each([
 ])('counts the robot of a mesh %s for %s', (role, user) => {
   const records = new Map<unknown, object>([
     [userRecords.key('ann'), { name: 'ann', id: 'a1', role }],
-    [accessTokenRecords.key('b2'), { type: 'robot', createdBy: 'ann' }],
+    [accessTokenRecords.key('b2'), { type: 'robot', team: 'red', createdBy: 'ann' }],
   ]);
   const view = { get: (key: unknown) => records.get(key), list: () => [] } as unknown as CatalogView;
   expect(tenantOf(view, { id: 'robot:red/ci', role: 'member', revision: 'token:b2' }).user).toBe(user);
