@@ -11,7 +11,7 @@ export const sources = {
   'sources.restricted-need':
     'A coding agent may not give new access: {need}. Remove it from the files, or ask a user to deploy them once',
   'sources.restricted-risk':
-    'A coding agent may not confirm this: {risk}. Undo that change, or ask a user to deploy it',
+    'A coding agent may not confirm this, so undo the change or ask a user to deploy it: {risk}',
   'sources.restricted-loss':
     'A coding agent may not remove or replace this: {name}. Undo that change, or ask a user to deploy it',
   'sources.restricted-value':

@@ -21,6 +21,8 @@ interface FieldOptions<T> {
   readonly labels?: Readonly<Record<string, string>>;
   /** Marks a long text, such as a certificate. The CLI reads it from a file. */
   readonly isMultiline?: true;
+  /** Marks a text that can contain a secret. An export and its plan treat it like the value of a variable. */
+  readonly isPrivate?: true;
 }
 
 /** One thing that a user can set. Its schema and the unit at the end of its name decide its flag and its control. */

@@ -91,7 +91,7 @@ interface Declaration<F extends Fields, D extends TProperties, C, S extends TPro
   readonly fields: F;
   /** Returns values that follow from others, such as a port from a protocol. A value that the user gives wins. */
   infer?(given: Partial<Values<NoInfer<F>>>): Partial<Values<NoInfer<F>>>;
-  /** Returns what a change destroys, as a sentence that the CLI asks the user to confirm. */
+  /** Returns what a change destroys, as a sentence that `set` and `shoal apply` ask the user to confirm. */
   lossOf?(before: Summary<NoInfer<F>, NoInfer<D>, NoInfer<C>>, change: Change<NoInfer<F>>): string | undefined;
   /** What the module adds when an item is saved. It is stored and returned, but not exported. */
   readonly derived?: D;

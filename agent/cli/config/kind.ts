@@ -104,6 +104,11 @@ export interface Kind<V = Values> {
   remove?(live: Live<V>, mesh: Mesh, runner: Runner): Promise<unknown>;
   /** Names the data that its removal deletes. */
   dataOf?(live: Live<V>, mesh: Mesh): Promise<string | undefined>;
+  /** Says in a sentence which data is destroyed when its values change. `after` is undefined if it is removed. */
+  lossOf?(
+    change: { names: readonly string[]; before: V; after: V | undefined },
+    mesh: Mesh,
+  ): Promise<string | undefined>;
   /** What is lost or stops when it is removed. */
   readonly deletion?: string;
 }

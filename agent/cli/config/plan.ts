@@ -43,8 +43,8 @@ export interface Step {
   readonly notes: readonly string[];
   /** The plan of a stack's deploy. */
   readonly plan?: StackPlan | undefined;
-  /** The data that it deletes. */
-  readonly data?: string | undefined;
+  /** Says which data it destroys, and gives the name with which the user confirms that. */
+  readonly loss?: { readonly name: string; readonly text: string } | undefined;
   run(runner: Runner): Promise<unknown>;
 }
 
@@ -110,7 +110,7 @@ class Planner {
     const isDifferent = isNew || differing.length > 0;
     const isAllowed = mesh.me.actions.includes(kind.needs);
     // The dry run of a later entry may miss what this one would have created.
-    if (missing.length > 0) return void this.steps.push(this.#stepOf(kind, update, [], {}));
+    if (missing.length > 0) return void this.steps.push(await this.#stepOf(kind, update, [], {}));
     if (!isDifferent && !hasUnknown && !(kind.isAlwaysReviewed && isAllowed)) return;
     if (isDifferent && !isAllowed) return this.#refuse(entry, this.#denied(kind));
 
@@ -119,7 +119,7 @@ class Planner {
     const isResent = hasUnknown && isAllowed && this.#options.resend;
     const changed = review.changed ?? (differing.length === 0 && isResent ? Object.keys(update.written) : differing);
     if (changed.length > 0 || (isNew && review.changed === undefined))
-      this.steps.push(this.#stepOf(kind, update, changed, review));
+      this.steps.push(await this.#stepOf(kind, update, changed, review));
     else {
       this.notes.push(...(review.notes ?? []).map((note) => `${title}: ${note}`));
       if (hasUnknown && review.changed === undefined)
@@ -129,7 +129,13 @@ class Planner {
     }
   }
 
-  #stepOf(kind: Kind, update: Update, changed: readonly string[], { notes = [], plan }: Review): Step {
+  /** A loss is named by its keys, such as `settings.audit`, so that confirming it never confirms the deletion of a stack. */
+  async #lossOf(kind: Kind, { names, before }: Update, after: Values | undefined): Promise<Step['loss']> {
+    const text = before && (await kind.lossOf?.({ names, before, after }, this.#mesh));
+    return text === undefined ? undefined : { name: keysOf(kind, names).join('.'), text };
+  }
+
+  async #stepOf(kind: Kind, update: Update, changed: readonly string[], { notes = [], plan }: Review): Promise<Step> {
     const { names, before, written: after } = update;
     const action = before === undefined && !kind.isImplicit ? 'create' : 'update';
     return {
@@ -141,6 +147,7 @@ class Planner {
       after,
       notes,
       plan,
+      loss: await this.#lossOf(kind, update, update.values),
       run: (runner) => kind.put(update, this.#mesh, runner),
     };
   }
@@ -196,7 +203,9 @@ class Planner {
       before,
       after: {},
       notes,
-      data,
+      loss: data
+        ? { name: names.join('/'), text: `This deletes ${data}.` }
+        : await this.#lossOf(kind, update, undefined),
       run: async (runner) => kind.remove?.(live, mesh, runner),
     };
   }
@@ -217,8 +226,9 @@ function isAwaited({ kind, names, after }: Step, entry: Entry, { message, lines,
   const isMentioned = (word: unknown) =>
     new RegExp(`(?<![\\w.-])${RegExp.escape(String(word).toLowerCase())}(?![\\w-])`).test(text);
   const isSetting = entry.names.length === 0 && !kind.path.startsWith('teams/');
-  // Messages about settings rarely name the setting or item that they need.
-  return words.some(isMentioned) || (isSetting && (exitCode === exitCodes.conflict || exitCode === exitCodes.notFound));
+  // Messages about settings rarely name the item that they need, and at most its kind.
+  const isMissing = exitCode === exitCodes.conflict || exitCode === exitCodes.notFound;
+  return words.some(isMentioned) || (isSetting && (isMissing || isMentioned(kind.noun)));
 }
 
 const idOf = (keys: readonly string[]): string => JSON.stringify(keys);

@@ -191,7 +191,8 @@ class FileReader {
           quantity.parse(text) ?? this.#fail(inFile(field), `expected a value such as ${Object(UNITS)[quantity.type]}`)
         );
       if (types.includes('boolean') && /^(true|false)$/.test(text)) return text === 'true';
-      if ((types.includes('integer') || types.includes('number')) && /^-?\d+(\.\d+)?$/.test(text)) return Number(text);
+      if ((types.includes('integer') || types.includes('number')) && /^-?\d+(\.\d+)?(e-\d+)?$/.test(text))
+        return Number(text);
       return text === '' && types.includes('object') ? {} : value;
     };
 

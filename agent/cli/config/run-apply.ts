@@ -15,10 +15,11 @@ import { reviewLines } from '../view/stack-review.ts';
 import { stackPlanLines } from '../view/stacks.ts';
 import { watchOperation } from '../watch.ts';
 import { DOCUMENT_BYTES_MAX, filesBelow, readConfigFiles } from './directory.ts';
-import { inFileForm } from './export-config.ts';
+import { inFileForm, MAIN_FILE, SPLIT_SECTIONS } from './export-config.ts';
 import { type Runner, STORED, titleOf, type Values } from './kind.ts';
 import { sourceKind } from './kinds/source.ts';
 import { type PlanOptions, planApply, type Step } from './plan.ts';
+import type { Config } from './read-files.ts';
 import { readConfig } from './read-files.ts';
 import { isMapping } from './values.ts';
 
@@ -74,7 +75,7 @@ function changesOf(step: Step): FieldChange[] {
 const MARKS = { create: ['good', '+'], update: ['busy', '~'], delete: ['bad', '-'] } as const;
 
 function stepLines(step: Step, paint: Paint): string[] {
-  const { action, kind, names, notes, data, plan } = step;
+  const { action, kind, names, notes, loss, plan } = step;
   const [tone, mark] = MARKS[action];
   const fields = changesOf(step).map(({ field, from, to }) =>
     from === undefined && to === undefined
@@ -85,9 +86,7 @@ function stepLines(step: Step, paint: Paint): string[] {
     notice.level === 'warning' ? `warning: ${formatNotice(notice)}` : [],
   );
   const risks = (plan?.risks ?? []).map(({ detail }) => `warning: ${detail}`);
-  const texts = [...fields, ...notes, ...(data ? [`This deletes ${data}.`] : []), ...warnings, ...risks].map(
-    printableLine,
-  );
+  const texts = [...fields, ...notes, ...(loss ? [loss.text] : []), ...warnings, ...risks].map(printableLine);
   const details = [...texts, ...(plan ? [...stackPlanLines(plan, paint), ...reviewLines(plan, paint)] : [])];
   return [
     paint(tone, printableLine(`${mark} ${titleOf(kind, names)}`)),
@@ -140,16 +139,11 @@ async function confirmSteps(session: Session, flags: ApplyFileFlags, steps: read
     throw usageError('the plan needs your confirmation; nothing was changed', 'run the command again with --yes');
   if (!flags.yes && !(await isAgreed(session, `Apply ${count(steps.length, 'change')}?`)))
     throw usageError('not confirmed; nothing was changed');
-  for (const { kind, names, plan, data } of steps) {
+  for (const step of steps) {
+    const { names, plan, loss } = step;
     if (plan) await runner.accept(names[0] ?? '', plan);
-    if (data)
-      await confirmName(
-        session,
-        flags.deleteData,
-        '--delete-data',
-        names.join('/'),
-        `Removing ${titleOf(kind, names)} deletes ${data}.`,
-      );
+    if (loss)
+      await confirmName(session, flags.deleteData, '--delete-data', loss.name, `${summaryOf(step)}: ${loss.text}`);
   }
 }
 
@@ -183,6 +177,16 @@ async function runSteps(session: Session, steps: readonly Step[], runner: Runner
   session.info(`${count(steps.length, 'change')} applied`);
 }
 
+/** The main file of an export has its scope, but no team or stack. Piped or renamed, it would prune them all. @throws CliError */
+function refuseLoneMainFile({ entries }: Config, steps: readonly Step[]): void {
+  const isSplit = ({ kind }: Pick<Step, 'kind'>) => SPLIT_SECTIONS.some((section) => kind.path === `${section}/*`);
+  if (!entries.some(isSplit) && steps.some(isSplit))
+    throw usageError(
+      'the file has no team or stack, so --prune would delete all of them; nothing was changed',
+      `only ${MAIN_FILE} is read with teams/ and stacks/; name its directory: shoal apply -f DIRECTORY`,
+    );
+}
+
 /** Runs `shoal apply`. With --json, it prints the plan and then the result, each on one line. */
 export async function runApply(session: Session, flags: ApplyFileFlags): Promise<void> {
   const { root, files } =
@@ -191,16 +195,17 @@ export async function runApply(session: Session, flags: ApplyFileFlags): Promise
       : readConfigFiles(flags.file);
   const config = readConfig(files, { ...filesBelow(root), env: session.io.env, allowedEnv: flags.allowEnv ?? [] });
   const { steps, notes } = await planApply(await session.api(), config, flags);
+  if (files[0]?.path !== MAIN_FILE) refuseLoneMainFile(config, steps);
   if (session.options.json) {
     const described = steps.map((step) => {
-      const { action, kind, names, plan, data } = step;
+      const { action, kind, names, plan, loss } = step;
       return {
         action,
         kind: kind.noun,
         name: names.join('/'),
         changes: changesOf(step),
         notes: step.notes,
-        data,
+        loss,
         plan,
       };
     });

@@ -79,7 +79,7 @@ function parseField(name: string, field: Field, text: string): unknown {
 }
 
 /** Reads a map in the format of an environment file, with comments, `export` and quotes. An error never quotes a line. */
-function parseMapFile(flag: string, text: string): AnyValues {
+export function parseMapFile(flag: string, text: string): AnyValues {
   const pairs = text.split('\n').flatMap((line, index) => {
     if (/^\s*(#|$)/.test(line)) return [];
     const [, key, , value = ''] = /^(?:export +)?([^\s=]+)=(["']?)(.*)\2$/.exec(line.trim()) ?? [];

@@ -58,6 +58,9 @@ export function refuseRestrictedPlan(
     ...inventoryOf(view, stack)
       .secrets.filter((name) => !document.secrets?.some((secret) => secret.name === name))
       .map((name) => `secret=${name}`),
+    ...withoutBackup(view, stack, document)
+      .filter((name) => !withoutBackup(view, stack, current).includes(name))
+      .map((name) => `backup=${name}`),
     ...setup.flatMap((command) => {
       if (command.kind === 'secret.set' && liveSecret(view, stack, command.secret)) return `secret=${command.secret}`;
       return command.kind === 'volume.update' ? `standby=${command.volume}` : [];
@@ -72,11 +75,22 @@ export function refuseRestrictedPlan(
   for (const error of errors) draft.report('error', error);
 }
 
+const volumesOf = (view: CatalogView, stack: string): string[] =>
+  view.list(volumeRecords.prefix(stack)).flatMap(({ value }) => [value.name, baseName(value.name)]);
+
+/** Lists the existing volumes that a document takes out of the backups. Their earlier backups would expire. */
+function withoutBackup(view: CatalogView, stack: string, document: PinnedDocument | undefined): string[] {
+  const existing = volumesOf(view, stack);
+  return (document?.apps ?? [])
+    .flatMap(({ spec }) => fromAllContainers(spec, ({ volumes }) => volumes))
+    .flatMap(({ name, noBackup }) => (noBackup && existing.includes(name) ? name : []));
+}
+
 const DATA_NEED = /^(link|secret|volume)=/;
 
 /** Lists which app gets which of the secrets, volumes and database links that exist already. */
 function dataOf(view: CatalogView, stack: string, { apps }: PinnedDocument): string[] {
-  const volumes = view.list(volumeRecords.prefix(stack)).flatMap(({ value }) => [value.name, baseName(value.name)]);
+  const volumes = volumesOf(view, stack);
   const links = linksOf(view, stack);
   return apps.flatMap(({ name: app, spec }) =>
     [

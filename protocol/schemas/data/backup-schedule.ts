@@ -9,6 +9,7 @@ import { LeftOut } from './backup-manifest.ts';
 const KEEP_MAX = 48;
 const HOST_PATHS_MAX = 64;
 
+const KEPT = { keepLast: 3, keepDaily: 7, keepWeekly: 4, keepMonthly: 6 };
 const kept = (minimum: number) => Type.Integer({ minimum, maximum: KEEP_MAX });
 
 const HostAndPath = Type.String({
@@ -32,10 +33,14 @@ export const backupSchedule = resource('backup-schedule', {
       example: '0 3 * * *',
     }),
     timeZone: field(TimeZone, { label: 'Time zone', default: 'UTC' }),
-    keepLast: field(kept(1), { label: 'Newest backups to keep', default: 3 }),
-    keepDaily: field(kept(0), { label: 'Days to keep', help: 'One backup of each day (UTC) is kept.', default: 7 }),
-    keepWeekly: field(kept(0), { label: 'Weeks to keep', default: 4 }),
-    keepMonthly: field(kept(0), { label: 'Months to keep', default: 6 }),
+    keepLast: field(kept(1), { label: 'Newest backups to keep', default: KEPT.keepLast }),
+    keepDaily: field(kept(0), {
+      label: 'Days to keep',
+      help: 'One backup of each day (UTC) is kept.',
+      default: KEPT.keepDaily,
+    }),
+    keepWeekly: field(kept(0), { label: 'Weeks to keep', default: KEPT.keepWeekly }),
+    keepMonthly: field(kept(0), { label: 'Months to keep', default: KEPT.keepMonthly }),
     hostPaths: field(Type.Array(HostAndPath, { maxItems: HOST_PATHS_MAX }), {
       label: 'Host paths',
       help: 'All paths to back up too, as HOST:/PATH. They are read while their apps run.',
@@ -43,6 +48,12 @@ export const backupSchedule = resource('backup-schedule', {
       example: ['h1:/srv/uploads'],
     }),
   },
+  lossOf: (before, change) =>
+    (['keepLast', 'keepDaily', 'keepWeekly', 'keepMonthly'] as const).some(
+      (name) => change[name] !== undefined && (change[name] ?? KEPT[name]) < before[name],
+    )
+      ? 'This permanently deletes the backups that are no longer kept.'
+      : undefined,
   status: { nextAt: Type.Optional(Timestamp), leftOut: Type.Array(LeftOut) },
   computed: { next: { label: 'Next backup', value: ({ nextAt }) => nextAt } },
   columns: ['schedule', 'target', 'next'],

@@ -99,6 +99,10 @@ export const backupTargets = resource('backup-target', {
       help: 'Shoal never deletes backups, so the keys need no right to delete them.',
     }),
   },
+  lossOf: (before, { isAppendOnly = before.isAppendOnly }) =>
+    before.isAppendOnly && !isAppendOnly
+      ? 'Shoal then deletes the backups that the schedule no longer keeps.'
+      : undefined,
   derived: {
     repositoryId: ResticId,
     isNewRepository: Type.Optional(Type.Boolean({ description: 'The repository was created for this target.' })),

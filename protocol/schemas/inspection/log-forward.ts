@@ -65,6 +65,7 @@ export const logForwards = resource('log-forward', {
       label: 'Destination',
       help: 'syslog+tls://HOST:6514, syslog+tcp://HOST:514, or an http(s) URL that receives JSON lines.',
       flag: 'to',
+      isPrivate: true,
       isRequired: true,
       example: 'https://logs.example.com/shoal',
     }),

@@ -110,7 +110,7 @@ describe('a mesh that is restored from an SFTP server', { timeout: 300_000 }, ()
 
     await run(
       'h2',
-      'shoal backup restore resume --yes; shoal backup run; shoal setting set backup-schedule --schedule @yearly --keep-last 1',
+      'shoal backup restore resume --yes; shoal backup run; shoal setting set backup-schedule --schedule @yearly --keep-last 1 --yes',
     );
     await waitFor('a prune', () => run('h2', 'shoal backup prune'), 120_000);
     expect(JSON.parse(await run('h2', 'shoal backup ls --json'))).toMatchObject([

@@ -141,7 +141,10 @@ export const copyActions: Readonly<Record<string, Action>> = {
   'schedule-backups': sends('putBackupSchedule', { ...backups, weight: 0.7, isForAdmins: true }, ({ dice }) => {
     const [expression, last] = [dice.pick('schedule', ['*/2 * * * *', '@yearly']), dice.int('keep', 1, 3)];
     const body = { schedule: expression, keepLast: last, keepDaily: 0, keepWeekly: 0, keepMonthly: 0 };
-    return { command: `setting set backup-schedule --schedule '${expression}' --keep-last ${last}`, request: { body } };
+    return {
+      command: `setting set backup-schedule --schedule '${expression}' --keep-last ${last} --yes`,
+      request: { body },
+    };
   }),
   'unschedule-backups': sends('deleteSetting', { ...backups, weight: 0.4, isForAdmins: true }, () => ({
     command: 'setting rm backup-schedule',

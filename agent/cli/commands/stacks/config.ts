@@ -38,7 +38,10 @@ function addConfig(program: Command, handle: Handle): void {
       ),
     )
     .addOption(
-      repeatable('--delete-data <name>', 'Let --prune delete this STACK, STACK/VOLUME or STACK/DATABASE with its data'),
+      repeatable(
+        '--delete-data <name>',
+        'Accept the loss of this data: STACK, STACK/VOLUME, STACK/DATABASE, or keys such as settings.audit',
+      ),
     )
     .addOption(
       repeatable('--allow-env <name>', 'Let the files read this variable, although it does not start with MESH_'),

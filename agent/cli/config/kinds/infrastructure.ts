@@ -178,6 +178,7 @@ const replications = defineKind({
   noun: 'replication of',
   path: 'repositories/*/replication',
   schema: ReplicationRequest,
+  resets: { username: undefined },
   texts: { password: { level: 'secret', form: 'line' } },
   needs: 'replication.put',
   routes: ['changeRepository'],

@@ -1,9 +1,16 @@
+import Type from 'typebox';
 import { actionOf } from '../../../../protocol/actions.ts';
 import { ResourceClient, routeOf } from '../../../../protocol/resources/client.ts';
+import type { Field } from '../../../../protocol/resources/fields.ts';
 import { defaultsOf } from '../../../../protocol/resources/fields.ts';
-import type { ResourceKind } from '../../../../protocol/resources/resource.ts';
+import { notationOf } from '../../../../protocol/resources/notation.ts';
+import type { ResourceId, ResourceKind } from '../../../../protocol/resources/resource.ts';
 import { hasDefaults, idProperties, pluralOf } from '../../../../protocol/resources/resource.ts';
+import { orNull } from '../../../../protocol/schemas/foundation/request.ts';
 import { resourceKinds } from '../../../../protocol/schemas/resource-kinds.ts';
+import { dnsZones } from '../../../../protocol/schemas/traffic/dns-zone.ts';
+import { parseMapFile } from '../../resources/field-flags.ts';
+import type { Update } from '../kind.ts';
 import { type Kind, storedOf, type TextRule, type Values } from '../kind.ts';
 import type { Mesh } from '../mesh.ts';
 import { isSameSetting } from '../values.ts';
@@ -15,29 +22,46 @@ const clientOf = ({ api }: Mesh) =>
 
 const camelCase = (name: string): string => name.replace(/-(.)/g, (_, first) => first.toUpperCase());
 
+/** In the files, such a field is one reference to a text in the format of an environment file. */
+const isSecretMap = (key: string, field: Field): boolean => field.isSecret && notationOf(key, field).type === 'map';
+
+/** Creates or changes an item. A new DNS zone must not become the ingress domain, or the next run would remove that domain. */
+async function putItem(client: ResourceClient, resource: ResourceKind, id: ResourceId, change: Values) {
+  if (resource.name === dnsZones.name) {
+    const { isNew, provider } = await client.put(resource, id, change, true);
+    if (isNew && provider === 'mesh') await client.put(resource, id, { ...change, keepDomain: true });
+  }
+  return client.put(resource, id, change);
+}
+
 /** Handles a declared resource: a setting, the items of the mesh admins or, with `isOfTeams`, those of teams. */
 function kindOf(resource: ResourceKind, isOfTeams: boolean): Kind {
   const { name, noun, collection, deletion } = resource;
   const fields = Object.entries(resource.fields);
   const plain = fields.filter(([, { isSecret }]) => !isSecret);
-  const texts = fields.flatMap(([key, { isSecret, isMultiline }]): [string, TextRule][] =>
-    isSecret ? [[key, { level: 'secret', ...(!isMultiline && { form: 'line' }) }]] : [],
+  const maps = fields.flatMap(([key, field]) => (isSecretMap(key, field) ? key : []));
+  const texts = fields.flatMap(([key, { isSecret, isPrivate, isMultiline }]): [string, TextRule][] =>
+    isSecret || isPrivate
+      ? [[key, { level: isSecret ? 'secret' : 'variable', ...(!isMultiline && { form: 'line' }) }]]
+      : [],
   );
+  const mapTexts = maps.map((key) => [key, Type.Optional(orNull(Type.String()))]);
   const section = collection ? `${camelCase(pluralOf(name))}/*` : `settings/${camelCase(name)}`;
   const idOf = (names: readonly string[]) => ({ name: names.at(-1), team: isOfTeams ? names[0] : undefined });
   const defaults = defaultsOf(resource.fields);
-  // Null lets the API infer a value, or use the default. An omitted secret is kept.
-  const changeOf = (values: Values, written: Values) => ({
+  // Null lets the API infer a value, or use the default. A secret whose reference is not set is left out, and so is kept.
+  const changeOf = ({ values, written }: Update) => ({
     ...values,
     ...Object.fromEntries(plain.map(([key]) => [key, written[key] ?? null])),
+    ...Object.fromEntries(maps.flatMap((key) => (values[key] ? [[key, parseMapFile(key, String(values[key]))]] : []))),
   });
   return {
     noun,
     deletion,
     path: isOfTeams ? `teams/*/${section}` : section,
     name: idProperties(resource).name,
-    schema: resource.change,
-    resets: Object.fromEntries(plain.map(([key, field]) => [key, field.default ?? null])),
+    schema: Type.Object({ ...Object(resource.change).properties, ...Object.fromEntries(mapTexts) }),
+    resets: Object.fromEntries(fields.map(([key, field]) => [key, field.default ?? null])),
     // `infer` could choose another value for an omitted field.
     exportsResets: true,
     texts: Object.fromEntries(texts),
@@ -50,20 +74,24 @@ function kindOf(resource: ResourceKind, isOfTeams: boolean): Kind {
         return {
           names: [item.team ?? [], item.name ?? []].flat(),
           values: { ...item, ...storedOf(item.secrets) },
-          only: hasDefaults(resource) && isDefault ? [] : undefined,
+          only: item.isDeleting || (hasDefaults(resource) && isDefault) ? [] : undefined,
+          omissions: item.isDeleting ? ['all of it, because it is being removed'] : [],
         };
       });
     },
-    async review({ names, values, written }, mesh) {
-      const { isNew, changed } = await clientOf(mesh).put(resource, idOf(names), changeOf(values, written), true);
+    async review(update, mesh) {
+      const { isNew, changed } = await clientOf(mesh).put(resource, idOf(update.names), changeOf(update), true);
       return isNew && !hasDefaults(resource) ? {} : { changed };
     },
-    put: ({ names, values, written }, mesh) => clientOf(mesh).put(resource, idOf(names), changeOf(values, written)),
+    // Removing a setting that always exists restores its defaults.
+    lossOf: async ({ before, after = hasDefaults(resource) ? defaults : undefined }) =>
+      after && resource.lossOf?.(before, after),
+    put: (update, mesh) => putItem(clientOf(mesh), resource, idOf(update.names), changeOf(update)),
     remove: ({ names }, mesh) => clientOf(mesh).delete(resource, idOf(names)),
   };
 }
 
-/** These settings name items of collections, or need the domain that a DNS zone can set. */
+/** These settings name items of collections, or get their certificate through a DNS zone. */
 const AFTER_COLLECTIONS = ['console', 'backup-schedule'];
 /** These can end the caller's own session. */
 const AT_THE_END = ['oidc', 'sign-in-policy'];

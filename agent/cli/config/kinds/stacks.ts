@@ -273,9 +273,12 @@ const previews = defineKind({
       const found = git && (await mesh.find('getPreviews', { params: { stack } }));
       return found ? [{ names: [stack], values: { ...found, variables: storedOf(found.variables) } }] : [];
     }),
-  review: async ({ change }) => ({
-    notes: change.isEnabled === false ? ['this removes the previews and their volumes'] : [],
-  }),
+  async lossOf({ names: [stack], before, after }, mesh) {
+    const all = await mesh.list('listStacks');
+    const names = all.flatMap(({ name, preview }) => (preview && preview.parent === stack ? name : []));
+    const isLost = before.isEnabled && !after?.isEnabled && names.length > 0;
+    return isLost ? `This removes ${names.join(', ')} and deletes their volumes.` : undefined;
+  },
   put({ names: [stack = ''], change, values, written, before }, { api }) {
     const removed = Object.keys(before?.variables ?? {}).filter((name) => written.variables?.[name] === undefined);
     const variables = { ...Object.fromEntries(removed.map((name) => [name, null])), ...values.variables };

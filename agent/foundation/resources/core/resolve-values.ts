@@ -11,6 +11,9 @@ const withoutNulls = (values: AnyValues): AnyValues =>
 
 export const isSameValue = (a: unknown, b: unknown): boolean => canonicalJson(a ?? null) === canonicalJson(b ?? null);
 
+/** Some kinds store a URL without the slash at its end, which does not make it another receiver. */
+const receiverOf = (value: unknown): unknown => (typeof value === 'string' ? value.replace(/\/+$/, '') : value);
+
 /** Describes the field on which a condition depends. Only a choice is quoted, because other values can be secret. */
 const causeOf = ({ when = {} }: Field, name: string, values: AnyValues): Message =>
   Array.isArray(when[name])
@@ -54,7 +57,7 @@ export function resolveValues(
   }
   // Otherwise a user could read a stored secret, by sending it to a server of their own.
   for (const [name, { sentTo = [] }] of Object.entries(fields)) {
-    const moved = sentTo.find((other) => !isSameValue(before[other], values[other]));
+    const moved = sentTo.find((other) => !isSameValue(receiverOf(before[other]), receiverOf(values[other])));
     if (moved !== undefined && name in values && !(name in given))
       errors.push({ pointer: `/${name}`, detail: msg('resources.field-again', { field: moved }) });
   }

@@ -5,7 +5,7 @@ export const sources = {
     '来源需要尚未被接受的访问权限，因此未部署。请查看计划，并在 acceptedRisks 中传入以下风险的 ID。',
   'sources.restricted-host-access': '编码代理不能部署拥有或请求主机访问权限的堆栈：{need}。请让用户来部署',
   'sources.restricted-need': '编码代理不能授予新的访问权限：{need}。请将其从文件中移除，或让用户部署一次',
-  'sources.restricted-risk': '编码代理不能确认此项：{risk}。请撤销该更改，或让用户来部署',
+  'sources.restricted-risk': '编码代理不能确认此项，请撤销该更改，或让用户来部署：{risk}',
   'sources.restricted-loss': '编码代理不能移除或替换此项：{name}。请撤销该更改，或让用户来部署',
   'sources.restricted-value': '编码代理不能在新的位置使用已存储的值：{names}。请撤销该更改，或让用户部署一次',
   'sources.need-in-copy': '{name} 将获得原堆栈未接受的访问权限：{need}。请在网格中释放该名称，或在原堆栈中更改该设置',

@@ -185,6 +185,7 @@ it.each([
   ['may not confirm', bank(WEB.replace('allow: [10.0.0.0/8]', 'compress: true'))],
   ['may not confirm', bank(WEB.replace('data:/data', ''))],
   ['remove or replace this: secret=password', bank(WEB.replace('[password]', '[]'), '', 'volumes: { data: {} }')],
+  ['remove or replace this: backup=data', bank(WEB, '', TOP.replace('{}', '{ x-shoal: { backup: false } }'))],
   ['remove or replace this: secret=password', { ...bank(), password: 'another' }],
 ])('refuses a plan with "%s", even if its risks are accepted', async (reason, files) => {
   const plan = await send('POST bank/plan', { compose: { files } });
