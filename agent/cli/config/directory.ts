@@ -83,6 +83,10 @@ export function readConfigFiles(given: string): { readonly root: string; readonl
   return { root, files: [read(basename(main)), ...others] };
 }
 
+/** Returns the other YAML files beside a main file, which are never read as configuration. Compose files are expected there. */
+export const otherYamlFiles = (root: string): string[] =>
+  readdirSync(root).filter((name) => /^[^.].*\.ya?ml$/.test(name) && name !== MAIN_FILE && !name.includes('compose'));
+
 /** A repository can have links, through which an export would write or delete elsewhere. @throws CliError */
 function plainPath(root: string, path: string): string {
   const full = confine(root, path);

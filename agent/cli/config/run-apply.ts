@@ -14,7 +14,7 @@ import type { Paint } from '../view/paint.ts';
 import { reviewLines } from '../view/stack-review.ts';
 import { stackPlanLines } from '../view/stacks.ts';
 import { watchOperation } from '../watch.ts';
-import { DOCUMENT_BYTES_MAX, filesBelow, readConfigFiles } from './directory.ts';
+import { DOCUMENT_BYTES_MAX, filesBelow, otherYamlFiles, readConfigFiles } from './directory.ts';
 import { inFileForm, MAIN_FILE, SPLIT_SECTIONS } from './export-config.ts';
 import { type Runner, STORED, titleOf, type Values } from './kind.ts';
 import { sourceKind } from './kinds/source.ts';
@@ -193,6 +193,11 @@ export async function runApply(session: Session, flags: ApplyFileFlags): Promise
     flags.file === '-'
       ? { root: process.cwd(), files: [{ path: 'stdin', text: await readInput(session.io.in, DOCUMENT_BYTES_MAX) }] }
       : readConfigFiles(flags.file);
+  if (files[0]?.path === MAIN_FILE)
+    for (const name of otherYamlFiles(root))
+      session.io.err.write(
+        `warning: ${printableLine(name)} is not applied; only ${MAIN_FILE}, teams/ and stacks/ are\n`,
+      );
   const config = readConfig(files, { ...filesBelow(root), env: session.io.env, allowedEnv: flags.allowEnv ?? [] });
   const { steps, notes } = await planApply(await session.api(), config, flags);
   if (files[0]?.path !== MAIN_FILE) refuseLoneMainFile(config, steps);

@@ -228,6 +228,7 @@ const certificates = defineKind({
         each.name === name &&
         Date.parse(each.notBefore) === validFromDate.getTime() &&
         Date.parse(each.notAfter) === validToDate.getTime() &&
+        (subjectAltName.match(/DNS:/g) ?? []).length <= each.names.length &&
         each.names.every((host) => subjectAltName.toLowerCase().includes(host)),
     );
     if (!isStored && keyPem === STORED)

@@ -59,6 +59,9 @@ function FieldsDialog({ kind, fields, item, controls = {}, onSubmit, children, .
   const [keptSecrets, setKeptSecrets] = useState(item?.secrets ?? []);
   const [refused, setRefused] = useState<Problem['errors']>();
   const { shown, change, invalid, isComplete } = readDraft(declared, draft, item ?? {}, keptSecrets);
+  const [isLossAccepted, acceptLoss] = useState(false);
+  const hasLoss = item !== undefined && kind.lossOf?.(item, change) !== undefined;
+  const canSubmit = isComplete && dialog.canSubmit !== false && (!hasLoss || isLossAccepted);
   const onDraft = (typed: Draft) => {
     setRefused(undefined);
     setDraft((before) => editDraft(declared, before, typed));
@@ -111,11 +114,12 @@ function FieldsDialog({ kind, fields, item, controls = {}, onSubmit, children, .
     );
   };
   return (
-    <ActionDialog {...dialog} canSubmit={isComplete && dialog.canSubmit !== false} onSubmit={submit}>
+    <ActionDialog {...dialog} canSubmit={canSubmit} onSubmit={submit}>
       {children}
       {Object.entries(declared.fields)
         .filter(([name]) => shown.includes(name))
         .map(controlOf)}
+      {hasLoss && <CheckField label={textOf(kind, commonTexts.loss)} isChecked={isLossAccepted} onCheck={acceptLoss} />}
     </ActionDialog>
   );
 }
