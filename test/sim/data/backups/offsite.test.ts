@@ -76,7 +76,7 @@ it('reads a volume whose copy does not fit only as its snapshot schedule allows'
       keep: 1,
     } as const;
     second.volumeFiles.freeBytes = 0;
-    expect(await site.run()).toMatch(/is partial.*shop\/two.*schedule --stop/);
+    expect(await site.run()).toMatch(/is partial.*shop\/two.*--schedule EXPRESSION --stop/);
     await mesh.run(1, { ...yearly, live: true });
     site.write('b');
     expect(await site.run()).toBeUndefined();

@@ -88,10 +88,16 @@ beforeAll(async () => {
     const url = path.replace(/\{(\w+)\}/g, (_, name) => ids[name] ?? VICTIM);
     const query =
       { '/v1/events/stream': `?after=${firstEvent}`, '/v1/traffic': `?apps=${VICTIM}/${VICTIM}` }[path] ?? '';
+    const body = path === '/v1/me/team-invitations/{team}' ? { isAccepted: true } : undefined;
     for (const method of Object.keys(methods).map((name) => name.toUpperCase())) {
       for (const caller of callers) {
         commands = [];
-        attempts.push({ route: `${method} ${path}`, caller, commands, ...(await send(caller, method, url + query)) });
+        attempts.push({
+          route: `${method} ${path}`,
+          caller,
+          commands,
+          ...(await send(caller, method, url + query, body)),
+        });
       }
     }
   }

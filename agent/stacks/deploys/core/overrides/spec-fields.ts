@@ -22,6 +22,8 @@ const LISTS: { readonly [Name in keyof StoredSpec]?: KeyOf<StoredSpec[Name]> } =
   logFiles: String,
 };
 const OPTION_LISTS = mapOptions((name) => containerOptions[name].keyOf);
+const keyOfList = (name: string) =>
+  (LISTS[name as keyof StoredSpec] ?? OPTION_LISTS[name as OptionName]) as ((item: unknown) => string) | undefined;
 const MAPS = ['env', 'labels'];
 const PARTS = ['imageHealth', 'restartRules'];
 
@@ -34,9 +36,7 @@ const normalize = ({ ports, ...spec }: StoredSpec) => ({
 });
 
 function entriesOf(name: string, value: unknown): [string, Value][] {
-  const keyOf = (LISTS[name as keyof StoredSpec] ?? OPTION_LISTS[name as OptionName]) as
-    | ((item: unknown) => string)
-    | undefined;
+  const keyOf = keyOfList(name);
   if (keyOf !== undefined)
     return [...Map.groupBy(value as unknown[], keyOf)].map(([key, items]) => [`${name}.${key}`, canonicalJson(items)]);
   if (isExtra(name))
@@ -60,7 +60,7 @@ function settingOf(name: string, entries: readonly [string, Value][]): unknown {
   if (MAPS.includes(name))
     return Object.fromEntries(entries.map(([key, value]) => [splitKey(key)[1], parseValue(value)]));
   const values = entries.map(([, value]) => parseValue(value));
-  if (name in LISTS) return values.flat();
+  if (keyOfList(name) !== undefined) return values.flat();
   if (name !== 'health') return values[0];
   const { test, ...timing } = values[0] as { readonly test: object };
   return { ...test, ...timing };
