@@ -111,7 +111,7 @@ const opened: readonly { readonly at: string; readonly button: string | RegExp; 
     { at: 'topology', button: /default/, opens: 'menu' },
     { at: 'topology', button: /#0/, opens: 'menu' },
     { at: 'stacks', button: 'New stack', opens: 'dialog' },
-    { at: 'settings?tab=forwarding', button: 'Forward logs', opens: 'dialog' },
+    { at: 'settings?tab=forwarding', button: 'Add log forward', opens: 'dialog' },
     { at: 'settings?tab=forwarding', button: 'Edit', opens: 'dialog' },
     { at: 'apps/shop/web', button: 'Scale', opens: 'dialog' },
     { at: 'apps/shop/web?tab=configuration', button: 'Edit policies', opens: 'dialog' },
@@ -372,7 +372,7 @@ it('finds resources and settings with the global search', async () => {
   await page.getByRole('button', { name: 'Search Ctrl K' }).click();
   await dialog.getByRole('combobox').fill('forward');
   await dialog.getByRole('option', { name: 'Log forwarding' }).click();
-  await page.getByRole('button', { name: 'Forward logs' }).waitFor();
+  await page.getByRole('button', { name: 'Add log forward' }).waitFor();
   expect(errors).toEqual([]);
   await page.close();
 });
@@ -411,8 +411,10 @@ it('removes the checklist by itself when its last step is done', async () => {
       route.fulfill({ json: { ...(await (await route.fetch()).json()), ...fields } }),
     );
   const checklist = page.getByRole('region', { name: 'Go to production' });
-  await patch('/v1/settings', { ingress: { domain: 'example.com' } });
-  await patch('/v1/settings', { 'backup-schedule': { schedule: '@daily', leftOut: [] } });
+  await patch('/v1/settings', {
+    ingress: { domain: 'example.com' },
+    'backup-schedule': { schedule: '@daily', leftOut: [] },
+  });
   await page.reload();
   await checklist.getByText('3 of 4 done').waitFor();
   await checklist.getByRole('link', { name: 'Get alerts' }).click();

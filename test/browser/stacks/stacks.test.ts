@@ -416,6 +416,26 @@ it('shows a failed drill, schedules drills, and restores a backup as a fork', as
     problems: [{ kind: 'drill.failed', detail: 'The last drill failed' }],
   });
   mesh.stackBackups.list = () => [{ id, target: 'main', startedAt: at, isProven: true }];
+  mesh.offsite.backups = () => [
+    {
+      id,
+      target: 'main',
+      meshId: mesh.meshId,
+      startedAt: at,
+      finishedAt: at,
+      state: 'complete',
+      isOfOtherMesh: false,
+      provenStacks: ['shop'],
+      volumeCount: 0,
+      sizeBytes: 0,
+      addedBytes: 0,
+      stacks: ['shop'],
+      volumes: [],
+      hostPaths: [],
+      leftOut: [],
+      failed: [],
+    },
+  ];
   mesh.stackBackups.plan = async () => ({
     backup: id,
     startedAt: at,

@@ -195,6 +195,7 @@ it('allows a plugin, and creates a volume with its options', async () => {
   using _plugins = vi.spyOn(mesh.volumes, 'pluginHosts').mockReturnValue(hosts);
   using encrypt = vi.spyOn(mesh.volumes, 'encryptPlugin');
   expect(await submit('Save')).toMatchObject({ kind: 'volume-plugin.put', name: 'rclone' });
+  mesh.world.do({ kind: 'volume-plugin.put', name: 'rclone' });
   await button('New volume').click();
   await field('Stack').fill('media');
   await field('Name').fill('archive');

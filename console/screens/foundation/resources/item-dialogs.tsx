@@ -1,5 +1,5 @@
 import { type ComponentChildren, Fragment } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { Errors } from 'typebox/value';
 import { actionOf } from '../../../../protocol/actions.ts';
 import { ResourceClient, routeOf } from '../../../../protocol/resources/client.ts';
@@ -59,6 +59,9 @@ function FieldsDialog({ kind, fields, item, controls = {}, onSubmit, children, .
   const [keptSecrets, setKeptSecrets] = useState(item?.secrets ?? []);
   const [refused, setRefused] = useState<Problem['errors']>();
   const { shown, change, invalid, isComplete } = readDraft(declared, draft, item ?? {}, keptSecrets);
+  useEffect(() => {
+    if (refused !== undefined) document.querySelector<HTMLElement>('dialog [aria-invalid="true"]')?.focus();
+  }, [refused]);
   const [isLossAccepted, acceptLoss] = useState(false);
   const hasLoss = item !== undefined && kind.lossOf?.(item, change) !== undefined;
   const canSubmit = isComplete && dialog.canSubmit !== false && (!hasLoss || isLossAccepted);

@@ -27,11 +27,10 @@ export const Checklist = (props: ChecklistProps) =>
   me.value?.role === 'admin' && !isDismissed.value ? <Steps {...props} /> : null;
 
 function Steps({ hostCount }: ChecklistProps) {
-  const ingress = useItem('getSettings', { topics: ['hosts'] }).value?.ingress;
-  const { value: settings } = useItem('getSettings', { topics: ['volumes'] });
+  const { value: settings } = useItem('getSettings', { topics: ['hosts'] });
   const { value: channels } = useItem('listNotificationChannels', {});
   const steps = [
-    { id: 'domain', isDone: Boolean(ingress?.domain), href: '#/settings?tab=domains' },
+    { id: 'domain', isDone: Boolean(settings?.ingress?.domain), href: '#/settings?tab=domains' },
     { id: 'host', isDone: hostCount > 1, href: undefined },
     { id: 'backups', isDone: settings?.['backup-schedule'] !== undefined, href: '#/settings?tab=backups' },
     { id: 'alerts', isDone: Boolean(channels?.items.length), href: '#/settings?tab=notifications' },
@@ -42,7 +41,7 @@ function Steps({ hostCount }: ChecklistProps) {
   useEffect(() => {
     if (isComplete) dismiss();
   }, [isComplete]);
-  if (isComplete || ingress === undefined || settings === undefined || channels === undefined) return null;
+  if (isComplete || settings === undefined || channels === undefined) return null;
   return (
     <Panel
       title={homeText('checklist')}
