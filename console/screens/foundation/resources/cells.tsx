@@ -44,9 +44,11 @@ export const tableColumns = (
 
 /** Shows everything about an item: its values, and the lists in its status. */
 export function ItemDetails({ kind, item }: { readonly kind: ResourceKind; readonly item: ResourceTypes['item'] }) {
-  const values = Object.values(allColumnsOf(kind))
-    .map((column) => [textOf(kind, column.label), cellOf(kind, column, item)] as const)
-    .filter(([, cell]) => cell !== undefined);
+  const values = Object.entries(allColumnsOf(kind)).flatMap(([name, column]) => {
+    // What a list would show is important enough to be named while it is not set.
+    const cell = cellOf(kind, column, item) ?? (kind.columns?.includes(name) ? '–' : undefined);
+    return cell === undefined ? [] : [[textOf(kind, column.label), cell] as const];
+  });
   const stamps = [
     [t('column.changed'), <Age key="changed" at={item.updatedAt} />],
     [t('column.by'), item.updatedBy],
