@@ -196,6 +196,7 @@ it('allows a plugin, and creates a volume with its options', async () => {
   using encrypt = vi.spyOn(mesh.volumes, 'encryptPlugin');
   expect(await submit('Save')).toMatchObject({ kind: 'volume-plugin.put', name: 'rclone' });
   mesh.world.do({ kind: 'volume-plugin.put', name: 'rclone' });
+  mesh.change('volumes');
   await button('New volume').click();
   await field('Stack').fill('media');
   await field('Name').fill('archive');
