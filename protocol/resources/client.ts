@@ -10,7 +10,7 @@ export function routeOf({ name, collection }: ResourceKind, verb: string): Route
 }
 
 /** An item after a change. `changed` names the fields whose value is different, and is empty if nothing was changed. */
-export type Saved<K extends ResourceKind> = TypeOf<K, 'item'> & {
+type Saved<K extends ResourceKind> = TypeOf<K, 'item'> & {
   readonly isNew: boolean;
   readonly changed: readonly string[];
 };

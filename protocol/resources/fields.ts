@@ -1,7 +1,7 @@
 import Type, { type Static, type TSchema } from 'typebox';
 
 /** What other fields must be: set (`true`), one of some values, or a text that matches a pattern. */
-export type Condition = Readonly<Record<string, true | readonly string[] | RegExp>>;
+type Condition = Readonly<Record<string, true | readonly string[] | RegExp>>;
 
 interface FieldOptions<T> {
   /** The name in forms, in `show` and in the help of the flag. */

@@ -24,7 +24,7 @@ const EXPECTED: Partial<Record<Notation['type'], string>> = {
 const isInFile = ({ isSecret, isMultiline }: Field): boolean => isSecret || isMultiline === true;
 
 /** Returns the name of a field on the command line: `isShared` becomes `shared`, and `caPem` becomes `ca`. */
-export const flagNameOf = (name: string, { flag }: Field): string =>
+const flagNameOf = (name: string, { flag }: Field): string =>
   flag ??
   withoutUnit(name)
     .replace(/^(is|has|can)(?=[A-Z])|Pem$/, '')

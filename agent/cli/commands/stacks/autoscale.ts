@@ -76,7 +76,7 @@ const flagOf = (setting: AutoscaleSetting): string =>
   setting === 'schedules' ? '--schedule' : `--${setting.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
 /** Summarizes a policy as `2 to 10 replicas, cpu 70%`. */
-export function policyText(policy: AutoscalePolicy): string {
+function policyText(policy: AutoscalePolicy): string {
   const targets = targetsOf(policy).map(({ metric, target }) => `${settingOf(metric)} ${formatMetric(metric, target)}`);
   const schedules = (policy.schedules ?? []).map(({ cron, min }) => `min ${min} at '${cron}'`);
   return [`${policy.min ?? 1} to ${policy.max} replicas`, ...targets, ...schedules].join(', ');

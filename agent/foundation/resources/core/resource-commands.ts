@@ -10,7 +10,7 @@ import { refuse, timestamp } from '../../catalog/core/verdict.ts';
 import { findRecord, listRecords, notFound, ownerResource, subjectOf } from './items.ts';
 import { isSameValue } from './resolve-values.ts';
 /** A change of one item. `before` is absent for a new item, and `after` for a deleted one. */
-export interface ItemChange<R> {
+interface ItemChange<R> {
   readonly before: R | undefined;
   readonly after: R | undefined;
 }

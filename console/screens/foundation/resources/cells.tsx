@@ -21,7 +21,7 @@ export const titleOf = (kind: ResourceKind): string =>
   language.value === 'zh' ? textOf(kind, kind.noun) : capitalize(kind.collection ? pluralOf(kind.noun) : kind.noun);
 
 /** Renders the value of a column, or nothing if there is none. */
-export function cellOf(kind: ResourceKind, column: DisplayColumn, row: AnyValues): ComponentChildren {
+function cellOf(kind: ResourceKind, column: DisplayColumn, row: AnyValues): ComponentChildren {
   const value = column.value(row) ?? '';
   if (typeof value === 'number') return column.isBytes ? formatBytes(value) : value.toLocaleString(language.value);
   if (typeof value === 'object') return ('detail' in value ? detailText(value) : value.join(', ')) || undefined;
