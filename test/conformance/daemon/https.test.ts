@@ -92,7 +92,7 @@ it.each([
 
 it("the console's name is served with the mesh's CA, and then with an uploaded certificate", async () => {
   const servername = 'shoal.example.com';
-  await call('PUT', 'console', { name: servername });
+  await call('PUT', 'settings/console', { domain: servername });
   await bothServe({ servername });
   const validity = { notBeforeMs: Date.now() - 60_000, notAfterMs: Date.now() + 86_400_000 };
   const other = await x509Signer.createAuthority('Other CA', validity);

@@ -149,7 +149,7 @@ it('root has its own token on every host, until that host is evicted', { timeout
   await waitFor(
     'the eviction',
     async () => {
-      await call(22, `members/${agents.get('c')?.hostId}`, 'DELETE', {}, 'd');
+      await call(22, `hosts/${agents.get('c')?.hostId}`, 'DELETE', { reason: 'stolen' }, 'd');
       return !(await send(22, 'me', 'GET', {}, 'c')).ok;
     },
     TEST_MS,
