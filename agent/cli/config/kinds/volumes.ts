@@ -42,6 +42,9 @@ const ofSource: Place = {
       : volume.name,
 };
 
+/** A source may no longer have a volume that it has created, so a new mesh would not get it. */
+const isLeftOver = (place: Place, { users }: Volume): boolean => place === ofSource && users.length === 0;
+
 /** An upgrade or an import gives a database another volume. */
 const ofDatabase: Place = {
   noun: 'volume of database',
@@ -75,7 +78,7 @@ const settingsIn = (place: Place): Kind =>
       mesh.fromItems(mesh.list('listVolumes'), async (volume, stack) => {
         const name = await place.nameOf(volume, stack, mesh);
         // A Compose file can set these too, so an omitted one is kept.
-        const only = place === ofSource ? SETTING_NAMES : undefined;
+        const only = isLeftOver(place, volume) ? [] : place === ofSource ? SETTING_NAMES : undefined;
         return name === undefined ? undefined : { names: [stack.name, name], values: volume, only };
       }),
     put: async ({ names, change }, mesh) =>
@@ -99,7 +102,8 @@ const schedulesIn = (place: Place): Kind =>
         // A schedule that is written under `volumes` is also found if the source has created its volume.
         if (name === undefined && place === ofStack)
           return { names: [stack.name, volume.name], values: schedule, only: [] };
-        return name === undefined ? undefined : { names: [stack.name, name], values: schedule };
+        const only = isLeftOver(place, volume) ? [] : undefined;
+        return name === undefined ? undefined : { names: [stack.name, name], values: schedule, only };
       }),
     put: async ({ names, values }, mesh) =>
       mesh.api.call('setSnapshotSchedule', { params: await paramsOf(place, names, mesh), body: values }),
@@ -107,7 +111,7 @@ const schedulesIn = (place: Place): Kind =>
       mesh.api.call('deleteSnapshotSchedule', { params: await paramsOf(place, names, mesh) }),
   });
 
-async function volumeOmissions(volume: Volume, mesh: Mesh): Promise<string[]> {
+async function volumeOmissions(volume: Volume, of: Stack, mesh: Mesh): Promise<string[]> {
   const { stack, name } = volume;
   const database = await databaseOf(volume, mesh);
   if (database && (database.status === 'removed' || database.volume !== name))
@@ -116,6 +120,8 @@ async function volumeOmissions(volume: Volume, mesh: Mesh): Promise<string[]> {
     (each) => each.stack === stack && each.volume === name,
   );
   const hasSettings = volume.backup !== undefined || volume.standbyIntervalMs || hasSchedule;
+  if (hasSettings && isLeftOver(ofSource, volume) && (await ofSource.nameOf(volume, of, mesh)))
+    return ['its settings, because a source has created it and no app uses it'];
   return isGenerated(volume) && hasSettings ? ['its settings, because a replica or an image has created it'] : [];
 }
 
@@ -132,7 +138,7 @@ const volumes = defineKind({
   routes: ['createVolume', 'deleteVolume'],
   read: (mesh) =>
     mesh.fromItems(mesh.list('listVolumes'), async (volume, stack): Promise<Live<Type.Static<typeof volumeSchema>>> => {
-      const omissions = await volumeOmissions(volume, mesh);
+      const omissions = await volumeOmissions(volume, stack, mesh);
       return {
         names: [stack.name, volume.name],
         values: volume,
