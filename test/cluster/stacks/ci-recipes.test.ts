@@ -107,7 +107,7 @@ it('promotes what each pipeline deployed, with the variables and routes of produ
 });
 
 it('lets a coding agent deploy a project over stdio', async () => {
-  const project = directoryWith('agent', { ...sourceWith('agent'), '.env': 'STAGE=a-test' });
+  const project = directoryWith('project', { ...sourceWith('agent'), '.env': 'STAGE=a-test' });
   const child = spawnInCluster(
     cluster,
     'exec',

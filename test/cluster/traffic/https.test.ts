@@ -45,9 +45,9 @@ describe('HTTPS on real hosts', () => {
 
     const enable = [
       'shoal',
-      'cert',
+      'setting',
+      'set',
       'acme',
-      'enable',
       '--email',
       'ops@example.com',
       '--directory',

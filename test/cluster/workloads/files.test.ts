@@ -77,7 +77,7 @@ describe('configuration files on real hosts', () => {
       exitCode: 0,
       out: expect.stringContaining('    -one\n    +two\n'),
     });
-    expect(await show('file', 'team/web', path, '1')).toMatchObject({ exitCode: 0, out: 'one\n' });
+    expect(await show('show', 'team/web', '1', '--file', path)).toMatchObject({ exitCode: 0, out: 'one\n' });
   });
 
   it('can be a directory with a large binary file, which is one mount', async () => {
