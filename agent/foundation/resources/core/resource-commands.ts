@@ -9,6 +9,7 @@ import type { CatalogView, DecideContext, Refused, Verdict, Write } from '../../
 import { refuse, timestamp } from '../../catalog/core/verdict.ts';
 import { findRecord, listRecords, notFound, ownerResource, subjectOf } from './items.ts';
 import { isSameValue } from './resolve-values.ts';
+
 /** A change of one item. `before` is absent for a new item, and `after` for a deleted one. */
 interface ItemChange<R> {
   readonly before: R | undefined;

@@ -61,7 +61,7 @@ export function StackHead({ stack }: Props) {
           )}
           {revision && (
             <span>
-              {stackPageText('revision', revision)} · <Age at={revision.createdAt} />
+              {stackPageText('revision', { number: revision.number })} · <Age at={revision.createdAt} />
             </span>
           )}
           {expiresAt && <span>{`${stackText('expires')} ${formatExpiry(stack)}`}</span>}
