@@ -48,7 +48,7 @@ it('sends e-mail, invitations, webhooks and a heartbeat from real hosts, also af
   await shoal('notify set chat --team blue --format discord --url-file -', `http://${h1.ip}:5580/chat`);
   await shoal('notify test chat --team blue');
   await waitFor('the message', () => requests.includes('POST /chat?wait=true'));
-  expect(await shoal('notify ls')).toMatch(/chat +discord .* blue/);
+  expect(await shoal('notify ls')).toMatch(/chat +blue +discord/);
 
   await shoal('setting set heartbeat --interval 10s --url-file -', `http://${h1.ip}:5580/ping`);
   const sender = await waitFor('a heartbeat', () => /GET \/ping (\S+)/.exec(requests)?.[1]);
