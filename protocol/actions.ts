@@ -11,7 +11,6 @@ const plainActions = [
   'backup.export',
   'audit.read',
   'audit.verify',
-  'snapshot.export',
   'operation.retry',
   'setting.delete',
 ] as const;

@@ -1,13 +1,14 @@
-/** A backup file is the archive from `exportBackup`, encrypted with a passphrase in the age format (age-encryption.org/v1). */
+import { ShoalError } from './errors.ts';
+import { msg } from './messages/message.ts';
+
+/* A backup file is the archive from `downloadBackup`, encrypted with a passphrase in the age format (age-encryption.org/v1). */
 
 /** The archive ends with its summary as JSON, padded to this size, so a client can check it without parsing the rest. */
 export const SUMMARY_BYTES = 256;
 export const PASSPHRASE_LENGTH_MIN = 12;
 
 export interface BackupSummary {
-  readonly records: number;
-  readonly blobs: number;
-  /** Layers and snapshots that were left out because no reachable host has them. */
+  /** Layers and volumes that were left out because no reachable place has them. */
   readonly missingBlobs: number;
 }
 
@@ -30,12 +31,42 @@ export async function encryptBackup(
     flush() {
       const text = String.fromCharCode(...tail);
       if (!text.startsWith('{"type":"end",')) throw new Error('the agent ended the download early');
-      const { records, blobs, missingBlobs }: BackupSummary = JSON.parse(text);
-      onSummary({ records, blobs, missingBlobs });
+      const { missingBlobs }: BackupSummary = JSON.parse(text);
+      onSummary({ missingBlobs });
     },
   });
   const { Encrypter } = await import('age-encryption');
   const encrypter = new Encrypter();
   encrypter.setPassphrase(passphrase);
   return encrypter.encrypt(archive.pipeThrough(checked));
+}
+
+/** Decrypts a backup file. Every chunk is authenticated. It and its stream throw ShoalError invalid-request, or a system error. */
+export async function decryptBackup(
+  file: ReadableStream<Uint8Array>,
+  passphrase: string,
+): Promise<ReadableStream<Uint8Array>> {
+  const { Decrypter } = await import('age-encryption');
+  const decrypter = new Decrypter();
+  decrypter.addPassphrase(passphrase);
+  // age tries identities in order, so it reaches this one only if the passphrase did not match.
+  decrypter.addIdentity({
+    unwrapFileKey() {
+      throw new ShoalError('invalid-request', msg('backups.wrong-passphrase'));
+    },
+  });
+  const reader = (await decrypter.decrypt(file).catch(rethrowAsDamaged)).getReader();
+  return new ReadableStream({
+    async pull(controller) {
+      const next = await reader.read().catch(rethrowAsDamaged);
+      if (next.done) controller.close();
+      else controller.enqueue(next.value);
+    },
+    cancel: (reason) => reader.cancel(reason),
+  });
+}
+
+function rethrowAsDamaged(error: unknown): never {
+  if (error instanceof ShoalError || (error instanceof Error && 'syscall' in error)) throw error;
+  throw new ShoalError('invalid-request', msg('backups.damaged'));
 }

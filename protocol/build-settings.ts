@@ -1,6 +1,7 @@
 import { deployedApps } from './build-summary.ts';
 import type { Problem } from './schemas/foundation/common.ts';
-import type { BuildDefinitionSpec, BuildRecipe, GitAuth } from './schemas/stacks/build-definition.ts';
+import type { BuildDefinitionSpec, BuildRecipe, GitAuth, GitSource } from './schemas/stacks/build-definition.ts';
+import type { GitStackRequest } from './schemas/stacks/git-stack-requests.ts';
 import { parseBytes, parseCores, parseDuration, writeBytes, writeCores, writeDuration } from './units.ts';
 
 const written = (value: number | undefined, write: (value: number) => string) =>
@@ -8,19 +9,10 @@ const written = (value: number | undefined, write: (value: number) => string) =>
 
 /** Flattens a definition into the values of CLI flags and form fields. An empty text means the default. */
 export function settingsOf(spec?: BuildDefinitionSpec) {
-  const { git, recipe, limits } = spec ?? {};
   return {
-    ...gitSettings(git),
-    ...recipeSettings(recipe),
+    ...gitSettings(spec?.git),
+    ...recipeSettings(spec?.recipe),
     repository: spec?.repository ?? '',
-    cluster: spec?.cluster ?? '',
-    allowWorkers: spec?.allowWorkers === true,
-    memory: written(limits?.memoryBytes, writeBytes),
-    cpu: written(limits?.cpuMilli, writeCores),
-    disk: written(limits?.diskBytes, writeBytes),
-    buildTimeout: written(limits?.timeoutMs, writeDuration),
-    poll: written(spec?.pollIntervalMs, writeDuration),
-    rebuildOnBaseChange: spec?.rebuildOnBaseChange ?? false,
     ...deploySettings(spec?.deploy),
   };
 }
@@ -31,21 +23,45 @@ export type LoginSettings = Pick<BuildSettings, 'auth' | 'authSecret' | 'authUse
 /** Checks whether the login is a token that no secret holds yet. */
 export const hasNewToken = ({ auth, authSecret }: LoginSettings): boolean => auth === 'token' && authSecret === '';
 
-export const gitSettings = ({
-  url = '',
-  branch = '',
-  tag = '',
-  submodules = false,
-  auth,
-}: Partial<BuildDefinitionSpec['git']> = {}) => ({
-  git: url,
-  branch,
-  gitTag: tag,
-  submodules,
+/** Flattens what git stacks and definitions have in common. */
+export const gitSettings = ({ auth, buildLimits: limits, ...git }: Partial<GitSource> = {}) => ({
+  git: git.url ?? '',
+  branch: git.branch ?? '',
+  gitTag: git.tag ?? '',
+  submodules: git.submodules ?? false,
   auth: auth?.type ?? ('none' as const),
   authSecret: auth?.secret ?? '',
   authUser: (auth?.type === 'token' && auth.username) || '',
+  poll: written(git.pollIntervalMs, writeDuration),
+  rebuildOnBaseChange: git.rebuildOnBaseChange ?? false,
+  buildMemory: written(limits?.memoryBytes, writeBytes),
+  buildCpu: written(limits?.cpuMilli, writeCores),
+  buildDisk: written(limits?.diskBytes, writeBytes),
+  buildTimeout: written(limits?.timeoutMs, writeDuration),
+  buildCluster: git.buildCluster ?? '',
+  allowWorkers: git.allowWorkers === true,
 });
+export type GitFields = Readonly<ReturnType<typeof gitSettings>>;
+
+/** The field of a `GitSource` that each setting changes. Errors in `auth/type` are only about the kind of login that was not chosen. */
+const GIT_FIELDS: Readonly<Record<keyof GitFields, string>> = {
+  git: 'url',
+  branch: 'branch',
+  gitTag: 'tag',
+  submodules: 'submodules',
+  auth: 'auth/publicKey',
+  authSecret: 'auth/secret',
+  authUser: 'auth/username',
+  poll: 'pollIntervalMs',
+  rebuildOnBaseChange: 'rebuildOnBaseChange',
+  buildMemory: 'buildLimits/memoryBytes',
+  buildCpu: 'buildLimits/cpuMilli',
+  buildDisk: 'buildLimits/diskBytes',
+  buildTimeout: 'buildLimits/timeoutMs',
+  buildCluster: 'buildCluster',
+  allowWorkers: 'allowWorkers',
+};
+export const GIT_SETTING_NAMES = Object.keys(GIT_FIELDS) as (keyof GitFields)[];
 
 type Deploy = NonNullable<BuildDefinitionSpec['deploy']>;
 
@@ -84,18 +100,18 @@ const parseCount = (text: string) => (/^\d{1,9}$/.test(text) ? Number(text) : un
 const parsers = {
   canary: parseCount,
   canaryWeight: parseCount,
-  memory: parseBytes,
-  cpu: parseCores,
-  disk: parseBytes,
+  buildMemory: parseBytes,
+  buildCpu: parseCores,
+  buildDisk: parseBytes,
   buildTimeout: parseDuration,
-  poll: parseDuration,
+  poll: (text: string) => (text === 'none' ? 0 : parseDuration(text)),
 };
 
 /** A valid value for each setting that clients parse. */
 export const SETTING_EXAMPLES = {
-  memory: '1g',
-  cpu: '1',
-  disk: '10g',
+  buildMemory: '1g',
+  buildCpu: '1',
+  buildDisk: '10g',
   buildTimeout: '30m',
   poll: '1m',
   canary: '1',
@@ -104,36 +120,47 @@ export const SETTING_EXAMPLES = {
 };
 
 /** Lists the settings that cannot be parsed. The API validates the rest. */
-export function unreadableSettings(settings: BuildSettings): (keyof typeof SETTING_EXAMPLES)[] {
+export function unreadableSettings(settings: Partial<BuildSettings>): (keyof typeof SETTING_EXAMPLES)[] {
   const names = Object.keys(parsers) as (keyof typeof parsers)[];
-  const unreadable = names.filter((name) => settings[name] !== '' && parsers[name](settings[name]) === undefined);
-  return settings.buildArg.every((pair) => pair === '' || pair.includes('='))
-    ? unreadable
-    : [...unreadable, 'buildArg'];
+  const unreadable = names.filter((name) => settings[name] && parsers[name](settings[name]) === undefined);
+  return settings.buildArg?.some((pair) => pair && !pair.includes('=')) ? [...unreadable, 'buildArg'] : unreadable;
 }
 
 /** Reverses `settingsOf`. Check `unreadableSettings` first. `before` is the definition that is being changed. */
-export function specOf(settings: BuildSettings, before?: BuildDefinitionSpec): BuildDefinitionSpec {
-  const { git: url, branch, gitTag: tag, submodules, repository, cluster, rebuildOnBaseChange, deploy } = settings;
-  const read = (name: keyof typeof parsers) => (settings[name] === '' ? undefined : parsers[name](settings[name]));
-  const limits = filled({
-    memoryBytes: read('memory'),
-    cpuMilli: read('cpu'),
-    diskBytes: read('disk'),
+export const specOf = (settings: BuildSettings, before?: BuildDefinitionSpec): BuildDefinitionSpec => ({
+  git: gitSourceOf(settings, before?.git),
+  recipe: recipeOf(settings),
+  repository: settings.repository,
+  ...(settings.deploy.some(Boolean) && { deploy: deployOf(settings, before?.deploy) }),
+});
+
+function gitSourceOf(settings: GitFields, before?: GitSource): GitSource {
+  const { git: url, branch, gitTag: tag, submodules, rebuildOnBaseChange, buildCluster } = settings;
+  const read = (name: keyof typeof parsers & keyof GitFields) =>
+    settings[name] ? parsers[name](settings[name]) : undefined;
+  const buildLimits = filled({
+    memoryBytes: read('buildMemory'),
+    cpuMilli: read('buildCpu'),
+    diskBytes: read('buildDisk'),
     timeoutMs: read('buildTimeout'),
   });
   return {
-    git: { url, ...filled({ branch, tag, submodules, auth: authOf(settings, before?.git.auth) }) },
-    recipe: recipeOf(settings),
-    repository,
-    ...filled({ cluster, rebuildOnBaseChange, pollIntervalMs: read('poll') }),
+    url,
+    ...filled({ branch, tag, submodules, auth: authOf(settings, before?.auth) }),
+    ...filled({ pollIntervalMs: read('poll'), rebuildOnBaseChange, buildCluster }),
+    ...(Object.keys(buildLimits).length > 0 && { buildLimits }),
     ...(settings.allowWorkers && { allowWorkers: true }),
-    ...(Object.keys(limits).length > 0 && { limits }),
-    ...(deploy.some(Boolean) && { deploy: deployOf(settings, before?.deploy) }),
   };
 }
 
-export function authOf(
+/** Returns the request that gives a git stack some of these settings, by default all. Null resets a field. */
+export function gitChangesOf(settings: GitFields, before?: GitSource, names = GIT_SETTING_NAMES): GitStackRequest {
+  const source = gitSourceOf(settings, before);
+  const fields = names.map((name) => GIT_FIELDS[name].split('/')[0] as keyof GitSource);
+  return Object.fromEntries(fields.map((field) => [field, source[field] ?? null]));
+}
+
+function authOf(
   { auth: type, authSecret: secret, authUser: username }: LoginSettings,
   before?: GitAuth,
 ): GitAuth | undefined {
@@ -182,11 +209,7 @@ function recipeOf(settings: BuildSettings): BuildRecipe {
 }
 
 const SETTINGS_BY_POINTER: Readonly<Record<string, keyof BuildSettings>> = {
-  '/git/url': 'git',
-  '/git/branch': 'branch',
-  '/git/tag': 'gitTag',
-  '/git/auth/secret': 'authSecret',
-  '/git/auth/username': 'authUser',
+  ...Object.fromEntries(GIT_SETTING_NAMES.map((name) => [`/git/${GIT_FIELDS[name]}`, name])),
   '/recipe/dockerfile': 'dockerfile',
   '/recipe/dockerfileInline': 'dockerfileInline',
   '/recipe/target': 'target',
@@ -197,12 +220,11 @@ const SETTINGS_BY_POINTER: Readonly<Record<string, keyof BuildSettings>> = {
   '/recipe/args': 'buildArg',
   '/recipe/secrets': 'secret',
   '/repository': 'repository',
-  '/cluster': 'cluster',
-  '/limits/memoryBytes': 'memory',
-  '/limits/cpuMilli': 'cpu',
-  '/limits/diskBytes': 'disk',
+  '/cluster': 'buildCluster',
+  '/limits/memoryBytes': 'buildMemory',
+  '/limits/cpuMilli': 'buildCpu',
+  '/limits/diskBytes': 'buildDisk',
   '/limits/timeoutMs': 'buildTimeout',
-  '/pollIntervalMs': 'poll',
   '/deploy/cluster': 'deployCluster',
   '/deploy/canary': 'canary',
   '/deploy/traffic': 'canaryWeight',

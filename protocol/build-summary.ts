@@ -1,26 +1,37 @@
 import type { Build, BuildDeploy } from './schemas/stacks/build.ts';
-import type { BuildDefinition, BuildDefinitionSpec } from './schemas/stacks/build-definition.ts';
+import type { BuildDefinitionSpec, GitSource } from './schemas/stacks/build-definition.ts';
 
-/** How often a git stack looks for a new commit by default. */
-export const STACK_POLL_MS = 60_000;
+/** How often Shoal looks for new commits by default. */
+export const DEFAULT_POLL_MS = 60_000;
 
 /** The path parameters of a build definition. */
 export type DefinitionName = { readonly stack: string; readonly definition: string };
 
 /** Returns `STACK/NAME`, or `STACK` for the build of an uploaded directory. */
-export const queueName = ({ stack, definition }: Pick<Build, 'stack' | 'definition'>): string =>
-  definition === undefined ? stack : `${stack}/${definition}`;
+export const queueName = ({
+  stack,
+  definition,
+}: {
+  readonly stack: string;
+  readonly definition?: string | undefined;
+}): string => (definition === undefined ? stack : `${stack}/${definition}`);
 
-/** Returns the public half of a definition's generated deploy key. */
-export const deployKeyOf = ({ spec: { git } }: BuildDefinition): string | undefined =>
-  git.auth?.type === 'deploy-key' ? git.auth.publicKey : undefined;
+/** Returns the public half of a generated deploy key. */
+export const deployKeyOf = ({ auth }: GitSource): string | undefined =>
+  auth?.type === 'deploy-key' ? auth.publicKey : undefined;
+
+/** Returns where the commits of a source are built, with the field names of a build. */
+export const buildOptionsOf = ({ buildLimits: limits, buildCluster: cluster, allowWorkers }: GitSource) => ({
+  ...(limits && { limits }),
+  ...(cluster && { cluster }),
+  ...(allowWorkers && { allowWorkers }),
+});
 
 /** Returns the branch or tag in a full ref name. */
 export const refName = (ref: string): string => ref.replace(/^refs\/(heads|tags)\//, '');
 
-/** Returns the branch and tag patterns that a definition builds. */
-export const refPatterns = ({ git: { branch, tag } }: BuildDefinitionSpec): string =>
-  [branch ?? [], tag ?? []].flat().join(', ') || 'main';
+/** Returns the branch and tag patterns of a source. The text is empty for the default branch. */
+export const refPatterns = ({ branch, tag }: GitSource): string => [branch ?? [], tag ?? []].flat().join(', ');
 
 /** Returns the commit of a build. An upload has none. */
 export const commitOf = ({ source, result }: Build): string | undefined =>

@@ -1,3 +1,4 @@
+import type { HostFault } from './schemas/foundation/health.ts';
 import type { Container } from './schemas/foundation/host.ts';
 
 /** Returns why a container's reported state may be stale, or undefined if its host and its Docker engine are reachable. */
@@ -23,3 +24,6 @@ export const countReadyReplicas = (
   containers: readonly Pick<Container, 'appUid' | 'cluster' | 'replica' | 'ready' | 'hostStatus' | 'hostEngine'>[],
 ): number =>
   new Set(containers.filter(isReady).map(({ appUid, cluster, replica }) => `${appUid} ${cluster} ${replica}`)).size;
+
+/** Checks whether a host is known to be running although it does not report its containers. They may still take writes. */
+export const isStillResponding = (fault: HostFault | undefined) => fault === 'agent-down' || fault === 'docker-down';

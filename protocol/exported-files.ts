@@ -21,9 +21,9 @@ export function formatVariable(name: string, value: string): string {
 
 /** Lists what a source has besides the content of its files. */
 function summaryLines(source: StackExport): string[] {
-  const { revision, commit, files, variables } = source;
+  const { deploy, commit, files, variables } = source;
   const fields = {
-    revision: revision === undefined ? [] : [revision],
+    deploy: deploy === undefined ? [] : [deploy],
     commit: commit === undefined ? [] : [commit],
     'compose file': source.composeFiles,
     'env file': source.envFiles,

@@ -42,8 +42,8 @@ export const idPrefix = {
   event: 'ev_',
   app: 'app_',
   run: 'rn_',
-  snapshot: 'sn_',
-  stackSnapshot: 'ss_',
+  seed: 'sd_',
+  backup: 'bk_',
   build: 'bd_',
   silence: 'sl_',
 } as const;
@@ -52,3 +52,6 @@ export const idPrefix = {
 export function newId<T extends string>(kind: keyof typeof idPrefix, nowMs: number, random: () => number): T {
   return (idPrefix[kind] + ulid(nowMs, random)) as T;
 }
+
+/** Returns the id of the backup that an operation takes. */
+export const backupIdOf = (operationId: string): string => operationId.replace(idPrefix.operation, idPrefix.backup);

@@ -124,18 +124,14 @@ export const limits = {
   secretVersions: 10,
   /** How long a deleted secret can be restored, in case an app on the other side of a partition uses it. */
   deletedSecretMs: 7 * 24 * 3_600_000,
-  volumeSnapshotsPerStack: 5_000,
-  snapshotsPerStack: 200,
-  /** The volumes of one stack snapshot, or of one restore of a stack. */
-  stackSnapshotVolumes: 256,
-  /** The snapshots that a stack can keep of one release command. */
-  releaseCommandSnapshots: 50,
-  /** How many stacks of one team are snapshotted or restored at once. */
+  /** The backups of a stack that users have taken or uploaded. */
+  manualBackupsPerStack: 200,
+  /** The volumes in the backup of one stack. */
+  backupVolumes: 256,
+  /** How many stacks of one team are backed up at once. */
   stackDataOperationsPerTeam: 4,
-  /** Snapshots that a schedule keeps of one volume. */
-  scheduledSnapshots: 365,
-  /** The archive of one snapshot, before compression. */
-  snapshotBytes: 1 * TiB,
+  /** The archive of one volume or seed in the mesh, before compression. */
+  archiveBytes: 1 * TiB,
   /** The files and directories of a build context, or of a commit with its submodules. */
   buildFiles: 100_000,
   /** An uploaded build context, before compression. */
@@ -245,12 +241,18 @@ export const limits = {
   listedSeedEntries: 2_000,
   /** The versions of a directory that are kept for rollbacks. */
   seedVersions: 3,
+  seedsPerStack: 2_000,
+  /** The entries that are listed of one folder in a backup. */
+  listedBackupFiles: 5_000,
   stackApps: 100,
   /** Networks, volumes, secrets and other lists of one stack. */
   stackItems: 256,
-  stackRevisions: 10,
+  /** How long a removed stack stays in the bin. */
+  stackBinMs: 7 * 86_400_000,
+  /** The good deploys of a stack that can be rolled back to. */
+  retainedDeploys: 10,
   stackVariables: 1_024,
-  /** The files and directories that a stack stores with one revision. */
+  /** The files and directories that a stack stores with one deploy. */
   stackSourceEntries: 8_192,
   sidecars: 8,
   /** Role checks of one app. Each has an app address. */
@@ -261,6 +263,10 @@ export const limits = {
   constraints: 32,
   affinities: 16,
   spreads: 4,
+  /** Arguments of one build. */
+  buildArguments: 64,
+  /** Secrets that one build uses. */
+  buildSecrets: 16,
   /** Secrets that one container uses. */
   secrets: 64,
   /** Configuration files. */

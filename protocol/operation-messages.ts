@@ -2,7 +2,6 @@ import type { Message } from './messages/message.ts';
 import { fromDetail, msg } from './messages/message.ts';
 import {
   type AppOperationRecord,
-  type BackupOperationRecord,
   isMoveOperation,
   isSequential,
   type OperationRecord,
@@ -18,13 +17,6 @@ const nameCodes = {
   'delete-app': 'apps.kind-delete-app',
   drain: 'apps.kind-drain',
   rebalance: 'apps.kind-rebalance',
-  'snapshot-part': 'operation-kinds.volume-snapshot',
-  'restore-part': 'operation-kinds.volume-restore',
-  'backup-run': 'offsite.operation-run',
-  'backup-prune': 'offsite.operation-prune',
-  'backup-check': 'offsite.operation-check',
-  'snapshot-stack': 'stack-snapshots.operation-snapshot',
-  'restore-stack': 'stack-snapshots.operation-restore',
 } as const;
 
 const stateCodes = {
@@ -33,14 +25,11 @@ const stateCodes = {
   cancelled: 'apps.operation-cancelled',
 } as const;
 
-export const operationKindName = (kind: (AppOperationRecord | BackupOperationRecord)['kind']): Message =>
-  msg(nameCodes[kind]);
+export const operationKindName = (kind: AppOperationRecord['kind']): Message => msg(nameCodes[kind]);
 
 /** Names an operation, for example "upgrade of team/web". */
 export function operationName(record: OperationRecord): Message {
   if (isSequential(record)) return fromDetail(record.title);
-  if ('volumes' in record) return msg(nameCodes[record.kind], { volume: `${record.stack}/${record.volumes[0]}` });
-  if ('parts' in record) return msg(nameCodes[record.kind], { stack: record.stack });
   const kind = msg(nameCodes[record.kind]);
   const subject = 'app' in record ? `${record.stack}/${record.app}` : isMoveOperation(record) && record.hostName;
   return subject ? msg('apps.operation-of', { kind, subject }) : kind;

@@ -48,9 +48,9 @@ export function upcomingTick({ schedule, timeZone, suspended }: CronPolicy, nowM
   return tickMs === undefined ? undefined : new Date(tickMs).toISOString();
 }
 
-/** Without a callback, Croner starts no timer. */
+/** Without a callback, Croner starts no timer. An offset saves loading the time zone data. */
 const parse = ({ expression, timeZone = 'UTC' }: Schedule) =>
-  new Cron(expression.trim(), { timezone: timeZone, mode: '5-part' });
+  new Cron(expression.trim(), { ...(timeZone === 'UTC' ? { utcOffset: 0 } : { timezone: timeZone }), mode: '5-part' });
 
 function evaluate(schedule: Schedule, find: (cron: Cron) => Date | null | undefined): number | undefined {
   try {

@@ -73,7 +73,7 @@ export async function* unpackSeed(archive: Chunks): AsyncGenerator<SeedItem> {
     )
       throw new ShoalError('invalid-request', msg('files.bad-entry', { name: item.header.name.slice(0, 200) }));
     if (kinds.set(entry.path, entry.kind).size > limits.seedEntries)
-      throw new ShoalError('too-large', msg('snapshots.too-many-files', { max: limits.seedEntries }));
+      throw new ShoalError('too-large', msg('archives.too-many-files', { max: limits.seedEntries }));
     yield {
       entry,
       body: entry.kind === 'file' ? (item as AsyncIterable<Uint8Array>) : [],

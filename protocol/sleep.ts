@@ -10,10 +10,6 @@ interface WithSleep {
 /** Checks whether an app wants no containers, although its deployments have replicas. */
 export const isAsleep = ({ sleep }: WithSleep): boolean => sleep?.phase === 'asleep';
 
-/** Returns what users see of an app that may lack ready replicas because it sleeps. */
-export const sleepStatusOf = ({ sleep }: WithSleep): 'sleeping' | 'waking' | undefined =>
-  sleep && (sleep.phase === 'waking' ? 'waking' : 'sleeping');
-
 /** Parses a duration, or `off` as 0. Returns undefined if the text is neither, or is out of range. */
 export function parseSleepAfter(text: string): number | undefined {
   const ms = text === 'off' ? 0 : parseDuration(text);

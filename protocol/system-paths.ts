@@ -7,3 +7,9 @@ const SYSTEM_PATHS = [
 
 /** Checks whether a host path holds no data of an app. */
 export const isSystemPath = (path: string): boolean => SYSTEM_PATHS.some((pattern) => pattern.test(path));
+
+/** Checks whether a host path is the Docker socket, or its directory. */
+export const isDockerSocket = (path: string): boolean => /^(\/var)?\/run(\/|\/docker\.sock)?$/.test(path);
+
+/** Checks whether one path is, or contains, the other. */
+export const overlaps = (a: string, b: string): boolean => `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`);

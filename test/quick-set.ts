@@ -16,7 +16,7 @@ export const quickSet: Readonly<Record<string, readonly string[]>> = {
     'inspection/jobs/runs',
     'stacks/deploys/{stacks,other-apps}',
     'tenancy/teams/teams',
-    'data/backups/restore',
+    'data/backups/file-restore',
     'fleet/workers/uplink',
     'health/notifications/notifications',
   ],

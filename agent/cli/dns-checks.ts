@@ -1,5 +1,5 @@
 import type { Api } from './client/api.ts';
-import { ignoreRefusal } from './storage-problems.ts';
+import { ignoreRefusal } from './ignore-refusal.ts';
 
 const listZones = async (api: Api) => (await api.list('listDnsZones').catch(ignoreRefusal)) ?? [];
 

@@ -48,8 +48,9 @@ export async function followBuild(session: Session, started: Build): Promise<Bui
 /** Watches each rollout of a finished build's image, until it ends or waits for a user. @throws CliError if one fails */
 export async function followDeploy(session: Session, built: Build): Promise<Build> {
   const failures: CliError[] = [];
+  const watched = new Set<string>();
   for (const { app } of deploysOf(built)) {
-    await followApp(session, built, app).catch((error: unknown) => {
+    await followApp(session, built, app, watched).catch((error: unknown) => {
       if (!(error instanceof CliError) || session.signal.aborted) throw error;
       failures.push(error);
     });
@@ -60,13 +61,15 @@ export async function followDeploy(session: Session, built: Build): Promise<Buil
   return reload(session, built);
 }
 
-async function followApp(session: Session, built: Build, app: string): Promise<void> {
+/** @param watched the operations that were shown already. The apps of a stack's source share one. */
+async function followApp(session: Session, built: Build, app: string, watched: Set<string>): Promise<void> {
   const deployIn = (build: Build) => deploysOf(build).find((each) => each.app === app);
   const after = async (state: string) =>
     deployIn(await waitUntil(session, built, (build) => deployIn(build)?.state !== state));
   let deploy = await after('pending');
   if (deploy?.operationId !== undefined) {
-    const isSilent = session.options.json || session.options.quiet;
+    const isSilent = session.options.json || session.options.quiet || watched.has(deploy.operationId);
+    watched.add(deploy.operationId);
     const { state } = await watchOperation(session, deploy.operationId, { untilHeld: 'now', isSilent });
     if (state === 'succeeded') deploy = await after('deploying');
   }

@@ -49,10 +49,11 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
   },
   Data: {
     db: 'PostgreSQL, MariaDB, Redis, Valkey and MongoDB',
-    volume: 'Volumes and their snapshots',
+    volume: 'Volumes and their standbys',
     secret: 'Passwords and keys of apps',
     image: "The mesh's registry, its namespaces and upstream registries",
-    backup: 'Back up and restore the mesh',
+    backup: 'Backups, their schedules and targets; get one file back',
+    restore: 'Return a stack to a backup',
   },
   Administer: {
     host: 'Add, drain and remove hosts; capacity, clusters and pools',

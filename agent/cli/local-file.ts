@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import { lstat, rename, rm, writeFile } from 'node:fs/promises';
 import { getSystemErrorMessage } from 'node:util';
 import { exitCodes } from '../../protocol/errors.ts';
 import { CliError } from './cli-error.ts';
@@ -33,5 +34,21 @@ export function writeLocal(path: string, content: Buffer | string): void {
     writeFileSync(path, content);
   } catch (error) {
     throw new CliError(exitCodes.failed, `cannot write ${path}: ${systemReason(error)}`, { cause: error });
+  }
+}
+
+/** Writes under a temporary name, so that a failed download never replaces an earlier file. */
+export async function saveFile(
+  content: AsyncIterable<Uint8Array>,
+  path: string,
+  finalPath = () => path,
+): Promise<void> {
+  if ((await lstat(path).catch(() => undefined))?.isFile() === false) throw new Error('not a regular file');
+  const partial = `${path}.${process.pid}.partial`;
+  try {
+    await writeFile(partial, content, { flag: 'wx', mode: 0o600, flush: true });
+    await rename(partial, finalPath());
+  } finally {
+    await rm(partial, { force: true });
   }
 }

@@ -33,5 +33,5 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 
 const [command, ...args] = process.argv.slice(2);
 // `shoal agent` bypasses commander, which would take its --token-file for the global flag.
-const isAgentCommand = command === 'agent' && args[0] !== undefined && !/^(-h|--help|help)$/.test(args[0]);
+const isAgentCommand = command === 'agent' && args[0] !== undefined && !/^(-h|--help|help|restore)$/.test(args[0]);
 process.exitCode = isAgentCommand ? await runAgentCommand(args, io) : await run(process.argv.slice(2), io);

@@ -43,14 +43,17 @@ const helpSection = (title: string, rows: HelpTable): string =>
 const acquiringCommands = new Set([
   'deploy',
   'up',
+  'backup upload',
   'build dir',
   'mcp',
+  'restore',
   'run',
   'stack deploy',
   'stack set',
   'host cluster set',
   'network create',
   'volume create',
+  'volume import',
 ]);
 
 /** Adds --team to the commands that acquire names. It is not a global flag, because other commands have a --team of their own. */

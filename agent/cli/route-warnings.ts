@@ -5,13 +5,13 @@ import type { Route } from '../../protocol/schemas/traffic/route.ts';
 import type { Session } from './session.ts';
 import { printableLine } from './view/format.ts';
 
-/** These warnings are about access, so -q and --json do not hide them. */
+/** These warnings are about access or data, so -q and --json do not hide them. */
 function warn({ io }: Session, lines: readonly string[]): void {
   for (const line of new Set(lines)) io.err.write(`warning: ${printableLine(line)}\n`);
 }
 
-/** Prints the ways around the access policies of these routes, or of the whole ingress. */
-export function warnOfBypasses(session: Session, routes: readonly Pick<Route, 'warnings'>[]): void {
+/** Prints the warnings of routes, the ingress or a plan, such as the ways around an access policy. */
+export function printWarnings(session: Session, routes: readonly Pick<Route, 'warnings'>[]): void {
   warn(
     session,
     routes.flatMap(({ warnings = [] }) => warnings.map(({ detail }) => detail)),

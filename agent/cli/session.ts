@@ -10,7 +10,7 @@ import { Transport } from './client/transport.ts';
 import type { Io } from './io.ts';
 import type { Listing } from './listing.ts';
 import { parseName } from './parse/values.ts';
-import { printable, printableJson } from './view/format.ts';
+import { printable, printableJson, printableLine } from './view/format.ts';
 import { type Paint, paintWith } from './view/paint.ts';
 import { type Column, tableLines } from './view/table.ts';
 
@@ -108,6 +108,11 @@ export class Session {
   /** Prints a status message to stderr, unless -q or --json is set. */
   info(line: string): void {
     if (this.options.quiet !== true && this.options.json !== true) this.io.err.write(`${line}\n`);
+  }
+
+  /** Prints a warning as a status message. The text may come from the network. */
+  warn(text: string): void {
+    this.info(this.paint('busy', `warning: ${printableLine(text)}`));
   }
 
   /** Prints the command to try next, as a status message. */

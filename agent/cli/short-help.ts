@@ -65,3 +65,7 @@ export const withShortHelp = (command: Command, help: ShortHelp): Command =>
   command.configureHelp({
     formatHelp: (_, helper) => (rootOf(command).args.includes('--all') ? fullText : shortText)(command, help, helper),
   });
+
+/** Ends a command's help with examples. */
+export const withExamples = (command: Command, examples: readonly string[]): Command =>
+  command.addHelpText('after', ['\nExamples:', ...examples].join('\n  '));

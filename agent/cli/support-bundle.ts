@@ -1,8 +1,7 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { exitCodes } from '../../protocol/errors.ts';
 import { CliError, hasCode } from './cli-error.ts';
-import { saveFile } from './commands/storage/volume-snapshots.ts';
-import { systemReason } from './local-file.ts';
+import { saveFile, systemReason } from './local-file.ts';
 import type { Session } from './session.ts';
 import { printableLine } from './view/format.ts';
 

@@ -22,11 +22,13 @@ export interface DirectoryBuild extends Omit<BuildUploadRequest, 'ticket'> {
   readonly stack: string;
   readonly directory: string;
   readonly dockerfileInline?: string | undefined;
+  /** The absolute paths of the secrets' files. They are left out of the context, or `COPY . .` would put them in the image. */
+  readonly secretPaths?: readonly string[];
 }
 
 /** Uploads a directory and queues its build. The recipe's Dockerfile may be outside the directory. @throws CliError */
 export async function uploadBuild(session: Session, build: DirectoryBuild): Promise<Build> {
-  const { stack, directory, dockerfileInline: _, ...settings } = build;
+  const { stack, directory, dockerfileInline: _, secretPaths = [], ...settings } = build;
   const api = await session.api();
   const isGenerated = build.dockerfileInline === undefined && needsDetection(directory, build.recipe);
   if (isGenerated) {
@@ -41,7 +43,10 @@ export async function uploadBuild(session: Session, build: DirectoryBuild): Prom
   const hash = createHash('sha256');
   await readingDirectory(directory, async () => {
     const tree = isGenerated || 'dockerfileInline' in build.recipe ? sourceTree(directory) : diskTree(directory, added);
-    const entries = await selectContext(tree, { dockerfile, maxBytes: limits.buildUploadBytes });
+    const entries = new Map(await selectContext(tree, { dockerfile, maxBytes: limits.buildUploadBytes }));
+    for (const path of secretPaths)
+      if (entries.delete(relative(directory, path)))
+        session.info(printableLine(`${path} is a secret, so it is left out of the context`));
     session.info(printableLine(`uploading ${directory} (${formatBytes(sizeOfContext(entries))})`));
     const hashing = async function* (chunks: AsyncIterable<Uint8Array>) {
       for await (const chunk of chunks) {

@@ -3,7 +3,7 @@ import { CliError } from './cli-error.ts';
 import type { AppName } from './parse/values.ts';
 import type { Session } from './session.ts';
 import { printableLine } from './view/format.ts';
-import { volumeNames } from './view/volumes.ts';
+import { stillRespondsWarning, volumeNames } from './view/volumes.ts';
 
 type VolumeFilter = Partial<Record<'stack' | 'app' | 'host', string | undefined>>;
 
@@ -32,5 +32,7 @@ export async function noteImageVolumes(session: Session, name: AppName): Promise
 /** Returns a sentence to append to the confirmation of a host's removal, or an empty string if it has no volumes. */
 export async function lostVolumesWarning(session: Session, host: string): Promise<string> {
   const volumes = await (await session.api()).list('listVolumes', { query: { host } });
-  return volumes.length === 0 ? '' : ` The mesh loses the volumes on it: ${volumeNames(volumes)}.`;
+  return volumes.length === 0
+    ? ''
+    : ` The mesh loses the volumes on it: ${volumeNames(volumes)}.${stillRespondsWarning(volumes[0])}`;
 }

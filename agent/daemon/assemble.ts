@@ -1,3 +1,4 @@
+import type { Places } from '../data/backups/places/place.ts';
 import { scopeOf } from '../fleet/workers/core/scope.ts';
 import { type Catalog, catalogViewOf } from '../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../foundation/catalog/index.ts';
@@ -41,6 +42,7 @@ export interface Services {
   publicAddresses(): readonly string[];
   readonly hostCertificates: CertificatesServices['hostCertificates'];
   readonly pointInTime: PointInTime;
+  readonly places: Places;
   start(): Promise<void>;
   /** Stops the containers, because the machine is shutting down. `onLimit` receives the longest that this takes. Call `stop` next. */
   shutDown(onLimit?: (limitMs: number) => void): Promise<void>;
@@ -106,6 +108,7 @@ export function assemble(adapters: Adapters): Services {
     },
     hostCertificates: services.hostCertificates,
     pointInTime: services.pointInTime,
+    places: services.places,
     async start() {
       for (const instance of instances) await instance.init?.();
       for (const instance of instances) await instance.start?.();

@@ -5,7 +5,7 @@ import { msg } from '../../protocol/messages/message.ts';
 import type { ClientBundle } from '../health/diagnostics/client-bundle.ts';
 import type { AgentConfig } from './config.ts';
 import { dataFiles, readMeshFile } from './data-dir.ts';
-import type { OffsiteRestore } from './restore-offsite.ts';
+import type { listOffsite, MeshSource } from './restore.ts';
 
 export { readConfig } from './config.ts';
 
@@ -28,30 +28,21 @@ export async function joinAgent(config: AgentConfig, readToken: () => Promise<st
   return joinMesh(config, token);
 }
 
-/** Creates a new mesh from a backup file, with this host as its first member. */
-export async function restoreAgent(config: AgentConfig, path: string, passphrase: string) {
+/** Creates a new mesh from a backup, with this host as its first member. */
+export async function restoreAgent(config: AgentConfig, source: MeshSource, onProgress = (_bytes: number) => {}) {
   await refuseIfInitialised(config.dataDir);
-  return (await import('./restore.ts')).restoreMesh(config, path, passphrase);
+  return (await import('./restore.ts')).restoreMesh(config, source, onProgress);
 }
 
-export const checkBackup = async (path: string, passphrase: string) =>
-  (await import('./restore.ts')).checkBackup(path, passphrase);
+export const checkBackup = async (config: AgentConfig, source: MeshSource) =>
+  (await import('./restore.ts')).checkBackup(config, source);
 
-/** Creates a new mesh from an off-site backup, with this host as its first member. */
-export async function restoreOffsiteAgent(config: AgentConfig, restore: OffsiteRestore) {
-  await refuseIfInitialised(config.dataDir);
-  return (await import('./restore-offsite.ts')).restoreOffsite(config, restore);
-}
-
-export const checkOffsiteBackup = async (config: AgentConfig, restore: OffsiteRestore) =>
-  (await import('./restore-offsite.ts')).checkOffsite(config, restore);
-
-export const listOffsiteBackups = async (config: AgentConfig, access: Pick<OffsiteRestore, 'repository' | 'signal'>) =>
-  (await import('./restore-offsite.ts')).listOffsite(config, access);
+export const listOffsiteBackups: typeof listOffsite = async (config, access) =>
+  (await import('./restore.ts')).listOffsite(config, access);
 
 /** Moves this host into a mesh that was restored from a backup of its own. */
 export const rejoinAgent = async (config: AgentConfig, token: string, newName: string | undefined) =>
-  (await import('./restore.ts')).rejoinMesh(config, token, newName);
+  (await import('./rejoin.ts')).rejoinMesh(config, token, newName);
 
 /** Packs a support bundle. It is here because it reads this host's logs if no agent responds. */
 export const packSupportBundle = async (bundle: ClientBundle) =>

@@ -1,14 +1,19 @@
 import type { HostId } from '../../protocol/ids.ts';
 import { createDrillsModule, drillsModule } from '../data/backups/drills/index.ts';
+import { backupFilesModule, createBackupFilesModule } from '../data/backups/files/index.ts';
 import { backupsModule, createBackupsModule } from '../data/backups/index.ts';
-import { createOffsiteModule, type OffsiteAdapters, offsiteModule } from '../data/backups/offsite/index.ts';
-import { createOffsiteRestoreModule, offsiteRestoreModule } from '../data/backups/offsite-restore/index.ts';
-import { createStackBackupsModule, stackBackupsModule } from '../data/backups/stacks/index.ts';
+import { createMeshRestoreModule, meshRestoreModule } from '../data/backups/mesh-restore/index.ts';
+import { createPlacesModule, type PlacesAdapters, placesModule } from '../data/backups/places/index.ts';
+import { createRestoreModule, restoreModule } from '../data/backups/restore/index.ts';
+import { createSchedulesModule, schedulesModule } from '../data/backups/schedules/index.ts';
+import { createTargetsModule, targetsModule } from '../data/backups/targets/index.ts';
+import { createTransferModule, transferModule } from '../data/backups/transfer/index.ts';
 import { createDatabasesModule, databasesModule } from '../data/databases/index.ts';
 import { createForksModule, forksModule } from '../data/forks/index.ts';
 import { createLinksModule, linksModule } from '../data/links/index.ts';
 import type { PreviewsAdapters } from '../data/previews/deps.ts';
 import { createPreviewsModule, previewsModule } from '../data/previews/index.ts';
+import { createRenamesModule, renamesModule } from '../data/renames/index.ts';
 import { bootstrapModule, createBootstrapModule } from '../fleet/bootstrap/index.ts';
 import {
   createMachinePoolsModule,
@@ -44,6 +49,7 @@ import {
   type NotificationsAdapters,
   notificationsModule,
 } from '../health/notifications/index.ts';
+import { createProblemsModule, problemsModule } from '../health/problems/index.ts';
 import { blobsModule, createBlobsModule } from '../images/blobs/index.ts';
 import {
   createRegistryModule,
@@ -63,11 +69,10 @@ import { createGitStacksModule, gitStacksModule } from '../stacks/builds/git-sta
 import { buildsModule, createBuildsModule } from '../stacks/builds/index.ts';
 import { buildTriggersModule, createBuildTriggersModule } from '../stacks/builds/triggers/index.ts';
 import { createDeploysModule, deploysModule } from '../stacks/deploys/index.ts';
-import { createStackSnapshotsModule, stackSnapshotsModule } from '../stacks/deploys/snapshots/index.ts';
 import { createSleepModule, sleepModule } from '../stacks/sleep/index.ts';
 import { createTemplatesModule, templatesModule } from '../stacks/templates/index.ts';
+import { archivesModule, createArchivesModule } from '../storage/archives/index.ts';
 import { createDisksModule, type DisksAdapters, disksModule } from '../storage/disks/index.ts';
-import { createSnapshotsModule, snapshotsModule } from '../storage/snapshots/index.ts';
 import { createStandbysModule, standbysModule } from '../storage/standbys/index.ts';
 import { createVolumesModule, type VolumesAdapters, volumesModule } from '../storage/volumes/index.ts';
 import { createIntegrityModule, integrityModule } from '../tenancy/integrity/index.ts';
@@ -112,7 +117,7 @@ export type Adapters = MeshModuleDeps &
   BuildsAdapters &
   PreviewsAdapters &
   SshAdapters &
-  OffsiteAdapters &
+  PlacesAdapters &
   DiagnosticsAdapters &
   MachinePoolsAdapters &
   WhatIfAdapters &
@@ -160,7 +165,7 @@ export const modules = ModuleList.of<Base>()
   .add('images/blobs', blobsModule, createBlobsModule)
   .add('images/registry', registryModule, createRegistryModule)
   .add('storage/volumes', volumesModule, createVolumesModule)
-  .add('storage/snapshots', snapshotsModule, createSnapshotsModule)
+  .add('storage/archives', archivesModule, createArchivesModule)
   .add('storage/disks', disksModule, createDisksModule)
   .add('storage/standbys', standbysModule, createStandbysModule)
   .add('traffic/network', networkModule, createNetworkModule)
@@ -178,7 +183,6 @@ export const modules = ModuleList.of<Base>()
   )
   .add('stacks/autoscaling', autoscalingModule, createAutoscalingModule)
   .add('stacks/deploys', deploysModule, createDeploysModule)
-  .add('stacks/deploys/snapshots', stackSnapshotsModule, createStackSnapshotsModule)
   .add('stacks/sleep', sleepModule, createSleepModule)
   .add('stacks/builds', buildsModule, createBuildsModule)
   .add('stacks/builds/triggers', buildTriggersModule, createBuildTriggersModule)
@@ -189,13 +193,18 @@ export const modules = ModuleList.of<Base>()
   .add('tenancy/teams', teamsModule, createTeamsModule)
   .add('data/databases', databasesModule, createDatabasesModule)
   .add('data/links', linksModule, createLinksModule)
+  .add('data/backups/places', placesModule, createPlacesModule)
+  .add('data/backups/files', backupFilesModule, createBackupFilesModule)
+  .add('data/backups/schedules', schedulesModule, createSchedulesModule)
   .add('data/forks', forksModule, createForksModule)
+  .add('data/renames', renamesModule, createRenamesModule)
   .add('data/previews', previewsModule, createPreviewsModule)
-  .add('data/backups/offsite', offsiteModule, createOffsiteModule)
   .add('data/backups', backupsModule, createBackupsModule)
-  .add('data/backups/offsite-restore', offsiteRestoreModule, createOffsiteRestoreModule)
-  .add('data/backups/stacks', stackBackupsModule, createStackBackupsModule)
+  .add('data/backups/targets', targetsModule, createTargetsModule)
+  .add('data/backups/restore', restoreModule, createRestoreModule)
   .add('data/backups/drills', drillsModule, createDrillsModule)
+  .add('data/backups/transfer', transferModule, createTransferModule)
+  .add('data/backups/mesh-restore', meshRestoreModule, createMeshRestoreModule)
   .add('fleet/releases', releasesModule, createReleasesModule)
   .add('fleet/bootstrap', bootstrapModule, createBootstrapModule)
   .add('fleet/machine-pools', machinePoolsModule, createMachinePoolsModule)
@@ -203,6 +212,7 @@ export const modules = ModuleList.of<Base>()
   .add('fleet/whatif', whatIfModule, createWhatIfModule)
   .add('fleet/reboots', rebootsModule, createRebootsModule)
   .add('health/diagnostics', diagnosticsModule, createDiagnosticsModule)
+  .add('health/problems', problemsModule, createProblemsModule)
   .add('health/notifications', notificationsModule, createNotificationsModule);
 
 /** Everything that the HTTP API serves: the APIs of all modules, merged into one object. */

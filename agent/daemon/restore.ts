@@ -2,15 +2,19 @@ import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { decryptBackup } from '../../protocol/backup-file.ts';
 import { ShoalError } from '../../protocol/errors.ts';
-import type { HostId, MeshId } from '../../protocol/ids.ts';
+import type { MeshId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
+import type { Repository } from '../../protocol/schemas/data/backup-target.ts';
 import { DEFAULT_NETWORK_RANGE } from '../../protocol/schemas/traffic/network.ts';
-import { parseJoinToken } from '../../protocol/token.ts';
-import { rejoinedRecords } from '../data/backups/core/rejoined-records.ts';
-import { restoredRecords, valuesOf } from '../data/backups/core/restored-records.ts';
-import { offsiteRestoreRecord } from '../data/backups/offsite-restore/records.ts';
-import { decryptBackup, readBackup } from '../data/backups/read-backup.ts';
+import { valuesOf } from '../data/backups/mesh-restore/core/restored-records.ts';
+import { readBackupFile } from '../data/backups/mesh-restore/read-backup-file.ts';
+import { listMeshBackups, type Offsite, readOffsiteBackup } from '../data/backups/mesh-restore/read-offsite-backup.ts';
+import type { SavedMesh } from '../data/backups/mesh-restore/saved-mesh.ts';
+import { problemOfRepository } from '../data/backups/places/restic/address.ts';
+import { ContainerRestic } from '../data/backups/places/restic/container-restic.ts';
+import { DockerEngine } from '../foundation/docker/dockerode/docker-engine.ts';
 import { networkSettingsRecord } from '../foundation/hosts/records.ts';
 import { KEYS_FOLDER } from '../foundation/keys/key-ring.ts';
 import { DiskFolder } from '../foundation/lib/disk-folder.ts';
@@ -18,126 +22,103 @@ import { makePrivateDirectory } from '../foundation/lib/local-files.ts';
 import { silentLog } from '../foundation/lib/log.ts';
 import { systemClock } from '../foundation/lib/system-clock.ts';
 import { encodeJson } from '../foundation/mesh/codec/json.ts';
-import type { CatalogRecord } from '../foundation/mesh/core/records/record.ts';
-import { LevelStore } from '../foundation/mesh/level/level-store.ts';
 import { loadIdentity } from '../foundation/mesh/libp2p/identity.ts';
-import { createStartupClient } from '../foundation/mesh/libp2p/startup-client.ts';
-import { replaceRecords, storedRecords } from '../foundation/mesh/mesh-disk.ts';
 import { DiskStore } from '../images/blobs/blob-store/disk-store.ts';
 import { restoreRecord } from '../workloads/apps/records.ts';
 import type { AgentConfig } from './config.ts';
-import { dataFiles, readMeshFile, readMeshKey, writeMeshFile, writeMeshKey } from './data-dir.ts';
-import { checkHostRoutes, enrol, firstMember, peersIn, requestAdmission } from './enrol.ts';
-import { writeKnownPeers } from './known-peers.ts';
+import { dataFiles, writeMeshKey } from './data-dir.ts';
+import { checkHostRoutes, enrol, firstMember } from './enrol.ts';
 import { recordKinds } from './modules.ts';
-import { catalogPages } from './open-store.ts';
 
-/** Reads a whole backup file and changes nothing. */
-export async function checkBackup(path: string, passphrase: string) {
-  const { backedUpAt, records, blobs } = await readBackup(decryptBackup(createReadStream(path), passphrase));
-  return { backedUpAt, records: records.length, blobs };
+interface Access {
+  /** Without the host key of an SFTP server, the one that it presents is used. The passphrase authenticates the data. */
+  readonly repository: Repository;
+  readonly signal: AbortSignal;
 }
 
-/** Creates a new mesh from a backup file. The mesh file is written last, so an interrupted run can be repeated. */
-export async function restoreMesh(config: AgentConfig, path: string, passphrase: string) {
-  const { dataDir } = config;
-  const open = () => decryptBackup(createReadStream(path), passphrase);
-  const backup = await readBackup(open());
-  await checkRange(config, backup.records);
-  await makePrivateDirectory(dataDir);
-  if (backup.blobs > 0) {
-    const store = await openImages(dataDir);
-    await readBackup(open(), store).finally(() => store.close());
+/** A backup of a mesh, in a target or in a file. */
+export type MeshSource =
+  | (Access & { readonly backupId: string | undefined })
+  | { readonly path: string; readonly passphrase: string; readonly signal: AbortSignal };
+
+/** Runs restic in a folder of its own, because an agent may be running on this host. */
+async function withRestic<T>(
+  config: AgentConfig,
+  { repository, signal }: Access,
+  work: (offsite: Offsite) => Promise<T>,
+) {
+  await makePrivateDirectory(config.dataDir);
+  const directory = `${dataFiles.restic(config.dataDir)}-${process.pid}`;
+  const engine = new DockerEngine(config.dockerSocket);
+  const restic = new ContainerRestic({ engine, directory, proxies: config.images.proxies });
+  try {
+    const needsKey = repository.address.startsWith('sftp:') && repository.hostKey === undefined;
+    const complete = needsKey
+      ? { ...repository, hostKey: await restic.scanHostKey(repository.address, signal) }
+      : repository;
+    const problem = problemOfRepository(complete);
+    if (problem !== undefined) throw new ShoalError('invalid-request', problem.message);
+    return await work({ restic, repository: complete, signal });
+  } finally {
+    await rm(directory, { recursive: true, force: true });
   }
-  await writeKeys(dataDir, backup);
-  const { hostId } = await loadIdentity(dataFiles.identity(dataDir));
-  const records = restoredRecords(backup, firstMember(config, hostId), recordKinds);
-  const meshId = randomBytes(10).toString('hex') as MeshId;
-  await rm(dataFiles.store(dataDir), { recursive: true, force: true });
-  await enrol(config, meshId, records);
-  const missingHosts = valuesOf(records, restoreRecord).flatMap(({ hosts }) => hosts.map(({ name }) => name));
-  return { meshId, backedUpAt: backup.backedUpAt, missingHosts: missingHosts.sort() };
 }
 
-export async function checkRange(config: AgentConfig, records: readonly CatalogRecord[]): Promise<void> {
-  const range = valuesOf(records, networkSettingsRecord)[0]?.range ?? DEFAULT_NETWORK_RANGE;
-  await checkHostRoutes(config, range, 'network.range-overlaps-at-join');
+async function withSaved<T>(config: AgentConfig, source: MeshSource, work: (saved: SavedMesh) => T | Promise<T>) {
+  if ('repository' in source)
+    return withRestic(config, source, async (offsite) => work(await readOffsiteBackup(offsite, source.backupId)));
+  const open = async function* () {
+    yield* await decryptBackup(ReadableStream.from(createReadStream(source.path)), source.passphrase);
+  };
+  return work(await readBackupFile(open, source.signal));
 }
 
-export const openImages = (dataDir: string) =>
-  DiskStore.open({
-    directory: dataFiles.images(dataDir),
-    quotaBytes: Number.MAX_SAFE_INTEGER,
-    clock: systemClock,
-    log: silentLog,
+/** Lists the backups of whole meshes in a repository, newest first. */
+export const listOffsite = async (config: AgentConfig, access: Access) =>
+  (await withRestic(config, access, listMeshBackups)).backups;
+
+/** Reads a whole file, or the catalog in a target, and changes nothing. */
+export const checkBackup = (config: AgentConfig, source: MeshSource) => withSaved(config, source, summaryOf);
+
+/** Creates a new mesh from a backup. The mesh file is written last, so an interrupted run can be repeated. */
+export const restoreMesh = (config: AgentConfig, source: MeshSource, onProgress: (bytes: number) => void) =>
+  withSaved(config, source, async (saved) => {
+    const { dataDir } = config;
+    const range = valuesOf(saved.records, networkSettingsRecord)[0]?.range ?? DEFAULT_NETWORK_RANGE;
+    await checkHostRoutes(config, range, 'network.range-overlaps-at-join');
+    await makePrivateDirectory(dataDir);
+    const { hostId } = await loadIdentity(dataFiles.identity(dataDir));
+    // The old mesh may still run, and would take this host for its own member.
+    if ('repository' in source && saved.records.some(({ key }) => key.endsWith(`/${hostId}`)))
+      throw new ShoalError('conflict', msg('offsite-restore.host-not-fresh', { dataDir }));
+    const store = await DiskStore.open({
+      directory: dataFiles.images(dataDir),
+      quotaBytes: Number.MAX_SAFE_INTEGER,
+      clock: systemClock,
+      log: silentLog,
+    });
+    const host = { member: firstMember(config, hostId), store, kinds: recordKinds, onProgress };
+    const records = await saved.restore(host).finally(() => store.close());
+    await writeMeshKey(dataDir, saved.firstKey);
+    const keys = new DiskFolder(join(dataDir, KEYS_FOLDER));
+    for (const key of saved.keys) await keys.put(key.record.id, encodeJson(key));
+    const meshId = randomBytes(10).toString('hex') as MeshId;
+    await rm(dataFiles.store(dataDir), { recursive: true, force: true });
+    await enrol(config, meshId, records);
+    const missingHosts = valuesOf(records, restoreRecord).flatMap(({ hosts }) => hosts.map(({ name }) => name));
+    return { ...summaryOf(saved), meshId, missingHosts: missingHosts.sort() };
   });
 
-export async function writeKeys(dataDir: string, backup: Awaited<ReturnType<typeof readBackup>>): Promise<void> {
-  await writeMeshKey(dataDir, backup.firstKey);
-  const keys = new DiskFolder(join(dataDir, KEYS_FOLDER));
-  for (const key of backup.keys) await keys.put(key.record.id, encodeJson(key));
-}
-
-/**
- * Moves this host into a mesh that was restored from a backup of its own. Only the catalog and the mesh id change.
- *
- * @throws ShoalError conflict if the agent is running or the mesh is unrelated, and the errors of a join
- */
-export async function rejoinMesh(config: AgentConfig, tokenText: string, newName: string | undefined) {
-  const { dataDir } = config;
-  const before = await readMeshFile(dataDir);
-  const token = parseJoinToken(tokenText);
-  if (token.meshId === before.meshId && before.isRejoining !== true) return before;
-  const name = newName ?? before.name;
-  const path = dataFiles.store(dataDir);
-  await using opened = new AsyncDisposableStack();
-  const store = opened.adopt(await LevelStore.open(path), (level) => level.close());
-  const { meshId, meshKey, records: initial } = await requestAdmission({ ...config, name }, tokenText);
-  if (before.isWorker) {
-    // The response has the mesh key only if the mesh does not know this host as a worker.
-    if (meshKey.length > 0) throw new ShoalError('conflict', msg('backups.unrelated-mesh', { name }));
-    await opened.disposeAsync();
-    await rm(path, { recursive: true });
-    const worker = { name: before.name, isWorker: true, labelMeshId: before.labelMeshId ?? before.meshId };
-    await enrol(config, meshId, initial, worker);
-    return { meshId, ...worker };
-  }
-  const own = await Array.fromAsync(storedRecords(store));
-  const isRelated = Buffer.compare(meshKey, (await readMeshKey(dataDir)) ?? new Uint8Array()) === 0;
-  const downloaded = isRelated ? await downloadCatalog(dataDir, meshId, token.addresses) : [];
-  if (valuesOf(downloaded, restoreRecord).length === 0) {
-    const isOffsite = valuesOf(downloaded, offsiteRestoreRecord).length > 0;
-    throw new ShoalError('conflict', msg(isOffsite ? 'offsite-restore.no-rejoin' : 'backups.unrelated-mesh', { name }));
-  }
-  const records = rejoinedRecords(own, [...initial, ...downloaded]);
-  if (before.isRejoining !== true) await keepCopy(own, `${path}.before-rejoin`);
-  await writeMeshFile(dataDir, { ...before, isRejoining: true });
-  await replaceRecords(store, records);
-  await writeKnownPeers(dataDir, peersIn(records));
-  const after = { meshId, name, labelMeshId: before.labelMeshId ?? before.meshId };
-  await writeMeshFile(dataDir, after);
-  return after;
-}
-
-/** The old catalog may be the only one that has the apps and secrets that are newer than the backup. */
-async function keepCopy(records: readonly CatalogRecord[], path: string): Promise<void> {
-  const copy = await LevelStore.open(path);
-  await replaceRecords(copy, records).finally(() => copy.close());
-}
-
-/** An agent with containers must not start with a partial catalog. */
-async function downloadCatalog(dataDir: string, meshId: MeshId, addresses: readonly string[]) {
-  const { privateKey } = await loadIdentity(dataFiles.identity(dataDir));
-  await using client = await createStartupClient(privateKey, meshId);
-  let failure: unknown;
-  for (const pinned of addresses) {
-    const [address = '', hostId] = pinned.split('/p2p/');
-    if (hostId === undefined) continue;
-    try {
-      return (await Array.fromAsync(catalogPages(client, { hostId: hostId as HostId, addresses: [address] }))).flat();
-    } catch (error) {
-      failure = error;
-    }
-  }
-  throw new ShoalError('host-unreachable', msg('backups.rejoin-interrupted'), { cause: failure });
+function summaryOf({ mesh, stacks, records }: SavedMesh) {
+  const sizes = new Map(
+    stacks.flatMap(({ volumes }) => volumes.map(({ stack, name, sizeBytes }) => [`${stack}/${name}`, sizeBytes])),
+  );
+  return {
+    backupId: mesh.id,
+    backedUpAt: mesh.takenAt,
+    records: records.length,
+    volumes: sizes.size,
+    volumeBytes: sizes.values().reduce((sum, size) => sum + size, 0),
+    isPartial: [mesh, ...stacks].some(({ failed }) => failed.length > 0),
+  };
 }

@@ -7,7 +7,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { messageOfError, ShoalError } from '../../protocol/errors.ts';
 import type { HostId } from '../../protocol/ids.ts';
 import { msg } from '../../protocol/messages/message.ts';
-import { ContainerRestic } from '../data/backups/offsite/restic/container-restic.ts';
+import { ContainerRestic } from '../data/backups/places/restic/container-restic.ts';
 import { HttpForges } from '../data/previews/forges/http-forges.ts';
 import { ExecutableDriver } from '../fleet/machine-pools/executable-driver.ts';
 import { systemMaintainer } from '../fleet/reboots/system-maintainer.ts';

@@ -7,9 +7,10 @@ import {
   type RouteName,
   type UntypedRequest,
 } from '../../protocol/api-client.ts';
+import { decodeWarnings, WARNINGS_HEADER } from '../../protocol/command-warnings.ts';
 import { TEAM_HEADER } from '../../protocol/team-values.ts';
 import { noteServerTime } from '../store/clock.ts';
-import { chosenTeam, forgetToken, isSetupRequired, token } from '../store/session.ts';
+import { changeWarnings, chosenTeam, forgetToken, isSetupRequired, token } from '../store/session.ts';
 import { t } from '../text/text.ts';
 import { ApiProblem, isProblem, problemOf, unexpectedResponse, unreachable } from './problem.ts';
 
@@ -59,6 +60,8 @@ export async function send(name: RouteName, request: UntypedRequest & RequestOpt
     throw unreachable(t(timeout.aborted ? 'problem.timeout' : 'problem.noConnection'));
   }
   noteServerTime(response.headers.get('date'));
+  const warnings = decodeWarnings(response.headers.get(WARNINGS_HEADER));
+  if (warnings.length > 0) changeWarnings.value = [...changeWarnings.peek(), ...warnings];
   if (response.ok) return response;
   const problem = await problemIn(response);
   // A late response to an earlier session must not end the current one.

@@ -1,7 +1,8 @@
 import { liveness, servedBy } from '../store/changes.ts';
 import { nowMs } from '../store/clock.ts';
 import { useHosts } from '../store/lists.ts';
-import { t } from '../text/text.ts';
+import { changeWarnings } from '../store/session.ts';
+import { detailText, t } from '../text/text.ts';
 import { Icon } from '../ui/icon.tsx';
 import { type OtherMember, otherMembers } from './other-members.ts';
 
@@ -23,7 +24,12 @@ export function Banners() {
     );
   }
   if (now.state !== 'live' || served === undefined || served.alive === served.members) {
-    return <div class="banners">{served?.pausedAt !== undefined && <PausedBanner />}</div>;
+    return (
+      <div class="banners">
+        {served?.pausedAt !== undefined && <PausedBanner />}
+        <ChangeWarnings />
+      </div>
+    );
   }
   const { alive, members } = served;
   return (
@@ -37,6 +43,23 @@ export function Banners() {
         <a href="#/hosts">{t('nav.hosts')}</a>
       </div>
       {served.pausedAt !== undefined && <PausedBanner />}
+      <ChangeWarnings />
+    </div>
+  );
+}
+
+function ChangeWarnings() {
+  if (changeWarnings.value.length === 0) return null;
+  const close = () => {
+    changeWarnings.value = [];
+  };
+  return (
+    <div class="banner" role="status">
+      <Icon name="warning" />
+      <p>{[...new Set(changeWarnings.value.map((warning) => detailText(warning)))].join(' ')}</p>
+      <button type="button" class="button" onClick={close}>
+        {t('action.close')}
+      </button>
     </div>
   );
 }
@@ -45,7 +68,7 @@ const PausedBanner = () => (
   <div class="banner" role="status">
     <Icon name="warning" />
     <p>
-      <strong>{t('banner.paused')}</strong> {t('banner.pausedDescription')} <code>shoal backup restore resume</code>
+      <strong>{t('banner.paused')}</strong> {t('banner.pausedDescription')} <code>shoal agent restore resume</code>
     </p>
   </div>
 );

@@ -67,7 +67,7 @@ const sections: readonly Section[] = [
     pages: [
       page('apps/databases', 'database.many'),
       page('volumes', 'nav.volumes'),
-      page('settings/backups', 'nav.backups', meshRoleOr('snapshot.restore')),
+      page('settings/backups', 'nav.backups', meshRoleOr('backup.restore')),
     ],
     others: ['databases'],
   },

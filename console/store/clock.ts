@@ -1,4 +1,4 @@
-import { computed, signal } from '@preact/signals';
+import { signal } from '@preact/signals';
 
 const TICK_MS = 1_000;
 
@@ -7,9 +7,6 @@ let aheadMs = 0;
 
 /** The serving member's time in milliseconds since the epoch. It is updated once per second. */
 export const nowMs = signal(Date.now());
-
-/** `nowMs`, rounded down to the minute, for views that are too large to render every second. */
-export const minuteMs = computed(() => nowMs.value - (nowMs.value % 60_000));
 
 /** Returns the serving member's current time in milliseconds since the epoch. */
 export const readClock = (): number => Date.now() + aheadMs;

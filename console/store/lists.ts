@@ -8,6 +8,9 @@ const idOf = ({ id }: { readonly id: string }): string => id;
 const nameOf = ({ name }: { readonly name: string }): string => name;
 const containerTopics: readonly Topic[] = ['containers', 'hosts'];
 
+/** The state of an app also changes with time, when its last crash is long enough ago. */
+export const healthChanges = { topics: ['apps', 'operations', ...containerTopics], pollMs: 60_000 } as const;
+
 export type AppName = { readonly stack: string; readonly app: string };
 
 export const useHosts = () => useSyncedList('listHosts', ['hosts', 'members']);
@@ -19,9 +22,9 @@ export const useContainersOf = (query: ApiQuery<'listContainers'>) =>
   useList('listContainers', { query, topics: containerTopics, keyOf: idOf });
 
 export const useApps = (selector?: string) =>
-  useList('listApps', { query: { selector }, topics: ['apps'], keyOf: ({ stack, name }) => `${stack}/${name}` });
+  useList('listApps', { query: { selector }, ...healthChanges, keyOf: ({ stack, name }) => `${stack}/${name}` });
 
-export const useApp = (params: AppName) => useItem('getApp', { params, topics: ['apps'] });
+export const useApp = (params: AppName) => useItem('getApp', { params, ...healthChanges });
 
 export const useVersions = (params: AppName) =>
   useList('listVersions', { params, topics: ['apps'], keyOf: ({ number }) => String(number) });
@@ -30,18 +33,22 @@ export const useVersions = (params: AppName) =>
 export const useRoutes = (app?: AppName) =>
   useList('listRoutes', { query: { ...app }, topics: ['apps', 'members'], keyOf: idOf });
 
-/** Loads the routes that fail most requests. */
-export const useFailingRoutes = () =>
-  useList('listRoutes', { query: { failing: true }, topics: ['apps', 'members'], keyOf: idOf }).value ?? [];
-
-const stackTopics: readonly Topic[] = ['apps', 'operations', ...containerTopics];
-
 /** Loads all stacks, also those without a source. */
-export const useStacks = () => useList('listStacks', { topics: stackTopics, keyOf: nameOf });
+export const useStacks = () => useList('listStacks', { ...healthChanges, keyOf: nameOf });
 
-export const useStack = (stack: string) => useItem('getStack', { params: { stack }, topics: stackTopics });
+/** Loads the stacks in the bin, which `useStacks` leaves out. */
+export const useBin = () =>
+  useList('listStacks', { query: { bin: true }, topics: ['apps', 'operations'], keyOf: nameOf });
 
-export const useAlerts = () => useList('listAlerts', { topics: ['apps'], pollMs: 10_000, keyOf: ({ id }) => id });
+export const useStack = (stack: string) => useItem('getStack', { params: { stack }, ...healthChanges });
+
+export const useProblems = (query: Partial<Record<'stack' | 'app' | 'host', string>> = {}) =>
+  useList('listProblems', {
+    query,
+    topics: ['apps', 'hosts', 'containers', 'operations'],
+    pollMs: 10_000,
+    keyOf: ({ id }) => id,
+  });
 
 export const useClusters = () => useList('listClusters', { topics: ['apps', 'hosts'], keyOf: nameOf });
 

@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import type { Detail } from '../../protocol/messages/message.ts';
 
 /** The token is kept in `sessionStorage`, not in a cookie, so other sites cannot send it. `share-sign-in.ts` shares it between tabs. */
 const KEY = 'shoal-token';
@@ -33,4 +34,8 @@ export function forgetToken(): void {
 export function signOut(): void {
   sessionStorage.removeItem(KEY);
   token.value = undefined;
+  changeWarnings.value = [];
 }
+
+/** The API's warnings about the user's changes, until the user closes them. */
+export const changeWarnings = signal<readonly Detail[]>([]);

@@ -70,6 +70,13 @@ export const enTeams = {
   stopUsesDescription:
     'These keep running unless you stop them. Stopping undeploys apps, suspends cron jobs, deletes routes, and cancels runs and builds. Versions and volumes are kept.',
   transfer: 'Transfer',
+  share: 'Share',
+  shareStack: 'Share {stack} with a team',
+  shareIntro: 'Current owner: {owner}. A stack belongs to one team, and the members of that team can work on it.',
+  shareBlocked: 'Fix these problems first:',
+  meshAdmins: 'Mesh admins',
+  moves: 'What moves',
+  movesAlways: 'Apps, secrets, volumes, databases, backups and history',
   transferHint: 'You must be an admin of both teams.',
   'use.app': 'App',
   'use.build': 'Build',

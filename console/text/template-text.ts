@@ -30,8 +30,6 @@ const en = {
   showValues: 'Passwords and variables',
   'kind.generated': 'Generated once, unless you set it.',
   'kind.url': 'Follows the route, unless you set it.',
-  losesPasswords:
-    'The generated passwords are deleted too. If you keep the volumes, first save them from the Variables tab.',
   updateLibrary: 'Update',
   updateTitle: 'Update library {name}?',
   updateHint: 'Reads the latest commit. Installed stacks do not change.',
@@ -66,7 +64,6 @@ const zh: typeof en = {
   showValues: '密码和变量',
   'kind.generated': '除非你自行设置，否则只生成一次。',
   'kind.url': '除非你自行设置，否则跟随路由。',
-  losesPasswords: '生成的密码也会被删除。如果要保留卷，请先在“变量”标签页保存这些密码。',
   updateLibrary: '更新',
   updateTitle: '更新模板库 {name}？',
   updateHint: '读取最新提交。已安装的堆栈不会改变。',

@@ -25,6 +25,7 @@ const steps: Readonly<Record<string, MessageKey>> = {
   'container-exited': 'next.exited',
   'container-unhealthy': 'next.exited',
   conflict: 'next.conflict',
+  'in-bin': 'next.bin',
   'in-progress': 'next.inProgress',
   'precondition-failed': 'next.reload',
   'edited-meanwhile': 'next.conflict',

@@ -1,4 +1,6 @@
 import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { t } from '../text/text.ts';
 
 export interface Column<T> {
   readonly label: string;
@@ -51,5 +53,22 @@ export function Table<T>({ caption, columns, items, keyOf }: TableProps<T>) {
         </tbody>
       </table>
     </div>
+  );
+}
+
+/** A table that starts with its first `rows` items, and shows twice as many on each request. */
+export function LongTable<T>({ rows, items, ...table }: TableProps<T> & { readonly rows: number }) {
+  const [limit, setLimit] = useState(rows);
+  return (
+    <>
+      <Table {...table} items={items.slice(0, limit)} />
+      {items.length > limit && (
+        <p class="panel-body">
+          <button type="button" onClick={() => setLimit(2 * limit)}>
+            {t('overview.more', { count: items.length - limit })}
+          </button>
+        </p>
+      )}
+    </>
   );
 }

@@ -1,3 +1,4 @@
+import { secretSetupOf } from '../build-inputs.ts';
 import type { Language } from '../schemas/stacks/build-detection.ts';
 import { shellQuote } from '../shell-quote.ts';
 
@@ -56,16 +57,24 @@ export const declareArgs = ({ args = {} }: DetectOptions): Lines =>
     .map((name) => `ARG ${name}`);
 
 /** Writes a step that can read the recipe's secrets. `command` must not contain text from the source. */
-export const run = ({ secrets = [] }: DetectOptions, command: string): string =>
-  `RUN ${secrets.map((name) => `--mount=type=secret,id=${name},mode=0444 `).join('')}${command}`;
+export function run({ secrets }: DetectOptions, command: string, flags = ''): string {
+  const { mounts, exports } = secretSetupOf(secrets);
+  return `RUN ${mounts}${flags}${exports}${command}`;
+}
+
+/** Like `run`, for a user's script, which may contain any text. */
+function runScript({ secrets }: DetectOptions, script: string, flags = ''): string {
+  const { mounts, exports } = secretSetupOf(secrets);
+  return `RUN ${mounts}${flags}${execForm(['/bin/sh', '-ec', exports + script.replaceAll('\r\n', '\n')])}`;
+}
 
 /** Writes the step that runs the recipe's build script, or else the detected command. */
 export function buildStep(options: DetectOptions, detected?: string, flags = ''): string | undefined {
-  const script = options.buildScript?.replaceAll('\r\n', '\n');
-  const command = script ? execForm(['/bin/sh', '-ec', script]) : detected;
+  const script = options.buildScript;
+  if (!script) return detected && run(options, detected, flags);
   // A declared commit would make every push rebuild the image, so a script must name it.
-  const commit = script?.includes('SHOAL_GIT_COMMIT') ? 'ARG SHOAL_GIT_COMMIT\n' : '';
-  return command && commit + run(options, flags + command);
+  const commit = script.includes('SHOAL_GIT_COMMIT') ? 'ARG SHOAL_GIT_COMMIT\n' : '';
+  return commit + runScript(options, script, flags);
 }
 
 /** Installs dependencies and copies the source. If `manifests` are all that the install reads, a change of code keeps it cached. */

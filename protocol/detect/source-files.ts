@@ -1,5 +1,7 @@
+import { posix } from 'node:path';
 import { parse as parseToml } from 'smol-toml';
-import type { TreeEntry } from '../build-context/file-tree.ts';
+import { type FileTree, resolvePath, type TreeEntry } from '../build-context/file-tree.ts';
+import { INSTALL_FILES } from '../build-inputs.ts';
 import { ShoalError } from '../errors.ts';
 import { msg } from '../messages/message.ts';
 
@@ -62,6 +64,20 @@ export async function readHead(entry: SourceEntry[1], maxBytes = TEXT_BYTES_MAX)
   for await (const chunk of entry.read()) length += Buffer.from(chunk).copy(head, length);
   // PowerShell writes UTF-16, for example in `pip freeze > requirements.txt`.
   return new TextDecoder(head[0] === 0xff ? 'utf-16le' : 'utf-8').decode(head).replaceAll('\r', '');
+}
+
+/** Reads the start of the file at a path, if there is one. @throws ShoalError if a link leaves the tree */
+export async function readPath(tree: FileTree, path: string): Promise<string | undefined> {
+  const entry = (await resolvePath(tree, path))?.entry;
+  return entry?.type === 'file' ? readHead(entry) : undefined;
+}
+
+/** Joins the `INSTALL_FILES` of a context. A build may not need them, so one with a broken link is left out. */
+export async function readInstallFiles(tree: FileTree, context = '.'): Promise<string> {
+  const skip = (error: unknown) => (error instanceof ShoalError ? '' : Promise.reject(error));
+  return (await Promise.all(INSTALL_FILES.map((name) => readPath(tree, posix.join(context, name)).catch(skip)))).join(
+    '\n',
+  );
 }
 
 /** Returns those of the paths that exist. */

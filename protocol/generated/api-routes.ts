@@ -8,10 +8,10 @@ interface Schemas {
   AccessTokenRequest: Static<typeof import('../schemas/foundation/user.ts').AccessTokenRequest>;
   Acme: Static<typeof import('../schemas/traffic/certificate.ts').acme.item>;
   AcmeChange: Static<typeof import('../schemas/traffic/certificate.ts').acme.change>;
-  Alert: Static<typeof import('../schemas/health/alert.ts').Alert>;
   App: Static<typeof import('../schemas/workloads/app.ts').App>;
   AppAddress: Static<typeof import('../schemas/traffic/network.ts').AppAddress>;
   AppChange: Static<typeof import('../schemas/workloads/app.ts').AppChange>;
+  AppItem: Static<typeof import('../schemas/workloads/app.ts').AppItem>;
   AppUsageHistory: Static<typeof import('../schemas/inspection/usage.ts').AppUsageHistory>;
   Audit: Static<typeof import('../schemas/foundation/audit.ts').auditSettings.item>;
   AuditChange: Static<typeof import('../schemas/foundation/audit.ts').auditSettings.change>;
@@ -19,13 +19,14 @@ interface Schemas {
   AuditVerification: Static<typeof import('../schemas/foundation/audit.ts').AuditVerification>;
   AutoscalePolicy: Static<typeof import('../schemas/stacks/autoscale.ts').AutoscalePolicy>;
   Autoscaler: Static<typeof import('../schemas/stacks/autoscale.ts').Autoscaler>;
-  Backup: Static<typeof import('../schemas/data/offsite-backup.ts').Backup>;
-  BackupHostCheck: Static<typeof import('../schemas/data/offsite-backup.ts').BackupHostCheck>;
-  BackupOperationRequest: Static<typeof import('../schemas/data/offsite-backup.ts').BackupOperationRequest>;
-  BackupRestoreRequest: Static<typeof import('../schemas/data/offsite-restore.ts').BackupRestoreRequest>;
-  BackupSchedule: Static<typeof import('../schemas/data/backup-schedule.ts').backupSchedule.item>;
-  BackupScheduleChange: Static<typeof import('../schemas/data/backup-schedule.ts').backupSchedule.change>;
-  BackupSummary: Static<typeof import('../schemas/data/offsite-backup.ts').BackupSummary>;
+  Backup: Static<typeof import('../schemas/data/backups/backup.ts').Backup>;
+  BackupFolder: Static<typeof import('../schemas/data/backups/backup.ts').BackupFolder>;
+  BackupMaintenanceRequest: Static<typeof import('../schemas/data/backups/maintenance.ts').BackupMaintenanceRequest>;
+  BackupProbe: Static<typeof import('../schemas/data/backups/maintenance.ts').BackupProbe>;
+  BackupProbeRequest: Static<typeof import('../schemas/data/backups/maintenance.ts').BackupProbeRequest>;
+  BackupRequest: Static<typeof import('../schemas/data/backups/backup.ts').BackupRequest>;
+  BackupSchedule: Static<typeof import('../schemas/data/backups/schedule.ts').BackupSchedule>;
+  BackupScheduleChange: Static<typeof import('../schemas/data/backups/schedule.ts').BackupScheduleChange>;
   BackupTarget: Static<typeof import('../schemas/data/backup-target.ts').backupTargets.item>;
   BackupTargetChange: Static<typeof import('../schemas/data/backup-target.ts').backupTargets.change>;
   Build: Static<typeof import('../schemas/stacks/build.ts').Build>;
@@ -58,6 +59,8 @@ interface Schemas {
   DatabaseLink: Static<typeof import('../schemas/data/database-link.ts').DatabaseLink>;
   DatabaseRequest: Static<typeof import('../schemas/data/database.ts').DatabaseRequest>;
   DatabaseUpgradeRequest: Static<typeof import('../schemas/data/database.ts').DatabaseUpgradeRequest>;
+  DefaultBackups: Static<typeof import('../schemas/data/backups/default-backups.ts').defaultBackups.item>;
+  DefaultBackupsChange: Static<typeof import('../schemas/data/backups/default-backups.ts').defaultBackups.change>;
   DeployRequest: Static<typeof import('../schemas/workloads/app.ts').DeployRequest>;
   DeploymentPlan: Static<typeof import('../schemas/workloads/plan.ts').DeploymentPlan>;
   DetectBuildRequest: Static<typeof import('../schemas/stacks/build-detection.ts').DetectBuildRequest>;
@@ -67,8 +70,6 @@ interface Schemas {
   DnsZoneChange: Static<typeof import('../schemas/traffic/dns-zone.ts').dnsZones.change>;
   DomainCheck: Static<typeof import('../schemas/traffic/domain-check.ts').DomainCheck>;
   DrainRequest: Static<typeof import('../schemas/workloads/move.ts').DrainRequest>;
-  DrillRequest: Static<typeof import('../schemas/data/drill.ts').DrillRequest>;
-  DrillScheduleRequest: Static<typeof import('../schemas/data/drill.ts').DrillScheduleRequest>;
   EgressSettings: Static<typeof import('../schemas/traffic/egress.ts').EgressSettings>;
   Event: Static<typeof import('../schemas/foundation/event.ts').Event>;
   EvictRequest: Static<typeof import('../schemas/foundation/member.ts').EvictRequest>;
@@ -78,20 +79,21 @@ interface Schemas {
   FloatingRangeChange: Static<typeof import('../schemas/traffic/floating.ts').floatingRange.change>;
   ForgeWebhookRequest: Static<typeof import('../schemas/data/preview.ts').ForgeWebhookRequest>;
   ForkLimitsChange: Static<typeof import('../schemas/data/fork.ts').ForkLimitsChange>;
-  ForkRequest: Static<typeof import('../schemas/data/fork.ts').ForkRequest>;
   GitStack: Static<typeof import('../schemas/stacks/git-stack.ts').GitStack>;
   GitStackPlan: Static<typeof import('../schemas/stacks/git-stack-requests.ts').GitStackPlan>;
   GitStackRequest: Static<typeof import('../schemas/stacks/git-stack-requests.ts').GitStackRequest>;
   GrantChange: Static<typeof import('../schemas/tenancy/team-requests.ts').GrantChange>;
   GrantUse: Static<typeof import('../schemas/tenancy/team-requests.ts').GrantUse>;
+  HealthProblem: Static<typeof import('../schemas/health/health-problem.ts').HealthProblem>;
   Heartbeat: Static<typeof import('../schemas/health/notification-settings.ts').heartbeat.item>;
   HeartbeatChange: Static<typeof import('../schemas/health/notification-settings.ts').heartbeat.change>;
   Host: Static<typeof import('../schemas/foundation/host.ts').Host>;
   HostChange: Static<typeof import('../schemas/foundation/host.ts').HostChange>;
-  HostKeyRequest: Static<typeof import('../schemas/data/offsite-backup.ts').HostKeyRequest>;
   Image: Static<typeof import('../schemas/images/image.ts').Image>;
   ImageBucket: Static<typeof import('../schemas/images/image-settings.ts').imageBucket.item>;
   ImageBucketChange: Static<typeof import('../schemas/images/image-settings.ts').imageBucket.change>;
+  ImageCleanup: Static<typeof import('../schemas/images/image-settings.ts').imageCleanup.item>;
+  ImageCleanupChange: Static<typeof import('../schemas/images/image-settings.ts').imageCleanup.change>;
   ImageDetail: Static<typeof import('../schemas/images/image.ts').ImageDetail>;
   ImageLimits: Static<typeof import('../schemas/images/image-settings.ts').imageLimits.item>;
   ImageLimitsChange: Static<typeof import('../schemas/images/image-settings.ts').imageLimits.change>;
@@ -167,12 +169,15 @@ interface Schemas {
   ReleaseKey: Static<typeof import('../schemas/fleet/release.ts').releaseKey.item>;
   ReleaseKeyChange: Static<typeof import('../schemas/fleet/release.ts').releaseKey.change>;
   ReleaseSignature: Static<typeof import('../schemas/fleet/release.ts').ReleaseSignature>;
+  RenamePlan: Static<typeof import('../schemas/data/stack-rename.ts').RenamePlan>;
+  RenameRequest: Static<typeof import('../schemas/data/stack-rename.ts').RenameRequest>;
   Repository: Static<typeof import('../schemas/images/registry-storage.ts').Repository>;
   RepositoryChange: Static<typeof import('../schemas/images/image-requests.ts').RepositoryChange>;
   RestartRequest: Static<typeof import('../schemas/workloads/app.ts').RestartRequest>;
-  RestoreProgress: Static<typeof import('../schemas/data/offsite-restore.ts').RestoreProgress>;
-  RestoreRequest: Static<typeof import('../schemas/storage/snapshot.ts').RestoreRequest>;
-  RestoreResumption: Static<typeof import('../schemas/data/backup.ts').RestoreResumption>;
+  RestorePlan: Static<typeof import('../schemas/data/backups/restore.ts').RestorePlan>;
+  RestoreProgress: Static<typeof import('../schemas/data/backups/mesh-restore.ts').RestoreProgress>;
+  RestoreRequest: Static<typeof import('../schemas/data/backups/restore.ts').RestoreRequest>;
+  RestoreResumption: Static<typeof import('../schemas/data/backups/mesh-restore.ts').RestoreResumption>;
   RollbackRequest: Static<typeof import('../schemas/workloads/app.ts').RollbackRequest>;
   RolloutRequest: Static<typeof import('../schemas/workloads/app.ts').RolloutRequest>;
   Route: Static<typeof import('../schemas/traffic/route.ts').Route>;
@@ -184,7 +189,6 @@ interface Schemas {
   Run: Static<typeof import('../schemas/workloads/run.ts').Run>;
   RunRequest: Static<typeof import('../schemas/workloads/run-request.ts').RunRequest>;
   ScaleRequest: Static<typeof import('../schemas/workloads/app.ts').ScaleRequest>;
-  ScannedHostKey: Static<typeof import('../schemas/data/offsite-backup.ts').ScannedHostKey>;
   SecondFactorRequest: Static<typeof import('../schemas/foundation/second-factor.ts').SecondFactorRequest>;
   Secret: Static<typeof import('../schemas/workloads/secret.ts').Secret>;
   SecretChange: Static<typeof import('../schemas/workloads/secret.ts').SecretChange>;
@@ -200,32 +204,21 @@ interface Schemas {
   Silence: Static<typeof import('../schemas/health/silence.ts').Silence>;
   Smtp: Static<typeof import('../schemas/health/notification-settings.ts').smtp.item>;
   SmtpChange: Static<typeof import('../schemas/health/notification-settings.ts').smtp.change>;
-  Snapshot: Static<typeof import('../schemas/storage/snapshot.ts').Snapshot>;
-  SnapshotRequest: Static<typeof import('../schemas/storage/snapshot.ts').SnapshotRequest>;
-  SnapshotSchedule: Static<typeof import('../schemas/storage/snapshot.ts').SnapshotSchedule>;
-  SnapshotScheduleRequest: Static<typeof import('../schemas/storage/snapshot.ts').SnapshotScheduleRequest>;
   SshHostKey: Static<typeof import('../schemas/inspection/ssh.ts').SshHostKey>;
   SshKey: Static<typeof import('../schemas/inspection/ssh.ts').SshKey>;
   SshKeyRequest: Static<typeof import('../schemas/inspection/ssh.ts').SshKeyRequest>;
   Stack: Static<typeof import('../schemas/stacks/stack.ts').Stack>;
-  StackBackupPlan: Static<typeof import('../schemas/data/stack-backup.ts').StackBackupPlan>;
-  StackBackupRequest: Static<typeof import('../schemas/data/stack-backup.ts').StackBackupRequest>;
   StackChange: Static<typeof import('../schemas/workloads/stack.ts').StackChange>;
   StackDefaults: Static<typeof import('../schemas/workloads/stack.ts').stackDefaults.item>;
   StackDefaultsChange: Static<typeof import('../schemas/workloads/stack.ts').stackDefaults.change>;
   StackDiff: Static<typeof import('../schemas/stacks/stack-review.ts').StackDiff>;
-  StackDrills: Static<typeof import('../schemas/data/drill.ts').StackDrills>;
   StackExport: Static<typeof import('../schemas/stacks/stack-source.ts').StackExport>;
   StackForge: Static<typeof import('../schemas/data/preview.ts').StackForge>;
   StackForgeChange: Static<typeof import('../schemas/data/preview.ts').StackForgeChange>;
   StackPlan: Static<typeof import('../schemas/stacks/stack.ts').StackPlan>;
   StackRequest: Static<typeof import('../schemas/stacks/stack.ts').StackRequest>;
-  StackRestorePlan: Static<typeof import('../schemas/stacks/stack-snapshot.ts').StackRestorePlan>;
-  StackRestoreRequest: Static<typeof import('../schemas/stacks/stack-snapshot.ts').StackRestoreRequest>;
   StackRollbackRequest: Static<typeof import('../schemas/stacks/stack.ts').StackRollbackRequest>;
   StackSettings: Static<typeof import('../schemas/stacks/stack-source.ts').StackSettings>;
-  StackSnapshot: Static<typeof import('../schemas/stacks/stack-snapshot.ts').StackSnapshot>;
-  StackSnapshotRequest: Static<typeof import('../schemas/stacks/stack-snapshot.ts').StackSnapshotRequest>;
   StartBuildRequest: Static<typeof import('../schemas/stacks/build.ts').StartBuildRequest>;
   TakenAddress: Static<typeof import('../schemas/traffic/floating.ts').TakenAddress>;
   Team: Static<typeof import('../schemas/tenancy/team-requests.ts').Team>;
@@ -240,6 +233,8 @@ interface Schemas {
   TotpSecret: Static<typeof import('../schemas/foundation/second-factor.ts').TotpSecret>;
   TrafficHistory: Static<typeof import('../schemas/traffic/traffic.ts').TrafficHistory>;
   Transfer: Static<typeof import('../schemas/images/image.ts').Transfer>;
+  TransferPlan: Static<typeof import('../schemas/tenancy/team-requests.ts').TransferPlan>;
+  TransferRequest: Static<typeof import('../schemas/tenancy/team-requests.ts').TransferRequest>;
   UnlinkRequest: Static<typeof import('../schemas/data/database-link.ts').UnlinkRequest>;
   UpgradeRequest: Static<typeof import('../schemas/fleet/release.ts').UpgradeRequest>;
   Upstream: Static<typeof import('../schemas/images/upstream.ts').upstreams.item>;
@@ -255,7 +250,6 @@ interface Schemas {
   VersionDiff: Static<typeof import('../schemas/workloads/version-diff.ts').VersionDiff>;
   VersionRequest: Static<typeof import('../schemas/workloads/app.ts').VersionRequest>;
   Volume: Static<typeof import('../schemas/storage/volume.ts').Volume>;
-  VolumeBackup: Static<typeof import('../schemas/data/backup-source.ts').VolumeBackup>;
   VolumeChange: Static<typeof import('../schemas/storage/volume.ts').VolumeChange>;
   VolumeMoveRequest: Static<typeof import('../schemas/storage/volume.ts').VolumeMoveRequest>;
   VolumePlugin: Static<typeof import('../schemas/storage/volume-plugin.ts').volumePlugins.item>;
@@ -322,10 +316,6 @@ export interface RouteTypes {
     request: { params: { host: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
-  cancelDrill: {
-    request: { params: { stack: string | number }; query?: never; body?: Schemas['NoRequest'] };
-    response: undefined;
-  };
   cancelOperation: {
     request: { params: { operation: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
@@ -342,17 +332,13 @@ export interface RouteTypes {
     request: { params: { repository: string | number }; query?: never; body?: Schemas['RepositoryChange'] };
     response: Schemas['Repository'];
   };
-  checkBackupHosts: {
-    request: { params?: never; query?: { target?: string }; body?: never };
-    response: Schemas['BackupHostCheck'];
-  };
   checkDnsZone: {
     request: { params: { name: string | number }; query?: never; body?: never };
     response: Schemas['DnsZone'];
   };
   checkMesh: {
-    request: { params?: never; query?: { only?: 'controllers' | 'network' | 'references' }; body?: never };
-    response: { controllers: Array<{ hostName: string; controller: string; detail: string; codedDetail?: { code: string; params: {  } } }>; network: Array<Schemas['NetworkCheck']>; references: Array<{ stack: string; app: string; kind: 'stack' | 'cluster' | 'version' | 'file' | 'secret' | 'volume' | 'network' | 'image'; name: string }> };
+    request: { params?: never; query?: { only?: 'controllers' | 'network' }; body?: never };
+    response: { controllers: Array<{ hostName: string; controller: string; detail: string; codedDetail?: { code: string; params: {  } } }>; network: Array<Schemas['NetworkCheck']> };
   };
   checkRouteDns: {
     request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body?: never };
@@ -390,6 +376,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['AccessTokenRequest'] };
     response: Schemas['CreatedAccessToken'];
   };
+  createBackup: {
+    request: { params?: never; query?: never; body?: Schemas['BackupRequest'] };
+    response: Schemas['Operation'];
+  };
   createDatabase: {
     request: { params: { stack: string | number }; query?: never; body: Schemas['DatabaseRequest'] };
     response: Schemas['Operation'];
@@ -418,14 +408,6 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['NewSilence'] };
     response: Schemas['Silence'];
   };
-  createSnapshot: {
-    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['SnapshotRequest'] };
-    response: Schemas['Operation'];
-  };
-  createStackSnapshot: {
-    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackSnapshotRequest'] };
-    response: Schemas['Operation'];
-  };
   createToken: {
     request: { params?: never; query?: never; body: Schemas['TokenRequest'] };
     response: Schemas['CreatedToken'];
@@ -450,6 +432,10 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteBackup: {
+    request: { params: { backup: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteBackupTarget: {
     request: { params: { name: string | number }; query?: never; body?: never };
     response: undefined;
@@ -472,10 +458,6 @@ export interface RouteTypes {
   };
   deleteDnsZone: {
     request: { params: { name: string | number }; query?: { deleteRecords?: boolean }; body?: never };
-    response: undefined;
-  };
-  deleteDrillSchedule: {
-    request: { params: { stack: string | number }; query?: never; body?: never };
     response: undefined;
   };
   deleteImage: {
@@ -518,33 +500,25 @@ export interface RouteTypes {
     request: { params: { stack: string | number; secret: string | number }; query?: never; body?: never };
     response: undefined;
   };
+  deleteSeed: {
+    request: { params: { stack: string | number; seed: string | number }; query?: never; body?: never };
+    response: undefined;
+  };
   deleteSession: {
     request: { params?: never; query?: never; body?: never };
     response: undefined;
   };
   deleteSetting: {
-    request: { params: { setting: 'oidc' | 'sign-in-policy' | 'audit' | 'stack-defaults' | 'image-limits' | 'image-bucket' | 'acme' | 'console' | 'ingress' | 'floating-range' | 'prices' | 'backup-schedule' | 'release-key' | 'reboot-window' | 'smtp' | 'heartbeat' }; query?: never; body?: never };
+    request: { params: { setting: 'oidc' | 'sign-in-policy' | 'audit' | 'stack-defaults' | 'image-limits' | 'image-cleanup' | 'image-bucket' | 'default-backups' | 'acme' | 'console' | 'ingress' | 'floating-range' | 'prices' | 'release-key' | 'reboot-window' | 'smtp' | 'heartbeat' }; query?: never; body?: never };
     response: undefined;
   };
   deleteSilence: {
     request: { params: { silence: string | number }; query?: never; body?: never };
     response: undefined;
   };
-  deleteSnapshot: {
-    request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: never };
-    response: undefined;
-  };
-  deleteSnapshotSchedule: {
-    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: never };
-    response: undefined;
-  };
   deleteStack: {
-    request: { params: { stack: string | number }; query?: { volumes?: boolean; others?: 'remove' | 'keep' }; body?: never };
+    request: { params: { stack: string | number }; query?: { volumes?: boolean; purge?: boolean; sourceOnly?: boolean }; body?: never };
     response: Schemas['Operation'];
-  };
-  deleteStackSnapshot: {
-    request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: never };
-    response: undefined;
   };
   deleteTeam: {
     request: { params: { team: string | number }; query?: never; body?: never };
@@ -578,12 +552,8 @@ export interface RouteTypes {
     request: { params: { name: string | number }; query?: never; body?: never };
     response: undefined;
   };
-  deliverBuildWebhook: {
-    request: { params: { stack: string | number; definition: string | number }; query?: never; body?: never };
-    response: { status: 'accepted' | 'duplicate' | 'ignored' };
-  };
-  deliverStackWebhook: {
-    request: { params: { stack: string | number }; query?: never; body?: never };
+  deliverWebhook: {
+    request: { params: { webhook: string | number }; query?: never; body?: never };
     response: { status: 'accepted' | 'duplicate' | 'ignored' };
   };
   deploy: {
@@ -599,7 +569,7 @@ export interface RouteTypes {
     response: Schemas['Detection'];
   };
   diffStacks: {
-    request: { params: { stack: string | number }; query?: { to?: string; revision?: string }; body?: never };
+    request: { params: { stack: string | number }; query?: { to?: string; deploy?: string }; body?: never };
     response: Schemas['StackDiff'];
   };
   diffVersions: {
@@ -613,6 +583,12 @@ export interface RouteTypes {
   disconnectStack: {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: undefined;
+  };
+  downloadBackup: {
+    request: { params: { backup: string | number }; query?: { stack?: string; allImages?: boolean }; body?: never };
+  };
+  downloadBackupFile: {
+    request: { params: { backup: string | number }; query: { stack: string; volume: string; path?: string; place?: string }; body?: never };
   };
   downloadContainerFiles: {
     request: { params: { container: string | number }; query: { path: string; container?: string; user?: string }; body?: never };
@@ -632,12 +608,6 @@ export interface RouteTypes {
     request: { params?: never; query?: { actor?: string; action?: string; host?: string; source?: string; team?: string; result?: 'succeeded' | 'denied' | 'failed'; text?: string; since?: string; until?: string; format?: 'jsonl' | 'csv' }; body?: never };
     line: string;
   };
-  exportBackup: {
-    request: { params?: never; query?: { images?: boolean; snapshots?: boolean }; body?: never };
-  };
-  exportSnapshot: {
-    request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: never };
-  };
   exportSupportBundle: {
     request: { params?: never; query?: never; body?: never };
   };
@@ -653,16 +623,12 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body?: never };
     response: undefined;
   };
-  forkStack: {
-    request: { params: { stack: string | number }; query?: never; body: Schemas['ForkRequest'] };
-    response: Schemas['Operation'];
-  };
   forwardPort: {
     request: { params: { container: string | number }; query: { port: number }; body?: never };
   };
   getApp: {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
-    response: Schemas['App'];
+    response: Schemas['AppItem'];
   };
   getAppMetrics: {
     request: { params: { stack: string | number; app: string | number }; query?: { since?: string; until?: string; step?: '5s' | '30s' | '5m' | '1h' }; body?: never };
@@ -671,10 +637,6 @@ export interface RouteTypes {
   getAppRequests: {
     request: { params: { stack: string | number; app: string | number }; query?: { since?: string; until?: string; step?: '5s' | '30s' | '5m' | '1h'; route?: string }; body?: never };
     response: Schemas['TrafficHistory'];
-  };
-  getBackup: {
-    request: { params: { backup: string | number }; query?: never; body?: never };
-    response: Schemas['Backup'];
   };
   getBackupTarget: {
     request: { params: { name: string | number }; query?: never; body?: never };
@@ -752,7 +714,7 @@ export interface RouteTypes {
     response: Schemas['ImageDetail'];
   };
   getImageStorage: {
-    request: { params?: never; query?: { bucket?: boolean; transfers?: boolean }; body?: never };
+    request: { params?: never; query?: { bucket?: boolean; transfers?: boolean; unused?: boolean }; body?: never };
     response: Schemas['ImageStorage'];
   };
   getIngress: {
@@ -770,7 +732,7 @@ export interface RouteTypes {
   };
   getListeningPorts: {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: never };
-    response: { ports: Array<number>; loopbackPorts: Array<number> };
+    response: { ports: Array<number>; loopbackPorts: Array<number>; isStarting?: boolean };
   };
   getLogForward: {
     request: { params: { name: string | number }; query?: never; body?: never };
@@ -833,7 +795,7 @@ export interface RouteTypes {
   };
   getSettings: {
     request: { params?: never; query?: never; body?: never };
-    response: { oidc?: Schemas['Oidc']; 'sign-in-policy'?: Schemas['SignInPolicy']; audit?: Schemas['Audit']; 'stack-defaults'?: Schemas['StackDefaults']; 'image-limits'?: Schemas['ImageLimits']; 'image-bucket'?: Schemas['ImageBucket']; acme?: Schemas['Acme']; console?: Schemas['Console']; ingress?: Schemas['Ingress']; 'floating-range'?: Schemas['FloatingRange']; prices?: Schemas['Prices']; 'backup-schedule'?: Schemas['BackupSchedule']; 'release-key'?: Schemas['ReleaseKey']; 'reboot-window'?: Schemas['RebootWindow']; smtp?: Schemas['Smtp']; heartbeat?: Schemas['Heartbeat'] };
+    response: { oidc?: Schemas['Oidc']; 'sign-in-policy'?: Schemas['SignInPolicy']; audit?: Schemas['Audit']; 'stack-defaults'?: Schemas['StackDefaults']; 'image-limits'?: Schemas['ImageLimits']; 'image-cleanup'?: Schemas['ImageCleanup']; 'image-bucket'?: Schemas['ImageBucket']; 'default-backups'?: Schemas['DefaultBackups']; acme?: Schemas['Acme']; console?: Schemas['Console']; ingress?: Schemas['Ingress']; 'floating-range'?: Schemas['FloatingRange']; prices?: Schemas['Prices']; 'release-key'?: Schemas['ReleaseKey']; 'reboot-window'?: Schemas['RebootWindow']; smtp?: Schemas['Smtp']; heartbeat?: Schemas['Heartbeat'] };
   };
   getSharedLimits: {
     request: { params?: never; query?: never; body?: never };
@@ -850,6 +812,10 @@ export interface RouteTypes {
   getStack: {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['Stack'];
+  };
+  getStackId: {
+    request: { params: { stack: string | number }; query?: never; body?: never };
+    response: { id: string };
   };
   getStackSource: {
     request: { params: { stack: string | number }; query?: never; body?: never };
@@ -903,10 +869,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; database: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
   };
-  importSnapshot: {
-    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: never };
-    response: Schemas['Snapshot'];
-  };
   isLive: {
     request: { params?: never; query?: never; body?: never };
     response: { status: 'ok' };
@@ -924,11 +886,6 @@ export interface RouteTypes {
     response: { items: Array<Schemas['ListedAccessToken']>; nextCursor?: string };
     item: Schemas['ListedAccessToken'];
   };
-  listAlerts: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['Alert']>; nextCursor?: string };
-    item: Schemas['Alert'];
-  };
   listAppAddresses: {
     request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string }; body?: never };
     response: { items: Array<Schemas['AppAddress']>; nextCursor?: string };
@@ -936,8 +893,8 @@ export interface RouteTypes {
   };
   listApps: {
     request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; selector?: string }; body?: never };
-    response: { items: Array<Schemas['App']>; nextCursor?: string };
-    item: Schemas['App'];
+    response: { items: Array<Schemas['AppItem']>; nextCursor?: string };
+    item: Schemas['AppItem'];
   };
   listAudit: {
     request: { params?: never; query?: { actor?: string; action?: string; host?: string; source?: string; team?: string; result?: 'succeeded' | 'denied' | 'failed'; text?: string; since?: string; until?: string; limit?: number; cursor?: string }; body?: never };
@@ -949,15 +906,24 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Autoscaler']>; nextCursor?: string };
     item: Schemas['Autoscaler'];
   };
+  listBackupFiles: {
+    request: { params: { backup: string | number }; query: { stack: string; volume: string; path?: string; place?: string }; body?: never };
+    response: Schemas['BackupFolder'];
+  };
+  listBackupSchedules: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
+    response: { items: Array<Schemas['BackupSchedule']>; nextCursor?: string };
+    item: Schemas['BackupSchedule'];
+  };
   listBackupTargets: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['BackupTarget']>; nextCursor?: string };
     item: Schemas['BackupTarget'];
   };
   listBackups: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
-    response: { items: Array<Schemas['BackupSummary']>; nextCursor?: string };
-    item: Schemas['BackupSummary'];
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; id?: string }; body?: never };
+    response: { items: Array<Schemas['Backup']>; nextCursor?: string };
+    item: Schemas['Backup'];
   };
   listBuildDefinitions: {
     request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
@@ -1003,11 +969,6 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['DnsZone']>; nextCursor?: string };
     item: Schemas['DnsZone'];
-  };
-  listDrills: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string }; body?: never };
-    response: { items: Array<Schemas['StackDrills']>; nextCursor?: string };
-    item: Schemas['StackDrills'];
   };
   listEvents: {
     request: { params?: never; query?: { kind?: string; severity?: 'info' | 'warning' | 'error'; stack?: string; app?: string; host?: string; container?: string; operation?: string; actor?: string; since?: string; until?: string; text?: string; limit?: number; cursor?: string; after?: string; before?: string }; body?: never };
@@ -1060,9 +1021,14 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'snapshot-part' | 'restore-part' | 'collect' | 'database-import' | 'database-upgrade' | 'database-remove' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'stack-deploy' | 'stack-fork' | 'stack-remove' | 'stack-rollback' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-restore' | 'volume-snapshot' | 'backup-run' | 'backup-prune' | 'backup-check' | 'snapshot-stack' | 'restore-stack' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-import' | 'database-upgrade' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-seed' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
+  };
+  listProblems: {
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; host?: string }; body?: never };
+    response: { items: Array<Schemas['HealthProblem']>; nextCursor?: string };
+    item: Schemas['HealthProblem'];
   };
   listQuotas: {
     request: { params?: never; query?: { limit?: number; cursor?: string; team?: string }; body?: never };
@@ -1104,28 +1070,13 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Silence']>; nextCursor?: string };
     item: Schemas['Silence'];
   };
-  listSnapshotSchedules: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; volume?: string }; body?: never };
-    response: { items: Array<Schemas['SnapshotSchedule']>; nextCursor?: string };
-    item: Schemas['SnapshotSchedule'];
-  };
-  listSnapshots: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; volume?: string }; body?: never };
-    response: { items: Array<Schemas['Snapshot']>; nextCursor?: string };
-    item: Schemas['Snapshot'];
-  };
   listSshKeys: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['SshKey']>; nextCursor?: string };
     item: Schemas['SshKey'];
   };
-  listStackSnapshots: {
-    request: { params: { stack: string | number }; query?: { limit?: number; cursor?: string }; body?: never };
-    response: { items: Array<Schemas['StackSnapshot']>; nextCursor?: string };
-    item: Schemas['StackSnapshot'];
-  };
   listStacks: {
-    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; bin?: boolean }; body?: never };
     response: { items: Array<Schemas['Stack']>; nextCursor?: string };
     item: Schemas['Stack'];
   };
@@ -1169,10 +1120,6 @@ export interface RouteTypes {
     response: { items: Array<Schemas['Version']>; nextCursor?: string };
     item: Schemas['Version'];
   };
-  listVolumeBackups: {
-    request: { params: { stack: string | number; volume: string | number }; query?: { target?: string; backup?: string; count?: string }; body?: never };
-    response: { backups: Array<Schemas['VolumeBackup']> };
-  };
   listVolumePlugins: {
     request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
     response: { items: Array<Schemas['VolumePlugin']>; nextCursor?: string };
@@ -1182,6 +1129,10 @@ export interface RouteTypes {
     request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; host?: string }; body?: never };
     response: { items: Array<Schemas['Volume']>; nextCursor?: string };
     item: Schemas['Volume'];
+  };
+  maintainBackupTarget: {
+    request: { params: { name: string | number }; query?: never; body: Schemas['BackupMaintenanceRequest'] };
+    response: Schemas['Operation'];
   };
   moveVolume: {
     request: { params: { stack: string | number; volume: string | number }; query?: never; body: Schemas['VolumeMoveRequest'] };
@@ -1203,6 +1154,10 @@ export interface RouteTypes {
     request: { params?: never; query?: { maxMoves?: number }; body?: never };
     response: { moves: Array<Schemas['Move']> };
   };
+  planRestore: {
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
+    response: Schemas['RestorePlan'];
+  };
   planRoutes: {
     request: { params: { stack: string | number; app: string | number }; query?: { ports?: boolean }; body: Schemas['RoutePlanRequest'] };
     response: Schemas['RoutePlan'];
@@ -1211,17 +1166,9 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['StackRequest'] };
     response: Schemas['StackPlan'];
   };
-  planStackBackupRestore: {
-    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackBackupRequest'] };
-    response: Schemas['StackBackupPlan'];
-  };
-  planStackFork: {
-    request: { params: { stack: string | number }; query?: never; body: Schemas['ForkRequest'] };
-    response: Schemas['StackPlan'];
-  };
-  planStackRestore: {
-    request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: Schemas['StackRestoreRequest'] };
-    response: Schemas['StackRestorePlan'];
+  planStackRename: {
+    request: { params: { stack: string | number }; query?: never; body: Schemas['RenameRequest'] };
+    response: Schemas['RenamePlan'];
   };
   planStackRollback: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['StackRollbackRequest'] };
@@ -1230,6 +1177,10 @@ export interface RouteTypes {
   preheatImage: {
     request: { params?: never; query?: never; body: Schemas['PreheatRequest'] };
     response: Schemas['Operation'];
+  };
+  probeBackupTarget: {
+    request: { params?: never; query?: never; body?: Schemas['BackupProbeRequest'] };
+    response: Schemas['BackupProbe'];
   };
   putAcme: {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['AcmeChange'] };
@@ -1246,10 +1197,6 @@ export interface RouteTypes {
   putAutoscaler: {
     request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['AutoscalePolicy'] };
     response: Schemas['Autoscaler'];
-  };
-  putBackupSchedule: {
-    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['BackupScheduleChange'] };
-    response: Schemas['BackupSchedule'] & { isNew: boolean; changed: Array<string> };
   };
   putBackupTarget: {
     request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['BackupTargetChange'] };
@@ -1271,13 +1218,13 @@ export interface RouteTypes {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['ConsoleChange'] };
     response: Schemas['Console'] & { isNew: boolean; changed: Array<string> };
   };
+  putDefaultBackups: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['DefaultBackupsChange'] };
+    response: Schemas['DefaultBackups'] & { isNew: boolean; changed: Array<string> };
+  };
   putDnsZone: {
     request: { params: { name: string | number }; query?: { dryRun?: boolean }; body?: Schemas['DnsZoneChange'] };
     response: Schemas['DnsZone'] & { isNew: boolean; changed: Array<string> };
-  };
-  putDrillSchedule: {
-    request: { params: { stack: string | number }; query?: never; body: Schemas['DrillScheduleRequest'] };
-    response: Schemas['StackDrills'];
   };
   putFloatingRange: {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['FloatingRangeChange'] };
@@ -1290,6 +1237,10 @@ export interface RouteTypes {
   putImageBucket: {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['ImageBucketChange'] };
     response: Schemas['ImageBucket'] & { isNew: boolean; changed: Array<string> };
+  };
+  putImageCleanup: {
+    request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['ImageCleanupChange'] };
+    response: Schemas['ImageCleanup'] & { isNew: boolean; changed: Array<string> };
   };
   putImageLimits: {
     request: { params?: never; query?: { dryRun?: boolean }; body?: Schemas['ImageLimitsChange'] };
@@ -1416,6 +1367,10 @@ export interface RouteTypes {
     request: { params: { host: string | number }; query?: { force?: boolean }; body?: Schemas['EvictRequest'] };
     response: { hostId: string };
   };
+  renameStack: {
+    request: { params: { stack: string | number }; query?: never; body: Schemas['RenameRequest'] };
+    response: Schemas['Operation'];
+  };
   renewRecoveryCodes: {
     request: { params?: never; query?: never; body: Schemas['CodeRequest'] };
     response: Schemas['RecoveryCodes'];
@@ -1444,20 +1399,8 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number }; query?: never; body?: Schemas['RestartRequest'] };
     response: Schemas['Operation'];
   };
-  restoreSnapshot: {
-    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
-    response: Schemas['Operation'];
-  };
-  restoreStackBackup: {
-    request: { params: { stack: string | number }; query?: never; body?: Schemas['StackBackupRequest'] };
-    response: Schemas['Operation'];
-  };
-  restoreStackSnapshot: {
-    request: { params: { stack: string | number; snapshot: string | number }; query?: never; body?: Schemas['StackRestoreRequest'] };
-    response: Schemas['Operation'];
-  };
-  restoreVolumeBackup: {
-    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: Schemas['BackupRestoreRequest'] };
+  restoreStack: {
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['RestoreRequest'] };
     response: Schemas['Operation'];
   };
   resumeRestore: {
@@ -1512,10 +1455,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body: Schemas['ScaleRequest'] };
     response: Schemas['Operation'];
   };
-  scanBackupHostKey: {
-    request: { params?: never; query?: never; body: Schemas['HostKeyRequest'] };
-    response: Schemas['ScannedHostKey'];
-  };
   scrapeContainer: {
     request: { params: { container: string | number }; query?: never; body?: never };
   };
@@ -1524,9 +1463,9 @@ export interface RouteTypes {
     response: { items: Array<Schemas['SelectedApp']>; nextCursor?: string };
     item: Schemas['SelectedApp'];
   };
-  setBuildWebhook: {
-    request: { params: { stack: string | number; definition: string | number }; query?: never; body: Schemas['WebhookChange'] };
-    response: Schemas['BuildWebhook'];
+  setBackupSchedule: {
+    request: { params?: never; query?: never; body?: Schemas['BackupScheduleChange'] };
+    response: Schemas['BackupSchedule'];
   };
   setEgress: {
     request: { params: { type: 'team' | 'network'; name: string | number }; query?: never; body: Schemas['EgressSettings'] };
@@ -1534,7 +1473,7 @@ export interface RouteTypes {
   };
   setForkLimits: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['ForkLimitsChange'] };
-    response: { source: string; revision: number; dataAt: string; limits: Array<'cron' | 'network' | 'url'>; drill?: number; withheldSecrets: Array<string>; databaseSecrets: Array<string>; emptyVolumes: Array<string> };
+    response: { source: string; deploy?: number; dataAt: string; limits: Array<'cron' | 'network' | 'url'>; drill?: string; withheldSecrets: Array<string>; databaseSecrets: Array<string>; emptyVolumes: Array<string> };
   };
   setGrant: {
     request: { params: { team: string | number; cluster: string | number }; query?: never; body: Schemas['GrantChange'] };
@@ -1556,10 +1495,6 @@ export interface RouteTypes {
     request: { params: { stack: string | number; secret: string | number }; query?: { dryRun?: boolean }; body?: Schemas['SecretChange'] };
     response: Schemas['SecretUpdate'];
   };
-  setSnapshotSchedule: {
-    request: { params: { stack: string | number; volume: string | number }; query?: never; body: Schemas['SnapshotScheduleRequest'] };
-    response: Schemas['SnapshotSchedule'];
-  };
   setStack: {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['StackChange'] };
     response: Schemas['Stack'];
@@ -1568,7 +1503,7 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['StackForgeChange'] };
     response: Schemas['StackForge'];
   };
-  setStackWebhook: {
+  setWebhook: {
     request: { params: { stack: string | number }; query?: never; body: Schemas['WebhookChange'] };
     response: Schemas['BuildWebhook'];
   };
@@ -1576,17 +1511,9 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number; route: string | number }; query?: never; body: Schemas['RouteSignInRequest'] };
     response: Schemas['RouteSignIn'];
   };
-  startBackupOperation: {
-    request: { params?: never; query?: never; body: Schemas['BackupOperationRequest'] };
-    response: Schemas['Operation'];
-  };
   startBuild: {
     request: { params: { stack: string | number; definition: string | number }; query?: never; body?: Schemas['StartBuildRequest'] };
     response: Schemas['Build'];
-  };
-  startDrill: {
-    request: { params: { stack: string | number }; query?: never; body?: Schemas['DrillRequest'] };
-    response: Schemas['StackDrills'];
   };
   startOidcSignIn: {
     request: { params?: never; query?: never; body: Schemas['OidcStart'] };
@@ -1620,6 +1547,14 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: { to: string } };
     response: undefined;
   };
+  transferStack: {
+    request: { params: { stack: string | number }; query?: { dryRun?: boolean }; body: Schemas['TransferRequest'] };
+    response: Schemas['TransferPlan'];
+  };
+  undeleteStack: {
+    request: { params: { stack: string | number }; query?: never; body?: never };
+    response: Schemas['Operation'];
+  };
   undeploy: {
     request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
@@ -1644,6 +1579,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['UpgradeRequest'] };
     response: Schemas['Operation'];
   };
+  uploadBackup: {
+    request: { params: { stack: string | number }; query?: { volume?: string; acceptNeeds?: boolean }; body?: never };
+    response: Schemas['Backup'];
+  };
   uploadBuildContext: {
     request: { params: { stack: string | number }; query?: never; body?: never };
     response: Schemas['BuildContext'];
@@ -1655,6 +1594,10 @@ export interface RouteTypes {
   uploadDatabaseDump: {
     request: { params: { stack: string | number; database: string | number; operation: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
+  };
+  uploadSeed: {
+    request: { params: { stack: string | number; volume: string | number }; query?: never; body?: never };
+    response: { id: string };
   };
   verifyAudit: {
     request: { params?: never; query?: { host?: string }; body?: never };
@@ -1701,12 +1644,10 @@ export const routes = {
   buildUpload: { method: 'POST', path: '/v1/stacks/{stack}/builds', hasBody: true, hasIdempotencyKey: true },
   cancelBuild: { method: 'POST', path: '/v1/stacks/{stack}/builds/{build}/cancel', hasBody: true, hasIdempotencyKey: true },
   cancelDrain: { method: 'DELETE', path: '/v1/hosts/{host}/drain' },
-  cancelDrill: { method: 'POST', path: '/v1/stacks/{stack}/drills/cancel', hasBody: true, hasIdempotencyKey: true },
   cancelOperation: { method: 'POST', path: '/v1/operations/{operation}/cancel', hasBody: true, hasIdempotencyKey: true },
   changeHost: { method: 'PATCH', path: '/v1/hosts/{host}', hasBody: true },
   changePassword: { method: 'PUT', path: '/v1/me/password', hasBody: true },
   changeRepository: { method: 'PATCH', path: '/v1/repositories/{repository}', hasBody: true },
-  checkBackupHosts: { method: 'GET', path: '/v1/backup-hosts' },
   checkDnsZone: { method: 'GET', path: '/v1/dns-zones/{name}/check' },
   checkMesh: { method: 'GET', path: '/v1/checks' },
   checkRouteDns: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/dns' },
@@ -1718,6 +1659,7 @@ export const routes = {
   controlMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operationId}/{action}', hasBody: true, hasIdempotencyKey: true },
   convertOldCopy: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}/convert', hasBody: true, hasIdempotencyKey: true },
   createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
+  createBackup: { method: 'POST', path: '/v1/backups', hasBody: true, hasIdempotencyKey: true },
   createDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases', hasBody: true, hasIdempotencyKey: true },
   createInvitation: { method: 'POST', path: '/v1/invitations', hasBody: true },
   createJoinCommand: { method: 'POST', path: '/v1/join/commands', hasBody: true, hasIdempotencyKey: true },
@@ -1725,21 +1667,19 @@ export const routes = {
   createSession: { method: 'POST', path: '/v1/sessions', hasBody: true },
   createShellTicket: { method: 'POST', path: '/v1/containers/{container}/shells/{session}/tickets', hasBody: true },
   createSilence: { method: 'POST', path: '/v1/silences', hasBody: true, hasIdempotencyKey: true },
-  createSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/snapshots', hasBody: true, hasIdempotencyKey: true },
-  createStackSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/snapshots', hasBody: true, hasIdempotencyKey: true },
   createToken: { method: 'POST', path: '/v1/tokens', hasBody: true, hasIdempotencyKey: true },
   createTotpSecret: { method: 'POST', path: '/v1/me/second-factor/secret', hasBody: true },
   createVersion: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/versions', hasBody: true, hasIdempotencyKey: true },
   createVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes', hasBody: true, hasIdempotencyKey: true },
   deleteApp: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}' },
   deleteAutoscaler: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler' },
+  deleteBackup: { method: 'DELETE', path: '/v1/backups/{backup}' },
   deleteBackupTarget: { method: 'DELETE', path: '/v1/backup-targets/{name}' },
   deleteBuildDefinition: { method: 'DELETE', path: '/v1/stacks/{stack}/build-definitions/{definition}' },
   deleteCertificate: { method: 'DELETE', path: '/v1/certificates/{certificate}' },
   deleteCluster: { method: 'DELETE', path: '/v1/clusters/{cluster}' },
   deleteDatabase: { method: 'DELETE', path: '/v1/stacks/{stack}/databases/{database}' },
   deleteDnsZone: { method: 'DELETE', path: '/v1/dns-zones/{name}' },
-  deleteDrillSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/drills/schedule' },
   deleteImage: { method: 'DELETE', path: '/v1/repositories/{repository}/images/{reference}' },
   deleteLogForward: { method: 'DELETE', path: '/v1/log-forwards/{name}' },
   deleteMachinePool: { method: 'DELETE', path: '/v1/machine-pools/{name}' },
@@ -1750,13 +1690,11 @@ export const routes = {
   deleteRepository: { method: 'DELETE', path: '/v1/repositories/{repository}' },
   deleteRoute: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}' },
   deleteSecret: { method: 'DELETE', path: '/v1/stacks/{stack}/secrets/{secret}' },
+  deleteSeed: { method: 'DELETE', path: '/v1/stacks/{stack}/seeds/{seed}' },
   deleteSession: { method: 'DELETE', path: '/v1/sessions/current' },
   deleteSetting: { method: 'DELETE', path: '/v1/settings/{setting}' },
   deleteSilence: { method: 'DELETE', path: '/v1/silences/{silence}' },
-  deleteSnapshot: { method: 'DELETE', path: '/v1/stacks/{stack}/volume-snapshots/{snapshot}' },
-  deleteSnapshotSchedule: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}/schedule' },
   deleteStack: { method: 'DELETE', path: '/v1/stacks/{stack}' },
-  deleteStackSnapshot: { method: 'DELETE', path: '/v1/stacks/{stack}/snapshots/{snapshot}' },
   deleteTeam: { method: 'DELETE', path: '/v1/teams/{team}' },
   deleteTeamMember: { method: 'DELETE', path: '/v1/teams/{team}/members/{user}' },
   deleteTemplateLibrary: { method: 'DELETE', path: '/v1/template-libraries/{name}' },
@@ -1765,8 +1703,7 @@ export const routes = {
   deleteVersion: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/versions/{number}' },
   deleteVolume: { method: 'DELETE', path: '/v1/stacks/{stack}/volumes/{volume}' },
   deleteVolumePlugin: { method: 'DELETE', path: '/v1/volume-plugins/{name}' },
-  deliverBuildWebhook: { method: 'POST', path: '/v1/webhooks/{stack}/{definition}' },
-  deliverStackWebhook: { method: 'POST', path: '/v1/webhooks/{stack}' },
+  deliverWebhook: { method: 'POST', path: '/v1/webhooks/{webhook}' },
   deploy: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/deployments', hasBody: true, hasIdempotencyKey: true },
   deployStack: { method: 'PUT', path: '/v1/stacks/{stack}', hasBody: true },
   detectBuild: { method: 'POST', path: '/v1/stacks/{stack}/build-detections', hasBody: true, hasIdempotencyKey: true },
@@ -1774,23 +1711,21 @@ export const routes = {
   diffVersions: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions/{from}/diff/{to}' },
   disableSecondFactor: { method: 'POST', path: '/v1/me/second-factor/disable', hasBody: true },
   disconnectStack: { method: 'DELETE', path: '/v1/stacks/{stack}/git' },
+  downloadBackup: { method: 'GET', path: '/v1/backups/{backup}/archive' },
+  downloadBackupFile: { method: 'GET', path: '/v1/backups/{backup}/content' },
   downloadContainerFiles: { method: 'GET', path: '/v1/containers/{container}/files' },
   drainHost: { method: 'POST', path: '/v1/hosts/{host}/drain', hasBody: true, hasIdempotencyKey: true },
   dumpDatabase: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}/dump' },
   enableSecondFactor: { method: 'PUT', path: '/v1/me/second-factor', hasBody: true },
   exportAudit: { method: 'GET', path: '/v1/audit/export' },
-  exportBackup: { method: 'GET', path: '/v1/backup' },
-  exportSnapshot: { method: 'GET', path: '/v1/stacks/{stack}/volume-snapshots/{snapshot}/archive' },
   exportSupportBundle: { method: 'GET', path: '/v1/support-bundle' },
   failOverVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/failover', hasBody: true, hasIdempotencyKey: true },
   finishOidcSignIn: { method: 'POST', path: '/v1/sessions/oidc', hasBody: true },
   forgetImageBuckets: { method: 'DELETE', path: '/v1/image-storage/previous-buckets' },
-  forkStack: { method: 'POST', path: '/v1/stacks/{stack}/forks', hasBody: true, hasIdempotencyKey: true },
   forwardPort: { method: 'GET', path: '/v1/containers/{container}/port-forward' },
   getApp: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}' },
   getAppMetrics: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/metrics' },
   getAppRequests: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/requests' },
-  getBackup: { method: 'GET', path: '/v1/backups/{backup}' },
   getBackupTarget: { method: 'GET', path: '/v1/backup-targets/{name}' },
   getBuild: { method: 'GET', path: '/v1/stacks/{stack}/builds/{build}' },
   getBuildDefinition: { method: 'GET', path: '/v1/stacks/{stack}/build-definitions/{definition}' },
@@ -1836,6 +1771,7 @@ export const routes = {
   getSignInMethods: { method: 'GET', path: '/v1/sign-in' },
   getSshHostKey: { method: 'GET', path: '/v1/ssh-host-key' },
   getStack: { method: 'GET', path: '/v1/stacks/{stack}' },
+  getStackId: { method: 'GET', path: '/v1/stacks/{stack}/id' },
   getStackSource: { method: 'GET', path: '/v1/stacks/{stack}/source' },
   getStackValues: { method: 'GET', path: '/v1/stacks/{stack}/source/values' },
   getTeam: { method: 'GET', path: '/v1/teams/{team}' },
@@ -1849,16 +1785,16 @@ export const routes = {
   getVolumePlugin: { method: 'GET', path: '/v1/volume-plugins/{name}' },
   getWhatIf: { method: 'GET', path: '/v1/whatif' },
   importDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/imports', hasBody: true, hasIdempotencyKey: true },
-  importSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/import' },
   isLive: { method: 'GET', path: '/livez' },
   isReady: { method: 'GET', path: '/readyz' },
   linkDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/link', hasBody: true },
   listAccessTokens: { method: 'GET', path: '/v1/access-tokens' },
-  listAlerts: { method: 'GET', path: '/v1/alerts' },
   listAppAddresses: { method: 'GET', path: '/v1/app-addresses' },
   listApps: { method: 'GET', path: '/v1/apps' },
   listAudit: { method: 'GET', path: '/v1/audit' },
   listAutoscalers: { method: 'GET', path: '/v1/autoscalers' },
+  listBackupFiles: { method: 'GET', path: '/v1/backups/{backup}/files' },
+  listBackupSchedules: { method: 'GET', path: '/v1/backup-schedules' },
   listBackupTargets: { method: 'GET', path: '/v1/backup-targets' },
   listBackups: { method: 'GET', path: '/v1/backups' },
   listBuildDefinitions: { method: 'GET', path: '/v1/build-definitions' },
@@ -1870,7 +1806,6 @@ export const routes = {
   listDatabases: { method: 'GET', path: '/v1/databases' },
   listDecisions: { method: 'GET', path: '/v1/operations/{operation}/decisions' },
   listDnsZones: { method: 'GET', path: '/v1/dns-zones' },
-  listDrills: { method: 'GET', path: '/v1/drills' },
   listEvents: { method: 'GET', path: '/v1/events' },
   listHosts: { method: 'GET', path: '/v1/hosts' },
   listImages: { method: 'GET', path: '/v1/repositories/{repository}/images' },
@@ -1882,6 +1817,7 @@ export const routes = {
   listNetworks: { method: 'GET', path: '/v1/networks' },
   listNotificationChannels: { method: 'GET', path: '/v1/notification-channels' },
   listOperations: { method: 'GET', path: '/v1/operations' },
+  listProblems: { method: 'GET', path: '/v1/problems' },
   listQuotas: { method: 'GET', path: '/v1/quotas' },
   listReleases: { method: 'GET', path: '/v1/releases' },
   listRepositories: { method: 'GET', path: '/v1/repositories' },
@@ -1890,10 +1826,7 @@ export const routes = {
   listSecrets: { method: 'GET', path: '/v1/secrets' },
   listShells: { method: 'GET', path: '/v1/containers/{container}/shells' },
   listSilences: { method: 'GET', path: '/v1/silences' },
-  listSnapshotSchedules: { method: 'GET', path: '/v1/snapshot-schedules' },
-  listSnapshots: { method: 'GET', path: '/v1/snapshots' },
   listSshKeys: { method: 'GET', path: '/v1/ssh-keys' },
-  listStackSnapshots: { method: 'GET', path: '/v1/stacks/{stack}/snapshots' },
   listStacks: { method: 'GET', path: '/v1/stacks' },
   listTeamInvitations: { method: 'GET', path: '/v1/me/team-invitations' },
   listTeams: { method: 'GET', path: '/v1/teams' },
@@ -1903,36 +1836,36 @@ export const routes = {
   listUpstreams: { method: 'GET', path: '/v1/upstreams' },
   listUsers: { method: 'GET', path: '/v1/users' },
   listVersions: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/versions' },
-  listVolumeBackups: { method: 'GET', path: '/v1/stacks/{stack}/volumes/{volume}/backups' },
   listVolumePlugins: { method: 'GET', path: '/v1/volume-plugins' },
   listVolumes: { method: 'GET', path: '/v1/volumes' },
+  maintainBackupTarget: { method: 'POST', path: '/v1/backup-targets/{name}/operations', hasBody: true, hasIdempotencyKey: true },
   moveVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/move', hasBody: true, hasIdempotencyKey: true },
   openShell: { method: 'POST', path: '/v1/containers/{container}/shells', hasBody: true },
   planDeployment: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/deployments/plan', hasBody: true },
   planGitStack: { method: 'POST', path: '/v1/stacks/{stack}/git/plan', hasBody: true },
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
+  planRestore: { method: 'POST', path: '/v1/stacks/{stack}/restore/plan', hasBody: true },
   planRoutes: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes/plan', hasBody: true, hasIdempotencyKey: true },
   planStack: { method: 'POST', path: '/v1/stacks/{stack}/plan', hasBody: true },
-  planStackBackupRestore: { method: 'POST', path: '/v1/stacks/{stack}/backups/restore/plan', hasBody: true },
-  planStackFork: { method: 'POST', path: '/v1/stacks/{stack}/forks/plan', hasBody: true },
-  planStackRestore: { method: 'POST', path: '/v1/stacks/{stack}/snapshots/{snapshot}/restore/plan', hasBody: true },
+  planStackRename: { method: 'POST', path: '/v1/stacks/{stack}/rename/plan', hasBody: true },
   planStackRollback: { method: 'POST', path: '/v1/stacks/{stack}/rollback/plan', hasBody: true },
   preheatImage: { method: 'POST', path: '/v1/images/preheat', hasBody: true, hasIdempotencyKey: true },
+  probeBackupTarget: { method: 'POST', path: '/v1/backup-probes', hasBody: true },
   putAcme: { method: 'PUT', path: '/v1/settings/acme', hasBody: true },
   putApp: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}', hasBody: true },
   putAudit: { method: 'PUT', path: '/v1/settings/audit', hasBody: true },
   putAutoscaler: { method: 'PUT', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}/autoscaler', hasBody: true },
-  putBackupSchedule: { method: 'PUT', path: '/v1/settings/backup-schedule', hasBody: true },
   putBackupTarget: { method: 'PUT', path: '/v1/backup-targets/{name}', hasBody: true },
   putBuildDefinition: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}', hasBody: true },
   putCertificate: { method: 'PUT', path: '/v1/certificates/{certificate}', hasBody: true },
   putCluster: { method: 'PUT', path: '/v1/clusters/{cluster}', hasBody: true },
   putConsole: { method: 'PUT', path: '/v1/settings/console', hasBody: true },
+  putDefaultBackups: { method: 'PUT', path: '/v1/settings/default-backups', hasBody: true },
   putDnsZone: { method: 'PUT', path: '/v1/dns-zones/{name}', hasBody: true },
-  putDrillSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/drills/schedule', hasBody: true },
   putFloatingRange: { method: 'PUT', path: '/v1/settings/floating-range', hasBody: true },
   putHeartbeat: { method: 'PUT', path: '/v1/settings/heartbeat', hasBody: true },
   putImageBucket: { method: 'PUT', path: '/v1/settings/image-bucket', hasBody: true },
+  putImageCleanup: { method: 'PUT', path: '/v1/settings/image-cleanup', hasBody: true },
   putImageLimits: { method: 'PUT', path: '/v1/settings/image-limits', hasBody: true },
   putIngress: { method: 'PUT', path: '/v1/settings/ingress', hasBody: true },
   putLogForward: { method: 'PUT', path: '/v1/log-forwards/{name}', hasBody: true },
@@ -1963,6 +1896,7 @@ export const routes = {
   releaseFloatingAddress: { method: 'DELETE', path: '/v1/floating-addresses' },
   removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}', hasBody: true },
+  renameStack: { method: 'POST', path: '/v1/stacks/{stack}/rename', hasBody: true, hasIdempotencyKey: true },
   renewRecoveryCodes: { method: 'PUT', path: '/v1/me/second-factor/recovery-codes', hasBody: true },
   replaceCa: { method: 'POST', path: '/v1/ca/replacements', hasIdempotencyKey: true },
   rerunBuild: { method: 'POST', path: '/v1/stacks/{stack}/builds/{build}/rerun', hasBody: true, hasIdempotencyKey: true },
@@ -1970,10 +1904,7 @@ export const routes = {
   resetSecondFactor: { method: 'DELETE', path: '/v1/users/{user}/second-factor' },
   resetVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/reset', hasBody: true, hasIdempotencyKey: true },
   restartApp: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/restarts', hasBody: true, hasIdempotencyKey: true },
-  restoreSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/restore', hasBody: true, hasIdempotencyKey: true },
-  restoreStackBackup: { method: 'POST', path: '/v1/stacks/{stack}/backups/restore', hasBody: true, hasIdempotencyKey: true },
-  restoreStackSnapshot: { method: 'POST', path: '/v1/stacks/{stack}/snapshots/{snapshot}/restore', hasBody: true, hasIdempotencyKey: true },
-  restoreVolumeBackup: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/restore-backup', hasBody: true, hasIdempotencyKey: true },
+  restoreStack: { method: 'POST', path: '/v1/stacks/{stack}/restore', hasBody: true, hasIdempotencyKey: true },
   resumeRestore: { method: 'POST', path: '/v1/restore/resume', hasBody: true, hasIdempotencyKey: true },
   retryAcmeOrders: { method: 'POST', path: '/v1/acme-retries', hasIdempotencyKey: true },
   retryOperation: { method: 'POST', path: '/v1/operations/{operation}/retry', hasBody: true, hasIdempotencyKey: true },
@@ -1987,10 +1918,9 @@ export const routes = {
   rotateSshHostKey: { method: 'POST', path: '/v1/ssh-host-key/rotations', hasBody: true, hasIdempotencyKey: true },
   saveStackSettings: { method: 'PUT', path: '/v1/stacks/{stack}/settings', hasBody: true },
   scale: { method: 'PATCH', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}', hasBody: true },
-  scanBackupHostKey: { method: 'POST', path: '/v1/backup-host-key', hasBody: true, hasIdempotencyKey: true },
   scrapeContainer: { method: 'GET', path: '/v1/containers/{container}/scrape' },
   selectApps: { method: 'GET', path: '/v1/app-selection' },
-  setBuildWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/build-definitions/{definition}/webhook', hasBody: true },
+  setBackupSchedule: { method: 'PUT', path: '/v1/backup-schedules', hasBody: true },
   setEgress: { method: 'PUT', path: '/v1/egress/{type}/{name}', hasBody: true },
   setForkLimits: { method: 'POST', path: '/v1/stacks/{stack}/limits', hasBody: true, hasIdempotencyKey: true },
   setGrant: { method: 'PUT', path: '/v1/teams/{team}/grants/{cluster}', hasBody: true },
@@ -1998,14 +1928,11 @@ export const routes = {
   setOwner: { method: 'PUT', path: '/v1/owners/{kind}/{name}', hasBody: true },
   setPreviews: { method: 'PUT', path: '/v1/stacks/{stack}/previews', hasBody: true },
   setSecret: { method: 'PUT', path: '/v1/stacks/{stack}/secrets/{secret}', hasBody: true },
-  setSnapshotSchedule: { method: 'PUT', path: '/v1/stacks/{stack}/volumes/{volume}/schedule', hasBody: true },
   setStack: { method: 'PATCH', path: '/v1/stacks/{stack}', hasBody: true },
   setStackForge: { method: 'PUT', path: '/v1/stacks/{stack}/forge', hasBody: true },
-  setStackWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/git/webhook', hasBody: true },
+  setWebhook: { method: 'PUT', path: '/v1/stacks/{stack}/git/webhook', hasBody: true },
   signInToRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes/{route}/sign-in', hasBody: true, hasIdempotencyKey: true },
-  startBackupOperation: { method: 'POST', path: '/v1/backup-operations', hasBody: true, hasIdempotencyKey: true },
   startBuild: { method: 'POST', path: '/v1/stacks/{stack}/build-definitions/{definition}/builds', hasBody: true, hasIdempotencyKey: true },
-  startDrill: { method: 'POST', path: '/v1/stacks/{stack}/drills', hasBody: true, hasIdempotencyKey: true },
   startOidcSignIn: { method: 'POST', path: '/v1/sign-in/oidc', hasBody: true },
   startRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
   stopGrantUses: { method: 'POST', path: '/v1/teams/{team}/grants/{cluster}/stop', hasBody: true, hasIdempotencyKey: true },
@@ -2014,15 +1941,19 @@ export const routes = {
   testHeartbeat: { method: 'POST', path: '/v1/settings/heartbeat/test' },
   testNotificationChannel: { method: 'POST', path: '/v1/notification-channels/{name}/test' },
   testSmtp: { method: 'POST', path: '/v1/settings/smtp/test', hasBody: true },
+  transferStack: { method: 'POST', path: '/v1/stacks/{stack}/transfer', hasBody: true, hasIdempotencyKey: true },
+  undeleteStack: { method: 'POST', path: '/v1/stacks/{stack}/undelete', hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}' },
   unlinkDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/unlink', hasBody: true },
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/stacks/{stack}/volumes/{volume}', hasBody: true },
   upgradeDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/upgrade', hasBody: true, hasIdempotencyKey: true },
   upgradeMesh: { method: 'POST', path: '/v1/upgrades', hasBody: true, hasIdempotencyKey: true },
+  uploadBackup: { method: 'POST', path: '/v1/stacks/{stack}/backups' },
   uploadBuildContext: { method: 'POST', path: '/v1/stacks/{stack}/build-contexts' },
   uploadContainerFiles: { method: 'POST', path: '/v1/containers/{container}/files' },
   uploadDatabaseDump: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/imports/{operation}' },
+  uploadSeed: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/seeds' },
   verifyAudit: { method: 'GET', path: '/v1/audit/verification' },
   verifyImages: { method: 'POST', path: '/v1/images/verify', hasBody: true, hasIdempotencyKey: true },
   verifyRelease: { method: 'POST', path: '/v1/release-signatures', hasBody: true, hasIdempotencyKey: true },

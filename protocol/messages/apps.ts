@@ -110,6 +110,7 @@ export const apps = {
   'apps.waiting-for-lost-hosts': '{count} {count|replica is|replicas are} waiting for a lost host.',
   'apps.restart-in-progress': 'Operation {id} ({kind}) is in progress. Wait until it ends, then restart the app.',
   'apps.crashed-after-rollout': 'Version {version} crashed within {seconds} s of its rollout: {name} {reason}.',
+  'apps.became-unhealthy': 'became unhealthy',
   'apps.crash-loop': '{name} keeps exiting after {restarts} restarts.',
   'apps.crash-loop-reason': '{name} keeps exiting after {restarts} restarts: {reason}',
   'apps.stop-first-no-surge': 'no extra replicas are allowed (maxSurge 0)',
@@ -150,6 +151,7 @@ export const apps = {
   'apps.plan-start-first':
     'replacements start first; an old container is removed after its replacement has been ready for {minHealthy}',
   'apps.plan-stop-first': 'old containers stop first: {reason}; at most {max} unavailable at a time',
+  'apps.plan-outage': 'the app is down until a replacement is ready',
   'apps.plan-pause': 'pauses if a batch is not ready within {deadline}',
   'apps.plan-roll-back': 'rolls back to v{version} if a batch is not ready within {deadline}',
 
@@ -305,6 +307,6 @@ export const apps = {
   'apps.stuck-volumes-moving': 'its volumes have not moved yet; to see their progress, run shoal op ls',
   'apps.stuck-volumes': 'its volumes are on this host; run shoal host drain --move-volumes, or shoal volume move',
   'apps.stuck-no-failover':
-    'its host is unreachable, and it may still be writing to an NFS or plugin volume; if the host is off, remove the host or run shoal volume set --failover',
+    'its host is unreachable, and it may still be writing to an NFS or plugin volume; a second writer can corrupt the data, so only if the host is off, remove the host or run shoal volume set --failover',
   'apps.move-volume-failed': 'the drain ended because a volume could not be moved',
 } as const;

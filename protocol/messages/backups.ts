@@ -1,12 +1,24 @@
-/** English templates for the messages about backing up and restoring the mesh. */
+/** English templates for the messages about the files of backups, and about restoring the mesh. */
 export const backups = {
   'backups.wrong-passphrase': 'The passphrase is wrong. Nothing was changed.',
   'backups.damaged': 'The file is truncated, damaged or not a Shoal backup. Nothing was changed. Try another copy.',
   'backups.older-format':
     'Shoal 0.3.0 or earlier wrote this backup, and this version cannot read it. Nothing was changed. Restore it with the version that wrote it.',
   'backups.newer-format': 'A newer version of Shoal wrote this backup. Install that version to restore it.',
+  'backups.too-large':
+    'The definition in this backup is larger than {max}. Move its volumes one by one with "shoal volume export".',
+  'backups.is-of-mesh':
+    'This file has a whole mesh. Restore it on a fresh host with "shoal agent restore FILE", or download one stack with "shoal backup download --stack".',
+  'backups.is-of-stack': 'This file has one stack. Add it to a running mesh with "shoal backup upload FILE STACK".',
+  'backups.duplicate':
+    'The file has {name} twice. A linked database becomes part of the uploaded stack, so its names must differ from those of the stack. Move its data with "shoal db dump".',
+  'backups.image-denied':
+    'The file uses the image {image}, which you may not use in this stack. Ask a mesh admin to upload it.',
+  'backups.needs':
+    'The file adds images under names that other stacks can use: {names}. If you trust its author, use "shoal backup upload --accept-needs".',
+  'backups.not-in-file': 'The uploaded file does not have it.',
   'backups.waiting':
-    'The restored mesh is waiting for its old hosts. Rejoin them, or stop waiting with "shoal backup restore resume".',
+    'The restored mesh is waiting for its old hosts. Rejoin them, or stop waiting with "shoal agent restore resume".',
   'backups.not-restored': 'This mesh was not restored from a backup.',
   'backups.unrelated-mesh':
     "The token's mesh was not restored from a backup of this host's mesh. This host is unchanged. Remove {name} from the token's mesh.",

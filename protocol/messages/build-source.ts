@@ -25,7 +25,7 @@ export const buildSource = {
   'build-source.too-complex':
     'The repository has too many files, refs or submodules, or git needs too much memory for it. Upload a checkout with "shoal build DIR" instead.',
   'build-source.submodules-skipped':
-    'Submodules are not checked out, so these directories are empty: {paths}. To check them out, use shoal stack deploy --submodules or shoal build set --submodules',
+    'Submodules are not checked out, so these directories are empty: {paths}; to check them out, use shoal stack deploy --submodules or shoal build set --submodules',
   'build-source.submodule': 'Submodule "{path}": {reason}',
   'build-source.unsafe-path': 'The commit contains the unsafe path "{path}". Remove it from the repository.',
   'build-source.bad-link':

@@ -4,9 +4,12 @@ export const builds = {
   'builds.not-found': 'Stack {stack} has no build {id}. Only recent builds are kept.',
   'builds.too-many-definitions': 'A stack can have at most {max} build definitions. Delete one first.',
   'builds.secret-missing': 'Secret {stack}/{name} does not exist. Create it with: shoal secret set {stack}/{name}',
+  'builds.variable-missing':
+    'The build secret "{id}" needs {name}, which has no value. Give it with: shoal stack deploy {stack} --env {name}=VALUE',
+  'builds.secrets-too-large':
+    'The secrets that a build gets from variables and files exceed {max}. Store the large ones with "shoal secret set", and declare them as external.',
   'builds.secret-in-use': 'Build definition {stack}/{name} uses this secret. Change or delete the definition first.',
   'builds.stack-not-empty': 'Stack {stack} still has a build definition. Delete it with: shoal build rm {stack}/{name}',
-  'builds.owner-changed': 'Stack {stack} has a new owner. Review the build definition and save it again.',
   'builds.repository-denied':
     "Builds of stack {stack} cannot push to {repository}. Choose a repository in a namespace of the stack's team.",
   'builds.recipe-too-large':

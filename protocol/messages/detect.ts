@@ -18,6 +18,18 @@ export const detect = {
     'The generated Dockerfile would have more than {max} characters. Move long commands to a script, or add a Dockerfile.',
   'detect.not-needed': 'This build has its own Dockerfile or base image, so Shoal generates no Dockerfile for it.',
   'detect.no-stack': 'Stack "{stack}" does not exist yet. Save the settings first.',
+  'detect.variables-passed':
+    'The build gets {names} as arguments. The image shows their values, and a change builds it again.',
+  'detect.variables-withheld':
+    'The build does not get {names}, because an image shows its arguments; read a secret with RUN --mount=type=secret,id=NAME, or name a public value in build.args.',
+  'detect.variables-unpassed':
+    'A Dockerfile declares ARG {names}, but its build does not get the value that the stack has. Name it in build.args of the Compose file, or in build.secrets if it is secret.',
+  'detect.secret-unset':
+    'The build uses {names}, and the stack has no such secret or variable, so store each with a command such as: shoal secret set {stack}/{name}',
+  'detect.secret-undeclared':
+    'The build uses {names}, and gets no such secret; add each to build.secrets, and define it under the top-level secrets, for example with "environment: {name}".',
+  'detect.secret-unmounted':
+    'The build uses {name}, but its Dockerfile mounts no secret; start the step that needs it with: RUN --mount=type=secret,id={name} and read the file /run/secrets/{name}',
   'detect.no-build': 'The service has no build.',
   'detect.invalid-patterns': 'Write up to {max} variable names, or prefixes such as VITE_*.',
 } as const;

@@ -3,7 +3,7 @@ export const dnsSync = {
   'dns-sync.server-invalid': 'RFC 2136 needs the primary server as HOST, HOST:PORT or [IPV6]:PORT.',
   'dns-sync.secret-invalid': 'The TSIG secret must be base64. Give only the secret, not the whole key file.',
   'dns-sync.no-majority':
-    'The records at the DNS provider do not change while half of the hosts or more cannot be reached. Start those hosts, or remove them with: shoal host rm HOST',
+    'The records at the DNS provider do not change while half of the hosts or more cannot be reached. Start those hosts. If one is lost for good, remove it and lose its volumes: shoal host rm HOST',
   'dns-sync.no-addresses':
     'No ingress host has an address for visitors, so the records stay as they are. Check the hosts with: shoal route hosts',
   'dns-sync.conflict':

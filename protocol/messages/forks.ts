@@ -11,19 +11,19 @@ export const forks = {
   'forks.link-outside':
     'The databases of a fork serve only that fork, and a fork with the limit "network" can use no others. Use a database in the same stack.',
   'forks.cron-suspended': 'Cron jobs are suspended in this fork. To run them: shoal stack set {stack} --lift cron',
-  'forks.copying': 'Copies revision {revision} of "{source}", with the images and overrides that it runs with.',
+  'forks.copying': 'Copies deploy {number} of "{source}", with the images and overrides that it runs with.',
   'forks.unknown-secret':
     'Stack "{source}" uses no secret or variable with these names: {names}. Check their spelling.',
-  'forks.withheld': 'These secrets get random values: {names}. To copy one, use: shoal stack fork --secret NAME',
+  'forks.withheld': 'These secrets get random values: {names}; to copy one, use: shoal stack fork --secret NAME',
   'forks.opens-databases': "These secrets are copied, because they open the fork's databases: {names}.",
   'forks.written-in-file':
-    'These look like secrets, and the fork gets them because a Compose file has their values: {names}. To withhold them, move them to variables.',
+    'These look like secrets, and the fork gets them because a Compose file has their values: {names}; to withhold them, move them to variables.',
   'forks.cannot-copy':
-    'Shoal cannot copy the data in {names}, and a fork never shares it with its source. To start without that data, use: shoal stack fork --empty-volumes',
+    'Shoal cannot copy the data in {names}, and a fork never shares it with its source. To start without that data, use: shoal stack fork --allow-missing',
   'forks.starts-empty': 'The fork starts without the data in {names}.',
   'forks.own-copy': 'A fork shares nothing with other stacks, so it uses its own "{name}".',
   'forks.paths-replaced':
-    'A fork shares no host path, so "{name}" does not mount {paths}. It gets an empty volume for each writable directory.',
+    'A fork shares no host path, so "{name}" does not mount {paths}, and it gets an empty volume for each writable directory.',
   'forks.access-left-out': 'A fork has no access to its host, so "{name}" runs without: {fields}.',
   'forks.ports-left-out':
     'The ports of "{name}" are not published, because a fork is reached only through HTTP routes.',
@@ -31,16 +31,13 @@ export const forks = {
   'forks.apps-left-out':
     'These apps are neither in the source of "{source}" nor linked databases, and are not copied: {names}.',
   'forks.no-domain':
-    'The fork gets no URL, because the mesh has no domain. A mesh admin can set it with: shoal setting set ingress --domain DOMAIN',
+    'The fork gets no URL, because the mesh has no domain; a mesh admin can set it with: shoal setting set ingress --domain DOMAIN',
   'forks.source-changed': 'Stack "{source}" or its volumes changed before they were copied. Fork it again.',
   'forks.may-need-secrets':
     'These secrets had random values: {names}. If the app needs one, use: shoal stack fork --secret NAME',
   'forks.cleaned-up': 'The fork "{stack}" was removed again, with its data.',
   'forks.not-removed': 'A part of the fork "{stack}" is left. {reason} Then run: shoal stack rm {stack}',
   'forks.still-stopping': 'Its containers or operations have not stopped. Check their hosts with: shoal doctor.',
-  'forks.waiting': 'waiting: {reason}',
-  'forks.taking-snapshot': 'taking a snapshot of {source}: {size}',
-  'forks.filling': 'filling the volumes: {size}',
   'forks.starting-databases': 'starting the databases',
   'forks.event-forked': 'Copying stack "{source}" and its data to the fork "{stack}".',
   'forks.event-limits': 'Changed the limits of the fork "{stack}": {changes}.',

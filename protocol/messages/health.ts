@@ -3,12 +3,15 @@ export const health = {
   'health.waiting-for-port': 'Waiting for port {port}, which a route uses. {listening}',
   'health.port-never-opened':
     'port {port} did not accept connections within {seconds} s. {listening}. Correct the port of the route, or remove the route',
+  'health.port-changed':
+    'this deploy changed a port, and port {port} has stayed closed for {seconds} s. {listening}. Give the app and its route the same port',
   'health.port-closed':
     'The route {route} of {app} leads to port {port}, which does not accept connections yet. {listening}',
   'health.listens-on': 'The container listens on {ports|port|ports} {ports}',
   'health.listens-on-loopback':
     'The container listens on {ports|port|ports} {ports}, but only on 127.0.0.1. Make it listen on 0.0.0.0',
   'health.listens-on-nothing': 'The container does not listen on any port',
+  'health.still-starting': 'The app may still be starting',
   'health.listening-unknown': 'The ports on which the container listens are unknown',
   'health.route-failing': 'The route {route} of {app} fails most requests on {hosts}. {reason}',
   'health.status': 'The responses have a 5xx status',

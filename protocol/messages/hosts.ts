@@ -18,7 +18,8 @@ export const hosts = {
     'Cannot uncordon host "{host}" while it is being drained. Cancel operation {operation} first.',
   'hosts.label-read-only': 'Label "{label}" is reported by the host and cannot be set. Use another name.',
   'hosts.too-many-labels': 'The host would have {count} labels, but the limit is {max}. Remove some labels.',
-  'hosts.not-drained': 'Host "{host}" is not drained. Drain it first, or force the removal and lose its containers.',
+  'hosts.not-drained':
+    'Host "{host}" is not drained. Drain it first. A forced removal loses its containers and all data in its volumes.',
   'hosts.images-not-copied':
     '{host} has the only copy of {size} of image data, which is still being copied to other hosts. Wait for the copy to finish, or force the removal and lose that data.',
   'hosts.already-evicted': 'Host "{host}" was evicted, which cannot be undone. It can rejoin only as a new host.',

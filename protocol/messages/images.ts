@@ -3,6 +3,7 @@ export const images = {
   // Events
   'images.pushed': 'Pushed {repository}:{tag}',
   'images.pushed-by-digest': 'Pushed {repository}@{digest}',
+  'images.cleaned-up': 'Removed the unused images that {stack} had built in {repository}: {tags}',
   'images.untagged': 'Deleted tag {repository}:{tag}',
   'images.deleted': 'Deleted image {repository}@{digest}',
   'images.repository-updated': 'Updated repository {repository}',

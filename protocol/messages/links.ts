@@ -4,7 +4,7 @@ export const links = {
   'links.event-failed': 'Database {database} was not linked to {target}: {reason}',
   'links.event-unlinked': 'Database {database} unlinked from {target} ({env})',
   'links.other-team':
-    'The database {database} and the stack "{stack}" belong to different teams. Create a database in that stack, or transfer one of the stacks with: shoal team transfer',
+    'The database {database} and the stack "{stack}" belong to different teams. Create a database in that stack, or transfer one of the stacks with: shoal stack transfer',
   'links.outside-preview':
     'A preview shares no database with other stacks. Link the database to the parent of the preview, and each preview gets an empty one.',
   'links.database-removed':
@@ -35,15 +35,15 @@ export const links = {
     'Linking runs no release command. If the database needs its migrations, deploy a new commit or image of {names}.',
   'links.now-empty': 'Values that {apps} built from {env} are empty without the link.',
   'links.variable-hidden':
-    'The stored value of {names} is not used, because a linked database sets that variable. Remove it from the env file, or with: shoal stack deploy {stack} --unset NAME',
+    'The stored value of {names} is not used, because a linked database sets that variable; remove it from the env file, or with: shoal stack deploy {stack} --unset NAME',
   'links.value-replaced':
-    '"{name}" gets {env} from the linked database {database}, so its own value is not used. Remove that value, or unlink the database.',
+    '"{name}" gets {env} from the linked database {database}, so its own value is not used; remove that value, or unlink the database.',
   'links.only-in-environment':
     "{env} comes from a linked database, so it can be used only in a service's environment. In a command, let a shell read it: sh -c 'COMMAND \"$$NAME\"'",
   'links.not-linked':
-    '"{name}" uses {env}, but no database is linked to it under that name. Link one with: shoal db link STACK/DATABASE {stack}/{name} --env {env}',
+    '"{name}" uses {env}, but no database is linked to it under that name; link one with: shoal db link STACK/DATABASE {stack}/{name} --env {env}',
   'links.not-promoted':
-    '"{from}" gets {names} from a linked database, and a promotion copies no link. Link a database with: shoal db link STACK/DATABASE {stack}',
+    '"{from}" gets {names} from a linked database, and a promotion copies no link, so link a database with: shoal db link STACK/DATABASE {stack}',
   'links.name-of-database':
     '"{name}" belongs to the database {database}, which a stack never changes. Rename it in the Compose file. To use the database, run: shoal db link {database} {stack}',
   'links.preview-database-failed':

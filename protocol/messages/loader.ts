@@ -39,7 +39,7 @@ export const loader = {
   'loader.invalid-host': 'Invalid host entry. Use NAME=ADDRESS.',
   'loader.mount-option-ignored': 'The option "{option}" has no effect on this mount, and is ignored.',
   'loader.command-cut':
-    'The command ends before "{operator}", as in Docker Compose. To use shell syntax, run it with sh -c.',
+    'The command ends before "{operator}", as in Docker Compose; to use shell syntax, run it with sh -c.',
   'loader.include-cycle': 'The file {file} includes itself, directly or through other files.',
   'loader.extends-cycle': 'The service "{name}" extends itself, directly or through other services.',
   'loader.dependency-cycle': 'Dependency cycle: {names* -> }. Remove one of these dependencies.',

@@ -32,7 +32,7 @@ export const machinePools = {
   'machine-pools.unreachable':
     'The machine {name} or its Docker engine is unreachable. The pool keeps it. Repair it, or delete it at the provider.',
   'machine-pools.not-listed':
-    'The provider no longer lists the machine {name}. If it is gone, remove its host with `shoal host rm {name} --force`.',
+    'The provider no longer lists the machine {name}. If it is gone, remove its host with `shoal host rm {name} --force`, which gives up all data in its volumes.',
   'machine-pools.removed-by-force':
     'The host of {name} was removed, but the machine may still have data, so the pool keeps it. Delete it at the provider.',
   'machine-pools.unknown':

@@ -46,6 +46,10 @@ export function fromDetail({ detail, codedDetail }: { detail: string; codedDetai
   return text !== undefined && text.length <= MESSAGE_JSON_MAX ? codedDetail : verbatim(detail);
 }
 
+/** Reads the message of a record whose `detail` is optional. */
+export const optionalMessage = ({ detail, codedDetail }: Partial<Detail> = {}): Message | undefined =>
+  detail === undefined ? undefined : fromDetail({ detail, codedDetail });
+
 /** Copies `detail` and `codedDetail`, and no other field, from one record into another. */
 export const copyDetail = ({ detail, codedDetail }: Detail): Detail =>
   codedDetail === undefined ? { detail } : { detail, codedDetail };

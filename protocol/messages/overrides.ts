@@ -7,20 +7,20 @@ export const overrides = {
   'overrides.incomplete':
     'The last deploy of stack "{stack}" is incomplete. Deploy or roll back first, or run: shoal stack deploy {stack} --reset-overrides',
   'overrides.other-cluster':
-    '{app} also runs in the cluster {cluster}, which the stack does not update. To update it: shoal deploy {app} --cluster {cluster} --version {version}',
+    '{app} also runs in the cluster {cluster}, which the stack does not update; to update it: shoal deploy {app} --cluster {cluster} --version {version}',
   'overrides.secret-reset':
     'Running containers keep the old value of a secret until you restart them with shoal restart.',
   'overrides.unknown':
-    'An earlier deploy cannot be read, so changes that were made outside the source may be lost. Check the differences in the plan.',
+    'An earlier deploy cannot be read, so changes that were made outside the source may be lost; check the differences in the plan.',
   'overrides.not-accepted':
     'Nothing was deployed, because this was not in the plan that was confirmed. Review the plan again.',
   'overrides.app-removed': 'The app {name} is removed.',
   'overrides.route-removed': 'The route {route} of {name} is removed.',
   'overrides.port-removed': '{name} no longer publishes port {port}.',
-  'overrides.mount-removed': '{name} no longer mounts {source} at {target}. The data is not deleted.',
-  'overrides.mount-replaced': '{name} mounts {next} at {target} in place of {source}. The data is not copied.',
+  'overrides.mount-removed': '{name} no longer mounts {source} at {target}, but the data is not deleted.',
+  'overrides.mount-replaced': '{name} mounts {next} at {target} in place of {source}, and the data is not copied.',
   'overrides.mount-regrouped':
-    'The replicas of {name} get other copies of {source} at {target}, because its sharing, cluster or mode changes. The data is not copied.',
+    'The replicas of {name} get other copies of {source} at {target}, because its sharing, cluster or mode changes, and the data is not copied.',
   'overrides.mount-hidden': 'A new mount at {path} hides a part of {source} from {name}.',
   'overrides.access-loosened':
     'The route {route} admits more requests to {path}, because these rules are weaker or gone: {rules}.',

@@ -27,17 +27,17 @@ export const policies = {
   'policies.auth-app-not-found':
     'The authentication app {stack}/{app} does not exist in the team of this route. Deploy it first.',
   'policies.client-hidden':
-    "{app} runs in host network mode, so through the route {route} on another host it sees a private address instead of the client's. Do not let it trust private addresses, or turn off host mode.",
+    "{app} runs in host network mode, so through the route {route} on another host it sees a private address instead of the client's; do not let it trust private addresses, or turn off host mode.",
   'policies.bypassed':
-    'The access policy of the route {route} can be bypassed: {way} reaches port {port} of {app} without it. Remove that way in, or protect it too.',
+    'The access policy of the route {route} can be bypassed: {way} reaches port {port} of {app} without it; remove that way in, or protect it too.',
   'policies.own-address-rule':
-    'The Compose file of {app} shows a rule about client addresses, but on the route {route} the app sees a private address for every client. Give the route an allow list. If the app reads X-Forwarded-For, set x-shoal.checkAccessRules to false.',
+    'The Compose file of {app} shows a rule about client addresses, which the route {route} hides, so give the route an allow list, or read X-Forwarded-For and set x-shoal.checkAccessRules to false.',
   'policies.own-proxy-rule':
-    'The Compose file of {app} shows an access rule that the route {route} does not apply. Give the route an access policy, or set x-shoal.checkAccessRules to false.',
+    'The Compose file of {app} shows an access rule that the route {route} does not apply, so give the route an access policy, or set x-shoal.checkAccessRules to false.',
   'policies.trusts-everyone':
-    'The trusted proxy range {range} is so wide that visitors can claim any address, and so pass the address lists and rate limits of routes. A mesh admin should list only the load balancers, with shoal setting set ingress --trusted-proxy.',
+    'The trusted proxy range {range} is so wide that visitors can claim any address, and so pass the address lists and rate limits of routes; a mesh admin should list only the load balancers, with shoal setting set ingress --trusted-proxy.',
   'policies.trusts-containers':
-    'The trusted proxy range {range} includes addresses from which containers connect, so they can claim any address, and pass the address lists and rate limits of routes. A mesh admin should list only the load balancers, with shoal setting set ingress --trusted-proxy.',
+    'The trusted proxy range {range} includes addresses from which containers connect, so they can claim any address, and pass the address lists and rate limits of routes; a mesh admin should list only the load balancers, with shoal setting set ingress --trusted-proxy.',
   'policies.way-macvlan': 'the macvlan network {name}',
   'policies.way-route': 'the route {route}',
   'policies.way-published': 'the published port {port}',

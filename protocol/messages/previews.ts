@@ -14,9 +14,11 @@ export const previews = {
   'previews.route-left-out': 'The route {route} is left out, because a preview has only HTTP routes to its own apps.',
   'previews.ports-left-out':
     'The ports of "{name}" are not published, because a preview is reached only through HTTP routes.',
-  'previews.no-route': 'This preview has no URL, because no app has an HTTP route. Add one under x-shoal.routes.',
+  'previews.no-route': 'This preview has no URL, because no app has an HTTP route; add one under x-shoal.routes.',
   'previews.parent-has-no-route':
-    'A preview takes its access policies from the routes of "{parent}". It refuses all requests until that stack has a route.',
+    'A preview takes its access policies from the routes of "{parent}", and it refuses all requests until that stack has a route.',
+  'previews.no-build-secrets':
+    'The build of a preview gets no secrets, so it lacks {names}; a pull request that changes no input of the build uses the image of the parent stack.',
   'previews.secret-missing':
     'A preview does not get the secret "{name}" of "{parent}". Give previews their own with: shoal stack preview set {parent} --env {name}=VALUE',
   'previews.is-a-preview': 'Stack "{stack}" is a preview. Use its parent, "{parent}".',
@@ -33,7 +35,7 @@ export const previews = {
   'previews.limit-reached':
     'The limit of {max} {max|preview|previews} is reached. This one starts when another is removed.',
   'previews.removed': 'The preview has expired or was removed. The next push creates it again.',
-  'previews.no-revision': 'Previews start after the first successful deploy of "{stack}".',
+  'previews.no-deploy': 'Previews start after the first successful deploy of "{stack}".',
   'previews.partial':
     'Only the {max} pull requests and {forks} unapproved forks that were updated last are listed. You can still approve others by their number.',
   'previews.copy-needs-admin': "Only a team admin can give previews a copy of the stack's data. Ask one to turn it on.",
@@ -42,7 +44,7 @@ export const previews = {
   'previews.copy-failed':
     'The data could not be copied. The next push tries again. For the reason, run: shoal op show {id}',
   'previews.copy-refused':
-    'The data cannot be copied. For the reason, run: shoal stack fork {stack} NAME --empty-volumes --dry-run',
+    'The data cannot be copied. For the reason, run: shoal stack fork {stack} NAME --allow-missing --dry-run',
   'previews.event-set': 'Changed the preview settings of stack "{stack}".',
   'previews.event-refresh': 'Reading the pull requests of stack "{stack}" again.',
   'previews.event-approved': 'Approved commit {commit} of pull request #{number}.',

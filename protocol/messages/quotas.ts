@@ -15,8 +15,8 @@ export const quotas = {
     'Team {team} would store {after} in volumes, but its quota is {quota} ({used} in use). Delete data or volumes, or ask a mesh admin to raise the quota.',
   'quotas.volume-storage-full':
     'Team {team} cannot add a volume, because its volumes hold {used} and its quota is {quota}. Delete data or volumes, or ask a mesh admin to raise the quota.',
-  'quotas.snapshots-exceeded':
-    'Team {team} would store at least {after} of snapshots, but its quota is {quota} ({used} in use). Delete snapshots, or ask a mesh admin to raise the quota.',
+  'quotas.backups-exceeded':
+    'Team {team} would store at least {after} of backups, but its quota is {quota} ({used} in use). Delete backups, or ask a mesh admin to raise the quota.',
   'quotas.builds-exceeded':
     'Team {team} would run {after} builds at once, but its quota is {quota} ({used} in use). Wait for a build to end, or ask a mesh admin to raise the quota.',
   'quotas.no-builds': 'Team {team} has a quota of 0 builds. Ask a mesh admin to raise it.',

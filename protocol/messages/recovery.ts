@@ -9,7 +9,7 @@ export const recovery = {
   'recovery.store-damaged-alone':
     'The database {path} is damaged or missing, and the mesh has no other member. Restore it from a backup, or delete the data directory and create a new mesh.',
   'recovery.lost-writes':
-    '{problem} To start with the records that remain instead, delete {marker}. Images and snapshots whose records were lost are then deleted.',
+    '{problem} To start with the records that remain instead, delete {marker}. Images and backups whose records were lost are then deleted.',
   'recovery.peer-failed': '{addresses}: {reason}',
   'recovery.join-unreachable':
     'Cannot reach a member at {addresses}. Check that its agent is running, and that firewalls allow TCP connections to that port.',

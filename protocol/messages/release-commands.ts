@@ -19,17 +19,15 @@ export const releaseCommands = {
   'release-commands.undeclared':
     'It ran before {names} started. If it needs one of them, add that to depends_on of "{name}".',
   'release-commands.full-output': 'Read all its output with: shoal job logs {job} {id}',
-  'release-commands.snapshot-invalid': 'Expected true, false, or a mapping with only "keep", a number from 1 to {max}.',
-  'release-commands.snapshot-planned':
-    'If the stack has data, it will be snapshotted before the release command of "{name}".',
-  'release-commands.snapshot-waiting': 'waiting to take a snapshot: {reason}',
-  'release-commands.snapshot-taking': 'taking snapshot {id}',
-  'release-commands.snapshot-taken': 'after snapshot {id}',
-  'release-commands.snapshot-skipped': 'no snapshot, because the stack had no data',
-  'release-commands.notes': '{notes*; }',
-  'release-commands.snapshot-failed': 'It was not started, because the snapshot before it failed: {reason}',
   'release-commands.restore':
-    'To restore the data from before the release command of "{name}", run: shoal stack restore {stack} {id}',
+    'To restore the data from before the release command of "{name}", run: shoal restore {stack} --backup {id}',
   'release-commands.would-skip':
     'A new image of {stack}/{name} needs the release command of "{app}", which runs only when the stack is deployed. Deploy the new image with shoal stack deploy {stack}, or let the stack follow its git repository. To change the image without the command, use shoal upgrade --skip-release-command.',
+  'release-commands.backup-planned':
+    'The data is backed up before the release command of "{name}", which pauses its apps for at most {seconds} s.',
+  'release-commands.after-backup': 'after backup {id}; {logs}',
+  'release-commands.backup-slow':
+    'It took more than {duration}. To wait for it, set releaseCommandBackup: true in x-shoal.',
+  'release-commands.backup-skipped': 'The deploy went on without a backup before its release command: {reason}',
+  'release-commands.backup-failed': 'It was not started, because the backup before it failed: {reason}',
 } as const;

@@ -1,4 +1,4 @@
-/** English templates for the messages of `agent/health/notifications/silences`. */
+/** English templates for the messages of `agent/health/problems/silences`. */
 export const silences = {
   'silences.created': 'alerts silenced for {duration}: {reason}',
   'silences.deleted': 'silence {id} removed',

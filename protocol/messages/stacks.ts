@@ -13,11 +13,22 @@ export const stacks = {
   'stacks.in-progress': 'Operation {id} on stack "{stack}" is still running. Wait for it or cancel it.',
   'stacks.changed': 'Stack "{stack}" was changed while this request was being planned. Try again.',
   'stacks.superseded': 'Another operation on the stack replaced this one.',
-  'stacks.no-revision':
-    'Stack "{stack}" has no such earlier revision. List its revisions with: shoal stack show {stack}',
-  'stacks.diff-needs-one': 'Give either another stack as "to", or a "revision".',
-  'stacks.revision-not-stored':
-    'Revision {revision} of stack "{stack}" is not stored. List its revisions with: shoal stack show {stack}',
+  'stacks.no-good-deploy':
+    'Stack "{stack}" has no earlier deploy that succeeded. List its deploys with: shoal stack history {stack}',
+  'stacks.diff-needs-one': 'Give either another stack as "to", or a "deploy".',
+  'stacks.deploy-not-stored':
+    'The files of deploy {number} of stack "{stack}" are not stored. List its deploys with: shoal stack history {stack}',
+  'stacks.deploy-has-failed':
+    'Deploy {number} has failed, so a rollback cannot return to it. Choose another from: shoal stack history {stack}',
+  'stacks.deploy-lost':
+    'It was deploy {number} on one side of a network partition, and the deploys of the other side apply.',
+  'stacks.event-deploy-failed':
+    'Deploy {number} of stack {stack} has failed, because an app crashed soon after it. {reason} To see whether it was rolled back, run: shoal stack history {stack}',
+  'stacks.not-rolled-back': 'It was not rolled back. {reason}',
+  'stacks.changed-since-deploy': 'The stack has been changed since.',
+  'stacks.rollback-needs-user': 'A user must confirm this: {risk} To do so, run: shoal stack rollback {stack}',
+  'stacks.release-command-stays':
+    'A rollback does not undo the release command that has run in {names|deploy|deploys} {names}, so check that the older code works with the data.',
   'stacks.too-large': 'The files of this stack exceed 2 MB after compression. Put large files in an image or a volume.',
   'stacks.duplicate': 'Two apps are named "{name}".',
   'stacks.unknown-dependency': '"{name}" depends on "{app}", which is not in the stack.',
@@ -35,15 +46,15 @@ export const stacks = {
   'stacks.directory-removals': 'These files are no longer in {path}, so they are deleted from its volume: {names}',
   'stacks.directory-overwritten': "Your files in {path} overwrite the app's changes to: {names}",
   'stacks.directory-conflict':
-    'Nothing is copied from {path}, because the app has changed or deleted: {names}. To replace them with your files, use shoal stack deploy --overwrite {path}',
+    'Nothing is copied from {path}, because the app has changed or deleted: {names}; to replace them with your files, use shoal stack deploy --overwrite {path}',
   'stacks.directory-untracked':
-    'Nothing is copied from {path}. Its volume has no record of the files that you supplied, as after the restore of a mesh, so it counts as changed by the app. These differ: {names}. To replace them with your files, use shoal stack deploy --overwrite {path}',
+    'Nothing is copied from {path}, because its volume has no record of your files and differs in: {names}; to replace them, use shoal stack deploy --overwrite {path}',
   'stacks.directory-unchecked':
     'Nothing is copied from {path}, because it cannot be compared with its volume: {reason}',
   'stacks.directory-slow':
-    'that takes too long. Try again, or copy it without a comparison: shoal stack deploy --overwrite {path}',
+    'that takes too long, so try again, or copy it without a comparison: shoal stack deploy --overwrite {path}',
   'stacks.directory-expired':
-    'The files that {path} had in that revision are no longer stored, so its volume stays as it is. To get them back, deploy them again.',
+    'The files that {path} had in that deploy are no longer stored, so its volume stays as it is; to get them back, deploy them again.',
   'stacks.directory-unknown':
     'Cannot overwrite {path}, because it is not a directory that is copied to a volume. Use the path that the plan names.',
   'stacks.directory-unreadable': 'Nothing is copied from {path}, because it cannot be read: {reason}',
@@ -51,27 +62,24 @@ export const stacks = {
     'The volume of {path} has changed since the plan, so nothing was deployed. Deploy again to see a new plan.',
   'stacks.nested': '{path} is mounted from the volume of {parent}, so both show the same files.',
   'stacks.nested-orphan':
-    '{path} stays in the volume of {parent}, which holds its data. Your changes are copied only while an app mounts {parent}.',
+    '{path} stays in the volume of {parent}, which holds its data; your changes are copied only while an app mounts {parent}.',
   'stacks.nested-left-behind':
-    '{path} becomes a new volume. What the app wrote there while {parent} was mounted stays in the volume "{volume}". To use that data, also mount {parent}.',
+    '{path} becomes a new volume, and what the app wrote there stays in the volume "{volume}" unless you also mount {parent}.',
   'stacks.nested-own-volume':
-    '{path} keeps its data in the volume "{volume}", so its files are not visible in {parent}. To join them, copy the data into {parent}, remove the stack without its volumes, delete that one volume, and deploy again.',
+    '{path} keeps its data in the volume "{volume}", so its files are not visible in {parent}; to join them, copy the data into {parent}, remove the stack without its volumes, delete that one volume, and deploy again.',
   'stacks.nested-written':
-    "The app has changed its copy of {path}, so that copy stays separate and is not visible in {parent}. To join them, save the copy over your file with shoal container cp, and deploy once without the file's mount.",
+    "The app has changed its copy of {path}, so that copy stays separate and is not visible in {parent}; to join them, save the copy over your file with shoal container cp, and deploy once without the file's mount.",
   'stacks.written-file-missing':
     "{path} is missing or is a directory, so this deploy would discard what {name} has written to the file {target}. Put your file back, or fetch the app's with shoal container cp. To discard it, deploy once without this mount.",
   'stacks.written-file-discarded':
-    'This deploy discards what {name} has written to {target}, because your file or its mount has changed. A rollback does not bring it back. To keep it, save it first with shoal container cp.',
+    'This deploy discards what {name} has written to {target} for good, so save it first with shoal container cp.',
   'stacks.no-network':
     'The external network does not exist. Deploy the stack that defines it, or run: shoal network create {name}',
   'stacks.no-volume': 'The external volume does not exist. Create or adopt it with: shoal volume create {volume}',
   'stacks.differs':
     '"{name}" exists with other settings, which cannot be changed. Use another name, or mark it as external.',
-  'stacks.differences':
-    'Unlike in Docker Compose, a service name resolves to one load-balanced address, and old and new containers overlap in an update. A container has a stable host name, SHOAL_ variables, one routed interface, a read-only resolv.conf and no NET_RAW. Without restart, it is restarted unless it is a task that succeeded. It is killed first if it has no memory limit and its host runs out of memory. See docs/reference/compose.md.',
   'stacks.started-again': 'This app has used up its restarts, so the deploy starts it again.',
-  'stacks.still-failing':
-    'This app is unchanged, and a replica is failing: {reason}\nRead its output with: shoal logs {app}',
+  'stacks.still-failing': 'This app is unchanged, and a replica is failing (see shoal logs {app}): {reason}',
   'stacks.job-not-repeated': 'This job has not changed, so it does not run again. To run it: shoal run {stack}/{name}',
   'stacks.finished-not-repeated':
     'This app has finished and has not changed, so it does not run again. To run it: shoal restart {stack}/{name}',
@@ -83,7 +91,7 @@ export const stacks = {
   'stacks.last-output': 'Its last output: {output}',
   'stacks.clash': '{reason}\nTo get a free port instead, use shoal stack deploy --auto-ports.',
   'stacks.protected-route-removed':
-    'The route {route} of {app} is removed, and its access policy with it. Check that no open route serves its requests.',
+    'The route {route} of {app} is removed, and its access policy with it, so check that no open route serves its requests.',
   'stacks.free-port': '{app} is published on port {port} in place of {address}.',
   'stacks.default-route':
     "{app} is the default route of the ingress, over HTTP and HTTPS. It sees a private address in place of each client's address, so its own address rules must use X-Forwarded-For.",
@@ -91,9 +99,9 @@ export const stacks = {
   'stacks.pinned':
     '{name} is pinned to {host}, because it uses {paths} there. If the data is on another host, add the constraint node.hostname == HOST.',
   'stacks.inactive':
-    'Disabled by a profile or by 0 replicas, so left running and not updated: {names}. Use shoal stack deploy --profile NAME, or shoal app rm {stack}/APP',
+    'Disabled by a profile or by 0 replicas, so left running and not updated: {names}; use shoal stack deploy --profile NAME, or shoal app rm {stack}/APP',
   'stacks.orphans':
-    'No longer in the stack, but left running: {names}. To remove {names|it|them}, use shoal stack deploy --prune.',
+    'No longer in the stack, but left running: {names}; to remove {names|it|them}, use shoal stack deploy --prune.',
   'stacks.waiting-for': 'needs {names}',
   'stacks.left-starting':
     'Still starting, and left running to finish: {names}. Deploy again to wait for {names|it|them} and complete the stack. Watch with: shoal logs {app}',
@@ -101,11 +109,17 @@ export const stacks = {
   'stacks.volumes-kept':
     'This deploy created and kept the {volumes|volume|volumes} {volumes}. The next deploy uses that data, even if it is incomplete. To start empty, remove an unused volume with: shoal volume rm STACK/VOLUME',
   'stacks.awaiting-job': 'waiting for the job to complete',
+  'stacks.stops-first': '{name} stops first and is down until its replacement is ready, because {reason}.',
+  'stacks.replicas-stop-first':
+    'The replicas of {name} stop before their replacements start, {max} at a time, because {reason}.',
+  'stacks.stop-for-order': 'its update order is stop-first',
+  'stacks.stop-for-other': 'another app takes over its data or host port',
+  'stacks.stop-for-recreation': 'it is deleted and created again, without its earlier versions',
   'stacks.interrupts-first-start':
-    '{name} is still in its first start. This change replaces its container, which may leave its data incomplete.',
+    '{name} is still in its first start, so replacing its container may leave its data incomplete.',
   'stacks.retrying': 'exited; will try again, because other apps may still be starting',
   'stacks.app-failed': 'App "{name}" failed: {reason}',
-  'stacks.event-expired': 'stack {stack} has reached its time to live, and is being removed',
+  'stacks.event-expired': 'stack {stack} has expired, and is being removed',
   'stacks.app-created': 'created',
   'stacks.app-updated': 'updated',
   'stacks.app-recreated': 'recreated',
@@ -120,4 +134,17 @@ export const stacks = {
     'This operation cannot be repeated from what is stored. Send its request again, or deploy the stack with: shoal stack deploy {stack}',
   'stacks.cannot-retry-removal':
     'Stack "{stack}" may have changed since this removal. To review what is left and remove it, run: shoal stack rm {stack}',
+  'stacks.stops-run': 'The job {name} is still running, and this deploy stops that run.',
+  'stacks.awaits-canary':
+    'After the canaries of {name} have started, the deploy waits for: shoal rollout continue {stack}/{name}',
+  'stacks.manual-standby': 'The standby of volume "{volume}" is updated every {interval}, without automatic failover.',
+  'stacks.automatic-standby':
+    'The standby of volume "{volume}" is updated every {interval} and fails over automatically, so its apps stop while their host reaches no majority.',
+  'stacks.expires-in':
+    'In {duration}, the stack is deleted without going to the bin, together with the volumes that were created since it became temporary.',
+  'stacks.no-longer-expires': 'The stack no longer expires.',
+  'stacks.deletes-networks':
+    'These networks are no longer in the source, and are deleted unless an app uses them: {names}',
+  'stacks.deletes-secrets':
+    'These secrets are no longer in the source, and are deleted with all their versions: {names}',
 } as const;

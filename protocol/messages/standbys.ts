@@ -1,6 +1,7 @@
 /** English templates for standby volumes and failover. */
 export const standbys = {
-  'standbys.ways-out': 'Start its apps on the standby on {host} (shoal volume failover {volume}).',
+  'standbys.ways-out':
+    'Start its apps on the standby on {host} and lose the writes after {takenAt} (shoal volume failover {volume}).',
   'standbys.interval-too-short': 'The interval of a standby must be at least {seconds} s.',
   'standbys.not-local':
     'Only a volume on a host can have a standby. NFS shares, plugin volumes and the volumes of global apps cannot.',
@@ -27,7 +28,9 @@ export const standbys = {
   'standbys.unconfirmed':
     'The apps of volume "{volume}" wait until {host} reaches its standby or most members, because it may have failed over. If it has not, run shoal volume set {volume} --no-standby.',
   'standbys.blocked':
-    'Volume "{volume}" did not fail over from {host}: {reason} To fail over by hand, run shoal volume failover {volume}.',
+    'Volume "{volume}" did not fail over from {host}: {reason} A failover by hand loses the writes after {takenAt}: shoal volume failover {volume}',
+  'standbys.blocked-while-serving':
+    'Volume "{volume}" did not fail over from {host}: {reason} Check the agent on {host}: systemctl status shoal',
   'standbys.why-responds': 'The host still responds through the tunnel, so its containers may be running.',
   'standbys.why-unprobed': 'The tunnel to the host cannot be probed, so its containers may be running.',
   'standbys.why-shut-down': 'The host was shut down or rebooted on purpose.',

@@ -21,7 +21,7 @@ export const teams = {
   'teams.no-owner': 'No team owns {kind}/{name}.',
   'teams.owner-changed': 'The owner of {kind}/{name} has changed. Check its current owner and try again.',
   'teams.still-shared':
-    'After the transfer, these apps would use what another team owns: {uses}. Change or undeploy them first.',
+    'After the transfer, these apps would use what another team owns: {uses}. Change or undeploy them first, or use shoal stack transfer, which takes along what only one stack uses.',
   'teams.grant-required':
     'Team {team} needs the grant {privilege} for this. Ask a mesh admin to run: shoal team grant {team} {privilege} --cluster {cluster}',
   'teams.field-grant': 'needs the grant {privilege}',

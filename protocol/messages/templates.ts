@@ -8,8 +8,7 @@ export const templates = {
   'templates.invalid-site': 'the port or the path of SERVICE_URL_{name} is not valid in a route',
   'templates.with-files': 'a template replaces the files of a stack, so send it without files or a promotion',
   'templates.replaces-files': 'Template {id} replaces the current files of stack {stack}, including your edits',
-  'templates.regenerated':
-    'A new value is generated for {names}. A database that has stored the old one will refuse the new one',
+  'templates.regenerated': 'A new value is generated for {names}, in place of one that stored data may depend on',
   'templates.old-volumes':
     "An earlier stack left the {volumes|volume|volumes} {volumes}, whose data may need its old passwords. Give {names} with 'shoal stack deploy --env', or delete the data with 'shoal stack rm {stack} --volumes'",
   'templates.required': "Give a value for {names}, for example with 'shoal stack deploy --env NAME=VALUE'",

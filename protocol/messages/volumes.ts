@@ -1,11 +1,13 @@
 /** Messages of the volumes module. */
 export const volumes = {
+  'volumes.exec-timeout': 'The backup command did not finish within {minutes} minutes.',
+  'volumes.exec-failed': 'The backup command failed in {container} with exit code {exitCode}: {output}',
   'volumes.not-found': 'Volume "{volume}" does not exist.',
   'volumes.subpath-failed': 'cannot mount a path inside volume {volume}: {reason}',
   'volumes.busy': 'Operation {id} on volume "{volume}" is still running. Wait for it or cancel it.',
   'volumes.is-nfs': 'Volume "{volume}" is on an NFS server. Copy and back up its data there.',
   'volumes.is-plugin':
-    'Volume "{volume}" is provided by the volume plugin {driver}, so Shoal cannot move, reset, snapshot or restore it. Copy and back up its data in that storage.',
+    'Volume "{volume}" is provided by the volume plugin {driver}, so Shoal cannot move, reset, back up or restore it. Copy and back up its data in that storage.',
   'volumes.plugin-not-allowed':
     'The volume plugin {driver} is not allowed in this mesh. A mesh admin can allow it with: shoal volume plugin set {driver}',
   'volumes.plugin-is-local':
@@ -72,9 +74,15 @@ export const volumes = {
   'volumes.hides-data':
     'The data at {target} is in volume "{old}", and this mount would replace it with an empty volume. Mount "{old}" to keep the data. To start empty, first run: shoal volume create {volume}',
   'volumes.ways-out':
-    'Restore a snapshot (shoal volume restore {volume}), or accept an empty volume (shoal volume reset {volume}).',
+    'Restore a backup and lose all writes since it was taken (shoal restore {stack} --only {volume}), or start empty and lose all data (shoal volume reset {volume}).',
   'volumes.host-down':
     'Volume "{volume}" is on {host}, which is shut down or unreachable. Its replicas wait until the host is back. Only if the host is lost for good: {waysOut}',
+  'volumes.agent-down':
+    'Volume "{volume}" is on {host}, whose agent is down. The host still responds through the tunnel, so apps may still be writing to the volume. On {host}, run: systemctl restart shoal',
+  'volumes.docker-down':
+    'Volume "{volume}" is on {host}, where Docker does not respond. Containers can run without it, so apps may still be writing to the volume. On {host}, run: systemctl restart docker',
+  'volumes.host-silent':
+    'Volume "{volume}" is on {host}, whose agent or Docker is unreachable. Its replicas stay there. See what is known with: shoal volume show {volume}',
   'volumes.host-gone':
     'Volume "{volume}" was on {host}, which was removed from the mesh. Its replicas wait until that machine joins again. {waysOut}',
   'volumes.missing': 'The data of volume "{volume}" is missing from Docker on {host}. {waysOut}',

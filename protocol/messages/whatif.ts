@@ -18,8 +18,7 @@ export const whatif = {
   'whatif.no-copy': 'Volume {volume} has no other copy. If the host does not return, its data is lost',
   'whatif.newest-copy': 'The newest other copy of volume {volume} is {copy}, {age} old',
   'whatif.copy-standby': 'its standby',
-  'whatif.copy-snapshot': 'a snapshot',
-  'whatif.copy-backup': 'an off-site backup',
+  'whatif.copy-backup': 'a backup in the mesh',
   'whatif.replaced': 'it is replaced on another host',
   'whatif.replaced-after': 'it is replaced on another host after its delay of {delay}',
   'whatif.fails-over': 'volume {volume} fails over to {host}',
@@ -28,6 +27,15 @@ export const whatif = {
   'whatif.policy-never': 'its policy is never to replace the containers of a lost host',
   'whatif.policy-majority': 'its policy needs a majority of the members, and none is left',
   'whatif.remote-volume': 'a writer of {volumes} is not replaced while its host is unreachable',
+  'whatif.peers-together': '{apps} stop together: {count} of the {total} apps that seem to form a cluster',
+  'whatif.peer-waits': 'its data is in volume {volume} on that host',
+  'whatif.rely-on-peers':
+    'Check that {apps} can work without it. If they are not a cluster, see the options of shoal volume set.',
+  'whatif.untie':
+    'Its replicas stay with {apps}. Connect them by service name, and then add a replica with shoal scale.',
+  'whatif.move-peer': 'Move {app} to {host}.',
+  'whatif.add-peer-host':
+    'Give each a host of its own: add one if needed, and remove constraints and shared volumes that keep them together.',
   'whatif.no-standby': 'volume {volume} has no standby',
   'whatif.manual-failover': 'volume {volume} fails over only when you run shoal volume failover',
   'whatif.failover-needs-majority': 'the failover of volume {volume} needs a majority of the members, and none is left',
@@ -59,9 +67,8 @@ export const whatif = {
   'whatif.update-standby': 'Wait for its next update. If that fails, see why with: shoal volume show {volume}',
   'whatif.shorter-interval':
     'To lose fewer writes, shorten the interval with: shoal volume set {volume} --standby INTERVAL',
-  'whatif.snapshot': 'Take a snapshot, which other hosts store. Repeat it with shoal volume set --schedule.',
-  'whatif.back-up': 'Make an off-site backup. Repeat it with shoal setting set backup-schedule.',
-  'whatif.add-target': 'Set up off-site backups with shoal backup target set, and then shoal backup run.',
+  'whatif.back-up': 'Take a backup, which other hosts store. Repeat it with shoal backup schedule.',
+  'whatif.add-target': 'Set up off-site backups with shoal backup target set.',
   'whatif.uncordon': 'Let {host} take containers again.',
   'whatif.label': 'Give {host} the labels that the app requires, if it suits the app.',
   'whatif.unpin':
@@ -76,4 +83,7 @@ export const whatif = {
     'A bare domain cannot have a CNAME. Let Shoal update its records through RFC 2136 or Cloudflare, or use a load balancer.',
   'whatif.dns-name-servers':
     'Choose name servers that do not fail together, with: shoal dns set {zone} --name-server HOST',
+  'whatif.copy-off-site': 'an off-site backup',
+  'whatif.back-up-off-site':
+    'Take an off-site backup with shoal backup create --to TARGET. Repeat it with shoal backup schedule.',
 } as const;

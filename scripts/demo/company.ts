@@ -123,7 +123,7 @@ async function addSettings({ mesh, call }: Demo): Promise<void> {
     params: { name: 'offsite' },
     body: { address: 's3:https://s3.example.com/acme-backups', ...keys },
   });
-  await call('putBackupSchedule', { body: { schedule: '0 3 * * *' } });
+  await call('setBackupSchedule', { body: { isEnabled: true, places: ['offsite'] } });
 }
 
 /** Commits to the shop's repository, dated by the mesh's clock. */
@@ -142,8 +142,8 @@ const deployed = ({ mesh }: Demo, id: string) =>
     () =>
       mesh
         .host(1)
-        .platform.gitStacks.get('shop')
-        .pushes.some(({ commit, state }) => commit === id && ['succeeded', 'failed'].includes(state)),
+        .platform.stacks.get('shop')
+        ?.item.deploys?.some(({ commit, state }) => commit === id && ['succeeded', 'failed'].includes(state)) === true,
     180_000,
   );
 
@@ -182,7 +182,7 @@ async function addShop(demo: Demo): Promise<void> {
   const checkout = mesh.git.checkout.bind(mesh.git);
   mesh.git.checkout = async (...request) => ({ ...(await checkout(...request)), author: 'Priya Nair' });
   await call('setStack', { params, body: {} });
-  await call('setOwner', { params: { kind: 'stack', name: 'shop' }, body: { team: 'storefront' } });
+  await call('transferStack', { params, body: { team: 'storefront' } });
   await call('setOwner', { params: { kind: 'domain', name: 'shop.example.com' }, body: { team: 'storefront' } });
   await call('setSecret', { params: { ...params, secret: 'forge-token' }, body: { value: 'demo' } });
   await call('createDatabase', {
@@ -282,9 +282,9 @@ export async function setUpCompany(demo: Demo, hasIncidents: boolean): Promise<v
   await skipTo(26);
   await push(demo, 'Give the image worker more memory', { 'compose.yaml': compose('512m'), 'api/resize': '1' });
   await skipTo(5);
-  await call('createStackSnapshot', { params: { stack: 'shop' }, body: {} });
+  await call('createBackup', { body: { stack: 'shop' } });
   await isIdle(demo);
-  await call('startBackupOperation', { body: { kind: 'backup-run' } });
+  await call('createBackup', { body: {} });
   await isIdle(demo);
   await addPreview(demo);
   for (const { stack, name: volume } of (await call('listVolumes', {})).items)

@@ -1,4 +1,4 @@
-import type { GitStack } from '../../protocol/schemas/stacks/git-stack.ts';
+import type { Stack } from '../../protocol/schemas/stacks/stack.ts';
 
 /** The screens in docs/images, by file name. */
 export const DOCS_PICTURES = {
@@ -20,8 +20,9 @@ export async function screensOf(url: string, token: string): Promise<Record<stri
     return (await response.json()) as T;
   };
   const firstId = async (path: string) => (await get<{ items: { id: string }[] }>(path)).items[0]?.id;
-  const { pushes } = await get<GitStack>('stacks/shop/git');
-  const push = (state: string) => `stacks/shop/pushes/${pushes.find((each) => each.state === state)?.id}`;
+  const { deploys = [] } = await get<Stack>('stacks/shop');
+  const push = (state: string) =>
+    `stacks/shop/pushes/${deploys.find((each) => each.trigger && each.state === state)?.id}`;
   /** A screen and its tabs. `prefix` comes between the screen's URL and a tab's name. */
   const tabs = (name: string, place: string, prefix: string, ids: string) => ({
     [name]: place,
@@ -74,8 +75,8 @@ export async function screensOf(url: string, token: string): Promise<Record<stri
     'stack-import-env': 'stacks/shop/variables@Import .env|导入 .env',
     'dialog-rollback': 'stacks/shop/deploys@Roll back|回滚',
     'dialog-link': 'stacks/shop/data@Link|关联',
-    'dialog-restore-stack': 'stacks/shop/data@Restore from a backup|从备份恢复',
-    'dialog-restore-volume': 'volumes@Restore a backup|恢复备份',
+    'dialog-restore': 'stacks/shop/data@Restore|恢复',
+    'dialog-backup-schedule': 'stacks/shop/data@Schedule|计划',
     'dialog-fork': 'stacks/shop/settings@Fork|分叉',
     'dialog-remove-stack': 'stacks/shop/settings@Remove stack|移除堆栈',
     'dialog-scale': 'apps/shop/web@Scale|扩缩容',

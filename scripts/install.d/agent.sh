@@ -33,7 +33,7 @@ enrol() {
   elif [ -n "$RESTORE" ]; then
     : >"$STATE/restored"
     [ -z "$BACKUP" ] || set -- "$@" --backup "$BACKUP"
-    with_settings "$LINK" backup restore from "$RESTORE" "$@" --passphrase-file "$PASSPHRASE_FILE" || status=$?
+    with_settings "$LINK" agent restore from "$RESTORE" "$@" --passphrase-file "$PASSPHRASE_FILE" || status=$?
     [ -e "$STATE/mesh.json" ] || rm "$STATE/restored"
   else
     [ -z "${SHOAL_NETWORK_RANGE:-}" ] || set -- "$@" --network-range "$SHOAL_NETWORK_RANGE"

@@ -29,13 +29,13 @@ check_restore() {
     )
   fi
   # restic needs Docker, so a target is checked later.
-  is_offsite || ! is_release || "$SOURCE/bin/shoal" backup restore from "$RESTORE" --check --passphrase-file "$PASSPHRASE_FILE" ||
+  is_offsite || ! is_release || "$SOURCE/bin/shoal" agent restore from "$RESTORE" --check --passphrase-file "$PASSPHRASE_FILE" ||
     die 'cannot restore the backup' 'fix the error above, then run the same command again'
 }
 
 list_backups() {
   [ "$BACKUP" = list ] && [ "$DRY_RUN" = no ] || return 0
-  with_settings "$LINK" backup restore from "$RESTORE" --list --data-dir "$STATE" --passphrase-file "$PASSPHRASE_FILE" ||
+  with_settings "$LINK" agent restore from "$RESTORE" --list --data-dir "$STATE" --passphrase-file "$PASSPHRASE_FILE" ||
     die 'cannot list the backups' 'fix the error above, then run the same command again'
   say 'To restore one, run the same command with --backup ID'
   exit 0
@@ -45,8 +45,8 @@ list_backups() {
 follow_restore() {
   is_offsite && [ "$DRY_RUN" = no ] && ! skips_start || return 0
   say ''
-  SHOAL_DATA_DIR=$STATE "$LINK" backup restore show --wait --api "$(api_url)" --token-file "$STATE/admin.token" ||
-    note 'the restore continues. Follow it with: shoal backup restore show --wait'
+  SHOAL_DATA_DIR=$STATE "$LINK" agent restore show --wait --api "$(api_url)" --token-file "$STATE/admin.token" ||
+    note 'the restore continues. Follow it with: shoal agent restore show --wait'
 }
 
 rejoin() {

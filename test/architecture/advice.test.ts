@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
 import { apiMessages } from '../../console/text/zh/api/index.ts';
 import { english } from '../../protocol/messages/english.ts';
+import { problemKinds } from '../../protocol/problem-kinds.ts';
 import { readCli } from './cli-texts.ts';
 
 const { program, commands, texts } = readCli();
@@ -10,13 +11,13 @@ const { program, commands, texts } = readCli();
 const SHOWN_BY: Readonly<Record<string, RegExp>> = {
   loader: /^shoal (up|stack (deploy|config))$/,
   mapping: /^shoal (up|stack (deploy|config))$/,
-  'stack-backups': /^shoal stack restore$/,
+  restores: /^shoal restore$/,
   daemon: /^shoal (agent \w+|restore from)$/,
 };
 
 /** Matches a command of Shoal, another program, or a flag. */
 const ADVICE =
-  /(?<![\w.-])(?:(?<!\/)shoal(?<words>(?: [a-z][a-z-]*(?![\w/-]))+| (?=\{))|(?:docker|firewall-cmd|htpasswd|install(?:\.sh)?(?= -| uninstall)|journalctl|mkdir|restic|ssh|sh|systemctl|tail)(?= )|(?<flag>--[a-z][a-z\d-]*(?![\w{-])|(?<=^|[ ('"])-[a-zA-Z]\b))/g;
+  /(?<![\w.-])(?:(?<!\/)shoal(?<words>(?: [a-z][a-z-]*(?![\w/-]))+| (?=\{))|(?:docker|firewall-cmd|htpasswd|install(?:\.sh)?(?= -| uninstall)|journalctl|mkdir|restic|RUN|ssh|sh|systemctl|tail)(?= )|(?<flag>--[a-z][a-z\d-]*(?![\w{-])|(?<=^|[ ('"])-[a-zA-Z]\b))/g;
 const CLAUSE_END = /[.,;:] | \(|[\n，。；：]/;
 
 const pathOf = (command: Command): string => `${command.parent ? `${pathOf(command.parent)} ` : ''}${command.name()}`;
@@ -67,6 +68,7 @@ describe('advice', () => {
   it.each([
     ['English', english],
     ['Chinese', apiMessages],
+    ['next steps of problem', Object.fromEntries(Object.entries(problemKinds).map(([kind, [, next]]) => [kind, next]))],
   ])('in the %s messages can be followed, whichever command shows them', (_, templates) => {
     const faults = Object.entries(templates).flatMap(([code, text]) => {
       const shownBy = commands.filter((each) => SHOWN_BY[code.split('.')[0] ?? '']?.test(pathOf(each)) ?? true);

@@ -7,15 +7,15 @@ export const ofOneItem =
 /** Limits in which each team has a share, or in which teams take turns. */
 export const divided = `
   audit/index:SEARCHES_MAX audit/index:WAITING_SEARCHES_MAX builds/git-program:QUERIES_MAX builds/git-program:QUERIES_PER_FORGE_MAX
-  builds/git-program:QUERIES_WAITING_MAX builds/place-build:BUILDS_PER_HOST_MAX builds/trigger-controller:RUNNING_MAX
+  builds/git-program:QUERIES_WAITING_MAX builds/place-build:BUILDS_PER_HOST_MAX
   builds/uploaded-contexts:PARALLEL_MAX builds/uploaded-contexts:UPLOADS_MAX events/event-recorder:MAX_PER_MINUTE
-  backups/volume-backups:LOOKUPS_MAX databases/container-tasks:TASKS_MAX databases/uploads:UPLOADS_MAX
+  databases/container-tasks:TASKS_MAX databases/uploads:UPLOADS_MAX
   files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX registry/listener:CONNECTIONS_MAX registry/registry:REQUESTS_MAX
   blobs/swarm:DOWNLOADS_MAX blobs/tracker-service:FETCHES_MAX blobs/tracker-service:SMALL_FETCHES_MAX registry/upload-sessions:SESSIONS_MAX
   builds/place-build:COORDINATED_MAX blobs/worker-reads:READS_MAX blobs/worker-reads:READS_PER_WORKER_MAX
   blobs/uploads:UPLOADS_MAX network/dns-server:dnsLimits network/loopback-relays:RELAYS_MAX placement/ledger:RESERVATIONS_MAX
   runtime/executor:CREATES_AND_STARTS_MAX runtime/executor:STOPS_AND_REMOVALS_MAX runtime/health-checker:CHECKS_MAX
-  snapshots/index:IMPORTS_MAX ssh/listen-ssh:CONNECTIONS_MAX ssh/port-forwards:CONNECTIONS_MAX ssh/port-forwards:RELAYS_MAX
+  archives/seeds:UPLOADS_MAX backups/index:READS_MAX backups/index:TRANSFERS_MAX ssh/listen-ssh:CONNECTIONS_MAX ssh/port-forwards:CONNECTIONS_MAX ssh/port-forwards:RELAYS_MAX
   terminal/mesh-shells:CONNECTIONS_MAX terminal/shell-calls:CLOSING_MAX terminal/shell-calls:OPENING_MAX terminal/shell-calls:WAITING_MAX
   terminal/tickets:TICKETS_MAX volumes/volume-slots:AT_ONCE_MAX
   metrics/app-endpoints:SCRAPES_MAX metrics/app-endpoints:WAITING_SCRAPES_MAX metrics/index:READS_MAX metrics/index:WAITING_READS_MAX
@@ -23,7 +23,7 @@ export const divided = `
   standbys/standby-sender:UPDATES_MAX standbys/standby-receiver:SESSIONS_MAX
   runtime/supervisor:COMPLETED_MAX runtime/supervisor:FAILED_MAX
   backups/index:PLANS_MAX registry/replicator:CHECKS_MAX registry/replicator:COPIES_MAX
-  notifications/advance:STATE_BYTES_MAX
+  notifications/advance:STATE_BYTES_MAX problems/problem-list:STARTS_MAX
   dns/domain-checker:LOOKUPS_MAX dns/domain-checker:WAITING_LOOKUPS_MAX links/links:WAITING_MAX
   whatif/index:PREDICTIONS_MAX previews/http-forges:REQUESTS_MAX previews/http-forges:WAITING_MAX`;
 
@@ -57,10 +57,11 @@ export const notShared = {
     registry/upstream-images:RESOLVED_MAX ingress/traffic-monitor:SKIPPED_MAX mesh/stream-pool:IDLE_STREAMS_MAX runtime/record-feed:IMAGES_MAX
     logs/log-sources:VOLUME_POSITIONS_MAX
     docker/brief-pauses:RECENT_EXECS_MAX
-    runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX backups/volume-backups:CACHED_VOLUMES_MAX`,
+    runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX`,
   'applies to one stack, team or user': `
+    backups/start-backup:QUEUED_MAX
     teams/own-hosts:HOSTS_EVER_MAX teams/own-hosts:HOSTS_MAX hosts/tokens:TEAM_TOKENS_MAX
-    builds/definitions:DEFINITIONS_PER_STACK_MAX builds/queue:queueLimits builds/trigger-controller:RUNNING_PER_STACK_MAX
+    builds/definitions:DEFINITIONS_PER_STACK_MAX builds/queue:queueLimits
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX
     ssh/port-forwards:PER_ACTOR_MAX previews/http-forges:PAGES_MAX previews/http-forges:PAGE_ITEMS_MAX previews/send-statuses:REFUSALS_MAX`,
   'only mesh admins and hosts use it': `
@@ -69,11 +70,11 @@ export const notShared = {
     dns/apply-changes:BATCH_RECORDS_MAX dns/cloudflare:PAGES_MAX dns/rfc2136:TRANSFER_BYTES_MAX
     network/default-bridge:WAITING_MAX network/port-filter:WAITING_MAX network/host-resolvers:RESOLVERS_MAX runtime/disk-pressure:LOW_MARK_MAX
     backups/deps:WRITES_MAX backups/manifests:MANIFEST_MAX_BYTES backups/restic-containers:CACHE_MAX_BYTES
-    notifications/disks:FULL_MARK_MAX backups/maintenance:PRUNE_ROUNDS_MAX
-    backups/read-offsite-backup:EARLIER_BACKUPS_MAX audit/segment-store:WAITING_MAX registry/buckets:PREVIOUS_MAX
-    audit/verifier:PROBLEMS_PER_HOST_MAX backups/archive:ENTRY_MAX_BYTES backups/read-backup:RECORDS_MAX_BYTES daemon/config:CORES_MAX
+    problems/disks:FULL_MARK_MAX
+    audit/segment-store:WAITING_MAX registry/buckets:PREVIOUS_MAX
+    audit/verifier:PROBLEMS_PER_HOST_MAX backups/archive:ENTRY_MAX_BYTES backups/read-mesh-archive:RECORDS_MAX_BYTES daemon/config:CORES_MAX
     daemon/config:PEERS_MAX daemon/config:STARTUP_LABELS_MAX daemon/console-files:LEVELS_MAX daemon/open-store:PAGES_MAX
-    hosts/token-issuer:MAX_ADDRESSES diagnostics/routes:REFERENCES_MAX keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX
+    hosts/token-issuer:MAX_ADDRESSES keys/key-ring:WAITING_WRITES_MAX mesh/check-record:ANCESTORS_MAX
     mesh/gossip-limits:gossipLimits mesh/gossip-schemas:LIST_MAX mesh/history:HISTORY_MAX mesh/hlc:COUNTER_MAX mesh/liveness:INCARNATION_MAX
     mesh/stream-opening:PREFIX_BYTES_MAX mesh/sync-limits:syncLimits mesh/tombstone-packer:NUMBERED_MAX network/control-server:CONNECTIONS_MAX
     network/network-service:WAITING_ROUNDS_MAX network/peer-prober:PROBES_MAX releases/host-upgrader:WAITING_MAX
@@ -82,7 +83,7 @@ export const notShared = {
     runtime/define-assignments:REMOVALS_MAX
     notifications/advance:HELD_FAILURES_MAX
     runtime/disk-pressure:SCANS_MAX registry/replicator:TAGS_MAX
-    builds/plan-poll:BUILDS_PER_POLL_MAX registry/garbage-collector:WRITES_MAX
+    builds/plan-check:BUILDS_PER_CHECK_MAX registry/garbage-collector:WRITES_MAX
     blobs/replica-reconciler:HANDED_OFF_MAX blobs/replica-reconciler:RELEASED_MAX ingress/route-maintenance:WRITES_MAX
     ingress/traffic-monitor:EVENTS_MAX integrity/next-repair:RESTORED_MAX integrity/versions:ADOPTED_MAX
     catalog/values-under:DELETES_MAX`,
@@ -90,9 +91,10 @@ export const notShared = {
     hosts/controller-health:FAILURES_MAX hosts/uplink-candidates:CANDIDATES_MAX mesh/relay:HOPS_MAX mesh/worker-gate:OPEN_MAX
     workers/uplink-calls:WRITES_MAX workers/worker-sessions:UPLINKS_MAX
     logs/history-reader:POSITIONS_MAX quotas/usage-recorder:SPANS_PER_HOST_MAX
-    backups/plan-restore:NOTICES_MAX backups/read-stack:KEPT_BYTES_MAX backups/run-drills:DRILL_HOURS_MAX
+    backups/places:DETAILED_MAX backups/run-restore:PERFORMERS_MAX backups/stack-copier:RECORD_MAX_BYTES
+    backups/definition:KEPT_BYTES_MAX backups/drill:DRILL_HOURS_MAX
     network/respond:ADDRESSES_MAX network/respond:TCP_RECORDS_MAX
-    deploys/foreign-source:NEW_NEEDS_MAX deploys/lost-variables:LOADS_MAX backups/volume-backups:MISSES_MAX
+    deploys/foreign-source:NEW_NEEDS_MAX deploys/lost-variables:LOADS_MAX backups/portable-stack:ITEMS_MAX backups/portable-stack:IMAGES_MAX
     builds/build-limiter:MISSES_MAX runtime/measure-files:SEEN_MAX teams/ceilings:CPU_SHARES_MAX
     teams/ceilings:PIDS_MAX teams/ceilings:TMPFS_BYTES_MAX teams/ceilings:TMPFS_PERCENT_MAX teams/ceilings:ULIMITS_MAX
     apps/deployment-driver:CRASHES_MAX apps/evaluate-moves:CODED_RECORD_BYTES_MAX apps/operation-writer:MAX_DECISIONS
@@ -103,8 +105,8 @@ export const notShared = {
     builds/prepare-dockerfile:IMAGES_MAX builds/progress-printer:MASKS_MAX builds/queue:defaultLimits builds/step-cgroup:PROCESSES_MAX
     builds/dockerfile-inputs:SOURCES_MAX builds/select-source:DOCKERFILE_BYTES_MAX builds/with-project-files:CONTENT_BYTES_MAX
     builds/with-project-files:PATHS_MAX builds/with-project-files:ROUNDS_MAX
-    builds/load-commit:DIRECTORY_BYTES_MAX
-    builds/watch-refs:POLLED_REFS_MAX builds/with-dockerfile:DOCKERFILE_KIB_MAX builds/with-dockerfile:ENTRIES_MAX
+    builds/load-commit:DIRECTORY_BYTES_MAX builds/build-secrets:VALUE_BYTES_MAX
+    builds/refs:REFS_MAX builds/with-dockerfile:DOCKERFILE_KIB_MAX builds/with-dockerfile:ENTRIES_MAX
     catalog/command-service:RELAYS_MAX catalog/steward:MAX_WAITING_PER_KEY events/event-recorder:MAX_PER_APP_AND_MINUTE
     mesh/byte-streams:DATA_BYTES_MAX
     docker/read-log:COUNTED_MAX docker/read-log:MESSAGES_MAX
@@ -114,6 +116,7 @@ export const notShared = {
     registry/find-lineage:RELATED_MAX access/http-client:REDIRECTS_MAX blobs/blob-calls:ANNOUNCED_MAX blobs/blob-calls:HOLDERS_MAX
     blobs/blob-calls:LOCATED_MAX blobs/blob-calls:SKIPPED_TRACKERS_MAX registry/image-views:BASE_TAGS_MAX registry/images:DELETED_MANIFESTS_MAX
     registry/manifest-facts:ANNOTATIONS_MAX registry/mesh-registry:CONFIG_BYTES_MAX blobs/partial-file:UNSYNCED_BYTES_MAX
+    volumes/related-hosts:CHOICES_MAX deploys/present:HOST_URLS_MAX
     blobs/peer-connections:ADDRESSES_MAX blobs/pieces:PIECES_MAX blobs/pieces:PIECE_BYTES_MAX blobs/replication:SKIPPED_MAX
     blobs/blob-calls:TICKETS_MAX
     registry/start-image-thread:MISSED_PINGS_MAX blobs/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX
@@ -127,8 +130,8 @@ export const notShared = {
     ssh/connection:SESSIONS_MAX ssh/run-shell:SIZE_MAX ssh/serve-socket:LOGIN_BYTES_MAX ssh/serve-socket:UNSENT_BYTES_MAX
     teams/isolation-guard:GRANTS_SENT_MAX terminal/bridge-socket:UNSENT_BYTES_MAX terminal/find-end-reason:POLLS_MAX
     terminal/shell-session:INPUTS_MAX volumes/helper-containers:CONNECTIONS_MAX
-    snapshots/last-with-data:KEPT_MAX volumes/local-point-in-time:LIVE_PASSES_MAX
-    metrics/paths:ROUTE_PATHS_MAX metrics/ring-file:UNWRITTEN_POINTS_MAX metrics/ring-file:WAITING_MAX
+    backups/last-with-data:KEPT_MAX volumes/local-point-in-time:LIVE_PASSES_MAX
+    backups/tar-index:INDEX_BYTES_MAX metrics/paths:ROUTE_PATHS_MAX metrics/ring-file:UNWRITTEN_POINTS_MAX metrics/ring-file:WAITING_MAX
     standbys/copy-writes:RETIRED_MAX
     volumes/worker-calls:WRITES_PER_MINUTE_MAX
     volumes/move-source:LIVE_PASSES_MAX volumes/volume-steps:PERFORMERS_MAX volumes/rsync-volume-files:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,

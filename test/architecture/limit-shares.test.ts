@@ -86,6 +86,11 @@ it('serves a peer more streams than all limits of streams allow together', () =>
     'agent/inspection/logs/log-source.ts': limits.logStreams,
     'agent/inspection/ssh/ports/port-forwards.ts': constantOf('inspection/ssh/ports/port-forwards', 'CONNECTIONS_MAX'),
     'agent/inspection/terminal/shell-calls.ts': constantOf('inspection/terminal/mesh-shells', 'CONNECTIONS_MAX'),
+    // The reading host limits what takes long. A folder needs one stream for its index, and one for its files.
+    'agent/storage/archives/archive-reader.ts':
+      2 * constantOf('data/backups/files/index', 'READS_MAX') +
+      constantOf('data/backups/transfer/index', 'TRANSFERS_MAX') +
+      constantOf('storage/volumes/volume-slots', 'AT_ONCE_MAX'),
   };
   const servers = globSync('agent/**/*.ts').filter((path) => read(path).includes('calls.serveStream('));
   // The other streams lead from or to a worker, and `limits.workerStreams` applies to them.

@@ -37,9 +37,9 @@ export const hostLimits: Readonly<Record<string, string>> = {
   'agent/inspection/logs/history/history-source.ts': 'logSearches',
   'agent/inspection/logs/log-source.ts': 'logStreams',
   'agent/foundation/mesh/call-slots.ts': 'callsPerPeer',
-  'agent/health/notifications/alerts/host-monitor.ts': 'alert.perHost alert.routesPerHost',
+  'agent/health/problems/monitor/host-monitor.ts': 'alert.perHost alert.routesPerHost',
   'agent/inspection/metrics/history-store.ts': 'metricsFiles',
-  'agent/health/notifications/find-incidents.ts': 'notification.incidents',
+  'agent/health/notifications/track-incidents.ts': 'notification.incidents',
   'agent/workloads/placement/core/share-limits.ts': 'containersPerHost portsPerHost hostRecordBytes',
   'agent/inspection/terminal/shells.ts': 'shells',
 };
@@ -51,19 +51,19 @@ export const bounded = 'streamsPerPeer';
 export const notShared = {
   'a duration': `apiCommandMs idempotencyMs retryMs nonMemberTimeoutMs clockAheadMs tombstoneMs eventRetentionMs
     operationRetentionMs sessionMs accessTokenMaxMs invitationMaxMs deletedSecretMs lastOutputMs logRetentionMs release.restartMs
-    silence.durationMs`,
+    silence.durationMs stackBinMs`,
   'applies to one request, stream or message': `apiBodyBytes apiSpecBodyBytes apiUrlBytes apiStreamQueueBytes pageItems
     gossipFrameBytes callBodyBytes joinBodyBytes hostPatchBytes leavingContainers moves logLineBytes logTailLines
     accessLogTailLines streamHeaderBytes shellViewers shellReplayBytes shellWindowBytes shellInputBytes usagePoints
     channel.recipients notification.perRequest notification.attempts`,
-  'applies to one item': `recordBytes passwordLengthMin secretBytes secretVersions scheduledSnapshots snapshotBytes stackSnapshotVolumes releaseCommandSnapshots buildFiles
+  'applies to one item': `recordBytes passwordLengthMin secretBytes secretVersions archiveBytes listedBackupFiles backupVolumes buildFiles
     buildUploadBytes keptVersions keptVersionsMax versionNumber deploymentsPerApp replicas platforms reachedVersions
     activeRunsPerJob runHistory runHistoryMax attemptsPerRun manifestBytes layersPerManifest manifestsPerIndex tagHistory
     tagsPerRepository blobBytes pieces envEntries labels ports volumes volumesPerMove
     volumePlugins driverOptionsBytes pauseMs
-    seedEntries listedSeedEntries seedVersions stackApps stackItems stackRevisions stackVariables stackSourceEntries
+    seedEntries listedSeedEntries seedVersions stackApps stackItems retainedDeploys stackVariables stackSourceEntries
     logSource.paths logSource.files logSource.directoryEntries logSource.bytesPerS logSource.linesPerS logSource.backlogBytes
-    sidecars initContainers
+    sidecars initContainers buildArguments buildSecrets
     roles scratchVolumes constraints affinities spreads secrets files fileBytes fileCopyBytes changedFiles fileChunkBytes
     versionFileBytes appFileBytes appFileRecords commandArgs memoryBytesMin memoryBytesMax certificate.names
     certificate.pemLength certificate.issuerLength certificate.detailLength certificate.warningLength network.networksPerContainer network.aliases
@@ -71,17 +71,16 @@ export const notShared = {
     policy.sizeBytes route.routesPerApp template.sizeBytes template.skippedListed dns.nameServers dns.problems`,
   'applies to one stack, team, user or address': `apiFailedLogins appsPerStack sessionsPerUser accessTokensPerOwner
     preview.previews preview.pullRequests preview.unapproved preview.variables preview.variablesLength
-    invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerStack linksPerStack volumeSnapshotsPerStack
+    invitationsPerTeam signInsPerAddress signInFailuresPerAddress signInFailuresPerUser secretsPerStack linksPerStack seedsPerStack
     silence.perTeam
-    snapshotsPerStack stackDataOperationsPerTeam drill.history drill.notices drill.noticeLength drill.detailLength
+    manualBackupsPerStack stackDataOperationsPerTeam
     upstreams volumesPerStack team.membersPerTeam team.teamsPerUser team.claims team.namesPerTeam
     channel.channelsPerTeam channel.teamMailsPerHour`,
-  'only mesh admins and hosts use it': `offsiteRestore.detailLength offsiteRestore.meshIds offsiteRestore.notes
+  'only mesh admins and hosts use it': `offsiteRestore.detailLength offsiteRestore.notes
     workerConnections workerCalls workerStreams workerCallBytes
     nonMemberConnections members addresses quarantine joinTokens machinePools machinesPerPool meshRobots team.teams
     certificate.uploads logForward.forwards meshKey.keys meshKey.excluded notification.channels release.archives
     dns.zones dnsSync.problems dnsSync.challenges dnsSync.detailLength
-    backup.listed backup.page
     release.archiveBytes inventory.textLength inventory.disks inventory.interfaces
     template.libraries template.perLibrary template.libraryBytes template.packedLength`,
   'anti-entropy repairs an overflow': 'gossipQueueBytes gossipOfflineQueueBytes',

@@ -12,8 +12,8 @@ const allowed = {
     foundation/docker/brief-pauses inspection/logs/sources/container-relays
     foundation/operations/host-tasks foundation/docker/dockerode/docker-engine inspection/files/mesh-files foundation/http/event-stream images/registry/mesh-registry images/registry/server/request-context
     images/registry/upstream-images images/registry/upstream/stall-watch inspection/logs/access/access-reader inspection/ssh/container-gate inspection/terminal/bridge-socket
-    data/backups/stacks/read-stack data/backups/stacks/restore-image
-    data/backups/offsite-restore/restore-task storage/volumes/local-point-in-time storage/volumes/rsync/local-clones storage/volumes/rsync/transfer-server
+    data/backups/restore/restore-image
+    data/backups/places/restic/restic-place storage/volumes/local-point-in-time storage/volumes/rsync/local-clones storage/volumes/rsync/transfer-server
     storage/volumes/workers/step-client`,
   'a host task that waits for a service outside the agent': 'fleet/releases/host-upgrader',
   'housekeeping in the image thread': 'images/blobs/blob-store/last-use-times images/blobs/blob-store/uploads',

@@ -128,7 +128,7 @@ describe('import cycles', () => {
 describe('pure code', () => {
   // Decisions read the catalog through record kinds, so `records.ts` must be pure too.
   const isPure = (path: string) =>
-    /^agent\/[^/]+\/[^/]+\/((snapshots\/)?core\/|(git-|offsite\/)?records\.ts$)/.test(path);
+    /^agent\/(data\/backups\/(places|schedules|drills)|[^/]+\/[^/]+)\/(core\/|(git-|trigger-)?records\.ts$)/.test(path);
 
   it('imports only other pure code and the protocol', () => {
     const isAllowed = ({ target, isPackage }: Import) =>

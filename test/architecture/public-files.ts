@@ -9,29 +9,31 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'workloads/apps': `capacity check-stack-empty commands local-decisions submit-with-stack controller/define-per-app controller/observe-roster
     controller/operation-writer controller/ready-times core/apps core/autoscale-policy core/capabilities
     core/command-spec core/delete-versions core/deploy/lifecycle core/deploy/displacing core/deploy/version-volumes core/deployments
-    core/drains core/extra-containers core/file-chunks core/file-copies core/file-paths core/files core/stacks core/messages core/modes core/operations
-    core/restore-pause core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
-    cron/tick-votes routes/resolve-image`,
+    core/drains core/extra-containers core/file-chunks core/file-copies core/file-paths core/files core/stacks core/stopped-stacks core/messages core/modes core/operations
+    core/restore-pause core/rollout/data-stop-reason core/rollout/policy core/rollout/probation core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
+    problems cron/tick-votes routes/resolve-image
+    core/restore-holds`,
   'foundation/audit': 'audit-log core/attempt',
-  'data/backups': 'drills/core/decisions drills/core/history offsite/core/backup-index offsite/core/schedule',
+  'data/backups': 'drills/core/decisions core/operations',
   'images/blobs': `blob-calls blob-peers blob-references blobs held-tickets private-blobs worker-reads
     blob-store/append-bytes blob-store/blob-store blob-store/digests
     blob-store/disk-store blob-store/read-whole core/eviction core/pieces core/tenant-of-repository pieces/buffer-pool
     pieces/certificate pieces/piece-client pieces/piece-server replication/local-blob-index
     replication/replication replication/usage-reporter swarm/swarm`,
-  'stacks/builds': `git-remote core/git-url core/rights git-stacks/repository git-stacks/webhooks
+  'stacks/builds': `git-remote core/git-url core/rights git-stacks/repository git-stacks/deps
     git-stacks/core/push-rights source/git`,
   'foundation/catalog': `catalog command-runner command-service record-body record-index record-validator replicator secret-cipher
     steward watch-records watchers core/`,
   'traffic/certificates': 'certificate-source challenge-dns-zones core/names pem',
   daemon: 'main',
-  'data/databases': 'core/databases core/specs',
+  'data/databases': 'core/databases core/specs core/saved-server',
   'foundation/docker': `core/engine-usage brief-pauses engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
     dockerode/subpaths`,
   'foundation/events': 'event-recorder',
   'traffic/dns': 'core/name-claims core/zones',
-  'data/forks': 'core/copy-volumes core/cron-settings core/forks core/leftovers core/links core/secret-filter',
-  'foundation/hosts': `send-to-all-hosts check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
+  'data/links': 'core/clients core/links',
+  'data/forks': 'core/copy-volumes core/cron-settings core/forks core/leftovers core/links copy-definition',
+  'foundation/hosts': `send-to-all-hosts controller-health problems check-host-available commands host-changes host-item host-loss mesh-view query-all-hosts readiness
     uplink-candidates token-issuer core/admission core/clusters core/constraints core/hosts core/members core/placed-container
     core/outside-pause core/path-between core/trusted-network core/join-labels core/worker-rules routes/token-command`,
   'foundation/http': `auth command define-routes event-stream list-changes pages permission resolve-time route-context schemas typed upload
@@ -41,6 +43,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/repository-contents core/sizes`,
   'traffic/ingress': `proxy core/awaited-ports core/bypasses core/proxy-state core/route-decisions core/route-table
     core/route-validation core/inherited-policies core/traffic nginx-responses floating/core/range`,
+  'health/diagnostics': 'core/mask-secrets',
+  'health/problems': 'core/causes problem-list silences/core/silences',
   'foundation/keys': 'key-ring',
   'fleet/releases': 'core/step-names',
   'inspection/logs': 'core/log-forwards log-reader routes/logs',
@@ -55,8 +59,8 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/desired-state core/network-checks core/network-state core/networks core/prefer-zone core/ruleset
     core/database-links core/floating core/literals core/network-model core/public-dns`,
   'foundation/operations': `change-operation host-tasks journal op operation-kind run-operation
-    step-scope steps steward-field core/`,
-  'workloads/placement': `auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
+    step-scope steps core/`,
+  'workloads/placement': `core/host-ties auction-calls auction-codec auctioneer core/affinity core/ask core/auction-types core/capacity
     core/entry-bytes core/filter core/free-capacity core/ledger core/planned-auction core/platforms core/trusted-bid
     core/ports core/rebalance core/recent-failures core/requirement core/resolved-spec core/share-limits
     core/preemption core/shortfall core/types core/victims`,
@@ -65,25 +69,28 @@ export const publicFiles: Readonly<Record<string, string>> = {
     container-logs core/granted-files
     engine-cleaner core/engine-garbage disk-guard/measure-files core/engine-name core/hostname core/image-digests core/roles core/startup`,
   'workloads/secrets': 'restart-apps core/secrets core/usage',
-  'storage/snapshots': 'seeds snapshot-store tasks core/last-with-data core/members core/schedules core/snapshots',
-  'stacks/deploys': `deps git-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
-    source/stored-source source/plan-request source/stack-loader core/draft core/push-states stack-step core/progress core/operation-types
+  'storage/archives':
+    'seeds archive-store encryption core/allowed-hosts core/archives-of core/drop-writes core/kept-archives core/seeds',
+  'stacks/deploys': `deps data-operations git-records trigger-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
+    source/stored-source source/plan-request source/stack-loader core/draft core/history core/push-states stack-step core/progress
     resolve-document stack-planner core/inventory core/linked-variables core/release-command-jobs core/stack-actor
     present running-stack source/apply-template core/change-set core/fork-changes core/fork-document
-    core/plan-objects core/plan-apps snapshots/core/plan-restore snapshots/core/stack-data
-    core/preview-document deploy-app last-output stored-revisions core/plan-stack core/route-changes snapshots/core/start-operations`,
+    core/database-servers core/plan-objects core/plan-apps
+    core/preview-document deploy-app stop-stack last-output core/plan-stack core/route-changes
+    core/bin core/database-parts core/dependencies core/overrides/baselines core/plan-routes core/stack-data delete-parts`,
   'storage/standbys': 'core/sets',
+  'tenancy/quotas': 'core/admission',
   'tenancy/teams': 'core/acquire-name core/check-fork core/names',
-  'storage/volumes': `core/database-owners plugin-options point-in-time volume-files volume-task core/copies core/deletions core/locations core/mounts core/sharing
-    choose-host volume-calls core/cleanup-writes core/left-behind core/standby-copies core/start-operation core/operations volume-steps volume-tasks
-    core/expired-copies rsync/host-programs data-host core/plugins core/worker-volumes
+  'storage/volumes': `core/database-owners plugin-options point-in-time volume-files volume-files-fake volume-task core/copies core/deletions core/locations core/mounts core/sharing
+    choose-host volume-calls core/left-behind core/standby-copies core/start-operation core/operations volume-steps volume-tasks
+    core/expired-copies rsync/host-programs data-host core/plugins core/related-apps core/worker-volumes
     workers/relayed-transfers workers/serve-steps workers/step-client workers/step-server workers/steps`,
 };
 
 /** Lists the files that only the daemon may import: adapters, and what it needs to connect modules and restore a backup. */
 export const daemonOnlyFiles: Readonly<Record<string, string>> = {
   'data/backups':
-    'offsite/restic/container-restic offsite/core/address offsite/manifests offsite-restore/read-offsite-backup read-backup core/rejoined-records core/restored-records',
+    'places/place places/restic/container-restic places/restic/address mesh-restore/read-offsite-backup mesh-restore/read-backup-file mesh-restore/saved-mesh mesh-restore/core/rejoined-records mesh-restore/core/restored-records',
   'stacks/builds': 'deps builder/docker-image-builder source/git-program source/resolve-through-firewall',
   'traffic/certificates': 'http-acme x509-signer',
   'health/diagnostics': 'client-bundle service-logs',

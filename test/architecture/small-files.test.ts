@@ -6,7 +6,7 @@ import { codeOf, importsOf, moduleOf, root, sourcesIn } from './import-graph.ts'
 const LINES_MIN = 30;
 /** A reader expects these files in their place, however small they are. */
 const STANDARD =
-  /\/(index|api|records|resources|commands|routes|extension-points)\.ts$|\/routes\/|^(protocol\/messages|console\/text|agent\/cli\/commands)\//;
+  /\/(index|api|records|resources|commands|routes|problems|extension-points)\.ts$|\/routes\/|^(protocol\/messages|console\/text|agent\/cli\/commands)\//;
 
 const partOf = (file: string) => moduleOf(file) || file.split('/')[0];
 const isPure = (file: string) => file.includes('/core/');

@@ -89,6 +89,10 @@ export class FakeImages implements ImagePlatform {
     return [...this.allTransfers];
   }
 
+  async unused() {
+    return [];
+  }
+
   usage(): readonly HostImageUsage[] {
     return this.allUsage;
   }

@@ -18,7 +18,9 @@ export function watchContainers(mesh: MemoryMesh) {
       created.push({
         app: nameOf(request.labels),
         env: request.env,
-        areDatabasesReady: databases.every(({ status }) => status === 'ready'),
+        areDatabasesReady: databases.every(
+          ({ status, containerId }) => status === 'active' && containerId !== undefined,
+        ),
       });
       if (!(request.env.POSTGRES_USER ?? request.env.REDISCLI_AUTH)) return create(request, signal);
       const health = { command: ['true'], intervalMs: 1_000, timeoutMs: 500, retries: 3, startPeriodMs: 0 };

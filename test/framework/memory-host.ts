@@ -1,6 +1,6 @@
 import type { Services } from '../../agent/daemon/assemble.ts';
 import type { Platform } from '../../agent/daemon/modules.ts';
-import type { FakeRestic } from '../../agent/data/backups/offsite/restic-fake.ts';
+import type { FakeRestic } from '../../agent/data/backups/places/restic/restic-fake.ts';
 import { FakeMaintainer } from '../../agent/fleet/reboots/maintainer-fake.ts';
 import { FakeInstallation } from '../../agent/fleet/releases/installation-fake.ts';
 import type { FakeEngine } from '../../agent/foundation/docker/engine-fake.ts';

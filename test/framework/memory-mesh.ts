@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { assemble, type Services } from '../../agent/daemon/assemble.ts';
 import { type Adapters, retentionRules } from '../../agent/daemon/modules.ts';
-import { FakeBackupServer, FakeRestic } from '../../agent/data/backups/offsite/restic-fake.ts';
+import { FakeBackupServer, FakeRestic } from '../../agent/data/backups/places/restic/restic-fake.ts';
 import { FakeForges } from '../../agent/data/previews/forges/forges-fake.ts';
 import { FakePoolDriver } from '../../agent/fleet/machine-pools/pool-driver-fake.ts';
 import type { CommandContext, CommandResult } from '../../agent/foundation/catalog/api.ts';

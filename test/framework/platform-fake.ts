@@ -1,4 +1,5 @@
 import { commandTable, type Platform } from '../../agent/daemon/modules.ts';
+import { scheduleOf } from '../../agent/data/backups/schedules/core/schedules.ts';
 import { AccessControl } from '../../agent/foundation/access/access-control.ts';
 import { findMeshRobot } from '../../agent/foundation/access/core/token-actor.ts';
 import type { CommandContext, CommandResult } from '../../agent/foundation/catalog/api.ts';
@@ -14,14 +15,18 @@ import { createUsersApi } from '../../agent/foundation/users/api.ts';
 import { mergeTraffic } from '../../agent/inspection/metrics/core/traffic-history.ts';
 import type { ShellPlatform } from '../../agent/inspection/terminal/api.ts';
 import { autoscalersOf } from '../../agent/stacks/autoscaling/core/writes.ts';
+import { stackHealthOf } from '../../agent/stacks/deploys/core/stack-health.ts';
 import { grantUses } from '../../agent/tenancy/teams/core/grant-uses.ts';
 import { listTeams } from '../../agent/tenancy/teams/core/list-teams.ts';
 import { pendingInvitations } from '../../agent/tenancy/teams/core/team-invitations.ts';
+import { planTransfer } from '../../agent/tenancy/teams/core/transfer-stack.ts';
+import { appHealthOf } from '../../agent/traffic/ingress/core/app-health.ts';
 import type { NetworkApp } from '../../agent/traffic/network/core/network-state.ts';
 import { createNetworkApi } from '../../agent/traffic/network/create-api.ts';
 import { composeMoves } from '../../agent/workloads/apps/core/moves/compose-moves.ts';
 import { composeOperation } from '../../agent/workloads/apps/core/operation-view.ts';
 import { retryCommand } from '../../agent/workloads/apps/core/operations.ts';
+import { readStack } from '../../agent/workloads/apps/core/stacks.ts';
 import { diffVersions } from '../../agent/workloads/apps/core/version-diff.ts';
 import { fileRecords, runRecords } from '../../agent/workloads/apps/records.ts';
 import { listSecrets } from '../../agent/workloads/secrets/core/secrets.ts';
@@ -39,18 +44,15 @@ import type { MemberRecord } from '../../protocol/schemas/foundation/member.ts';
 import {
   type AppOperationRecord,
   isAppOperation,
-  isBackupOperation,
   isSequential,
-  isStackDataOperation,
-  isVolumePart,
   type Move,
   type Operation,
   type OperationRecord,
 } from '../../protocol/schemas/foundation/operation.ts';
+import type { HealthProblem } from '../../protocol/schemas/health/health-problem.ts';
 import type { LogEntry } from '../../protocol/schemas/inspection/logs.ts';
 import type { Stack } from '../../protocol/schemas/stacks/stack.ts';
 import type { DiskUsage } from '../../protocol/schemas/storage/disk-usage.ts';
-import type { Snapshot } from '../../protocol/schemas/storage/snapshot.ts';
 import type { Volume } from '../../protocol/schemas/storage/volume.ts';
 import type { NetworkCheck } from '../../protocol/schemas/traffic/network.ts';
 import type { App, Deployment } from '../../protocol/schemas/workloads/app.ts';
@@ -76,7 +78,7 @@ const emptyStackDeploy = (stack: string, isRollback: boolean): CommandOf<'stack.
   digest: '',
   apps: [],
   inventory: { apps: [], routes: [], networks: [], volumes: [], secrets: [], pins: {} },
-  isRollback,
+  ...(isRollback && { rollbackTo: 1 }),
 });
 
 /** An in-memory platform. The real decision functions run on an in-memory catalog, and tests supply the hosts and containers. */
@@ -88,7 +90,9 @@ export class FakePlatform implements Platform {
     testMail: async () => {},
     testHeartbeat: async () => {},
   };
-  alerts: Platform['alerts'] = () => [];
+  /** Every list of problems has these, whatever its filter. */
+  listedProblems: HealthProblem[] = [];
+  problems: Platform['problems'] = { find: () => [], present: async () => this.listedProblems };
   mailInvitation: Platform['mailInvitation'] = async () => undefined;
   readonly sshKeysManagedBy = () => [];
   readonly sshHostKey = {
@@ -128,7 +132,6 @@ export class FakePlatform implements Platform {
   readonly allContainers: Container[] = [];
   readonly allEvents: Event[] = [];
   readonly audit = fakeAudit(this.hostId, this.hostName);
-  readonly allSnapshots: Snapshot[] = [];
   readonly allStacks: Stack[] = [];
   readonly allVolumes: Volume[] = [];
   readonly moves: Move[] = [];
@@ -161,23 +164,28 @@ export class FakePlatform implements Platform {
   databases = { list: () => [], get: () => undefined } as unknown as Platform['databases'];
   links = { list: () => [] } as unknown as Platform['links'];
   bootstrap = {} as Platform['bootstrap'];
-  offsite: Platform['offsite'] = {
-    openTarget: async () => ({ repositoryId: 'a'.repeat(64) }),
+  backups: Platform['backups'] = { list: () => [] };
+  targets: Platform['targets'] = {
+    open: async () => ({ repositoryId: 'a'.repeat(64) }),
     checkHosts: async () => ({ unreachable: [] }),
     scanHostKey: async () => 'ssh-ed25519 AAAA',
-    leftOut: () => [],
-    backups: () => [],
   };
-  exportBackup: Platform['exportBackup'] = async function* () {};
-  offsiteRestore: Platform['offsiteRestore'] = {
-    backupsOf: async () => [],
-    sourceOf: ({ volume }) => Promise.reject(new ShoalError('not-found', msg('offsite-restore.no-backup', { volume }))),
-    report: () => Promise.reject(new ShoalError('not-found', msg('backups.not-restored'))),
+  restoreReport: Platform['restoreReport'] = () =>
+    Promise.reject(new ShoalError('not-found', msg('backups.not-restored')));
+  backupTransfers: Platform['backupTransfers'] = {
+    download: ({ id }) => Promise.reject(new ShoalError('not-found', msg('offsite.no-backup', { id }))),
+    upload: () => Promise.reject(new ShoalError('invalid-request', msg('backups.damaged'))),
   };
-  stackBackups: Platform['stackBackups'] = {
-    list: () => [],
-    plan: (stack) => Promise.reject(new ShoalError('not-found', msg('stack-backups.not-found', { stack }))),
-    command: (stack) => Promise.reject(new ShoalError('not-found', msg('stack-backups.not-found', { stack }))),
+  restores: Platform['restores'] = {
+    plan: async () => ({
+      apps: [],
+      seeds: [],
+      notices: [],
+      volumes: [],
+      stoppedApps: [],
+      takenAt: new Date(0).toISOString(),
+    }),
+    command: async (stack) => ({ kind: 'backup.restore', stack, volumes: [] }),
   };
   whatIf: Platform['whatIf'] = async ({ host }) => ({
     computedAt: new Date(0).toISOString(),
@@ -186,7 +194,15 @@ export class FakePlatform implements Platform {
     uncheckedNames: [],
     losses: host ? [{ subject: host, hosts: [host], isSurvivable: true, findings: [], omitted: 0 }] : [],
   });
-  drills: Platform['drills'] = { stacks: () => [], of: (stack) => ({ stack, drills: [], problems: [] }) };
+  backupSchedules: Platform['backupSchedules'] = {
+    stacks: () => [],
+    of: (stack) => ({
+      ...scheduleOf({ get: () => undefined, list: () => [] }, stack),
+      drills: [],
+      leftOut: [],
+      notices: [],
+    }),
+  };
   restoreStatus: Platform['restoreStatus'] = () => ({ state: 'none', missingHosts: [], adopted: 0, unmatched: [] });
   meshKeyStatus: Platform['meshKeyStatus'] = async () => ({
     id: '3f9a1c0e7b2d4a65',
@@ -199,7 +215,6 @@ export class FakePlatform implements Platform {
       name,
       settings: { url: 'https://git.test/shop.git' },
       webhook: { path: `/v1/webhooks/${name}`, isEnabled: false, deliveries: [] },
-      pushes: [],
     }),
     connectCommands: async (stack) => [{ kind: 'git-stack.put', stack, settings: this.gitStacks.get(stack).settings }],
     plan: async () => ({
@@ -212,25 +227,14 @@ export class FakePlatform implements Platform {
     planPush: (stack, _id, context) => this.gitStacks.plan(stack, {}, context),
   };
   forks: Platform['forks'] = {
-    plan: async () => ({ apps: [], seeds: [], notices: [] }),
-    command: async (source, { name }) => {
-      const { kind: _, isRollback: __, ...fields } = emptyStackDeploy(name, false);
-      const lists = { limits: [], withheldSecrets: [], databaseSecrets: [], emptyVolumes: [] };
-      return {
-        ...fields,
-        kind: 'stack.fork',
-        origin: { source, revision: 1, dataAt: new Date(0).toISOString(), ...lists },
-      };
-    },
+    prepare: () => Promise.reject(new Error('no route plans a fork directly')),
+    command: () => Promise.reject(new Error('no route starts a fork directly')),
   };
+  planRename: Platform['planRename'] = async () => ({ addresses: [], notices: [] });
   previews: Platform['previews'] = {
     get: () => ({ isEnabled: false, maxPreviews: 5, ttlMs: 0, variables: [], items: [], forge: {} }),
     setCommand: (stack) => ({ kind: 'previews.set', stack, encrypted: {} }),
     addWebhook: async (stack, origin) => `${origin}/v1/webhooks/${stack}`,
-  };
-  stackWebhooks: Platform['stackWebhooks'] = {
-    generate: () => ({ secret: 'secret', encrypted: '' }),
-    receive: async () => ({ status: 'accepted' }),
   };
   buildContexts: Platform['buildContexts'] = {
     add: async () => 'ticket',
@@ -240,15 +244,13 @@ export class FakePlatform implements Platform {
     definitions: () => [],
     list: () => [],
     detect: async () => ({ language: 'static', dockerfile: 'FROM nginx\n', processes: [] }),
+    secretSources: () => ({}),
     resolveRef: async () => ({ ref: 'refs/heads/main', commit: 'a'.repeat(40) }),
     log: async () => ({ text: '', next: '0-0', isComplete: true }),
   };
   webhooks: Platform['webhooks'] = {
-    get: (stack, name) => ({ path: `/v1/webhooks/${stack}/${name}`, isEnabled: false, deliveries: [] }),
-    generate: (stack, name) => ({
-      secret: 'secret',
-      command: { kind: 'build-webhook.set', stack, name, encrypted: '' },
-    }),
+    get: ({ stack }) => ({ path: `/v1/webhooks/${stack}`, isEnabled: false, deliveries: [] }),
+    generate: ({ stack }) => ({ secret: 'secret', command: { kind: 'webhook.set', stack, encrypted: '' } }),
     receive: async () => ({ status: 'ignored' }),
   };
   certificates = {} as Platform['certificates'];
@@ -256,6 +258,7 @@ export class FakePlatform implements Platform {
     list: (stack) => listSecrets(this.world, stack),
     encrypt: () => 'encrypted',
     hasValue: () => false,
+    review: () => [],
   };
   releases: Platform['releases'] = {
     uploaded: () => [],
@@ -273,25 +276,20 @@ export class FakePlatform implements Platform {
     members: [],
     workers: [],
   });
-  snapshots: Platform['snapshots'] = {
-    list: (stack, volume) =>
-      this.allSnapshots.filter(
-        (each) => (stack ?? each.stack) === each.stack && (volume ?? each.volume) === each.volume,
-      ),
-    schedules: () => [],
-    export: (stack, id) => Promise.reject(new ShoalError('not-found', msg('snapshots.not-found', { stack, id }))),
-    import: () => Promise.reject(new ShoalError('invalid-request', msg('snapshots.invalid-file'))),
+  seeds: Platform['seeds'] = {
+    add: () => Promise.reject(new ShoalError('invalid-request', msg('archives.invalid-file'))),
   };
-  stackSnapshots: Platform['stackSnapshots'] = {
-    list: () => [],
-    planRestore: () => ({ volumes: [], notices: [], errors: [] }),
-    restoreCommand: async (stack, snapshot) => ({ kind: 'stack-snapshot.restore', stack, snapshot, targets: [] }),
+  backupFiles: Platform['backupFiles'] = {
+    list: async () => ({ items: [], isTruncated: false }),
+    read: ({ path = '' }) => Promise.reject(new ShoalError('not-found', msg('archives.no-file', { path }))),
   };
   templates: Platform['templates'] = fakeTemplates();
   stacks: Platform['stacks'] = {
-    list: () => {
+    list: (isInBin = false) => {
       const names = [...this.allStacks, ...this.stackRecords().map(({ item }) => item)].map(({ name }) => name);
-      return [...new Set(names)].flatMap((name) => this.#presentStack(name) ?? []);
+      return [...new Set(names)]
+        .flatMap((name) => this.#presentStack(name) ?? [])
+        .filter(({ bin }) => (bin !== undefined) === isInBin);
     },
     get: (name) => {
       const stack = this.#presentStack(name);
@@ -299,6 +297,7 @@ export class FakePlatform implements Platform {
       return stack && { item: { ...stack, others: others ?? [] }, revision: this.stack(name)?.revision ?? '' };
     },
     plan: async () => ({ apps: [], seeds: [], notices: [] }),
+    idOf: (name) => name,
     knownValues: () => [],
     deployCommand: async (stack) => emptyStackDeploy(stack, false),
     source: async () => ({
@@ -313,11 +312,10 @@ export class FakePlatform implements Platform {
     settingsCommand: async (stack) => ({ kind: 'stack.save', stack, id: '', encrypted: '' }),
     overrides: (name) => this.allStacks.find((stack) => stack.name === name)?.overrides ?? [],
     compare: () => [],
-    diffRevision: () => ({ changes: [], files: [] }),
+    diffDeploy: () => ({ changes: [], files: [] }),
     planRollback: async () => ({ apps: [], seeds: [], notices: [] }),
     rollbackCommand: async (stack) => emptyStackDeploy(stack, true),
   };
-  standbys: Platform['standbys'] = { problems: () => [] };
   volumes: Platform['volumes'] = {
     list: (stack) => this.allVolumes.filter((volume) => (stack ?? volume.stack) === volume.stack),
     chooseHost: async (_stack, _name, wanted) => this.host(wanted ?? '')?.id ?? this.hostId,
@@ -450,7 +448,7 @@ export class FakePlatform implements Platform {
           imageBytes: 0,
           volumes: 0,
           volumeBytes: 0,
-          snapshotBytes: 0,
+          backupBytes: 0,
           builds: 0,
           withoutMemoryLimit: 0,
           withoutCpuLimit: 0,
@@ -475,14 +473,29 @@ export class FakePlatform implements Platform {
       .filter(({ item }) => own.every((app) => app.name !== item.name))
       .map(({ item: { name: app, mode = 'replicated' as const, deployments } }) => {
         const replicas = deployments[0]?.replicas ?? 0;
-        return { name: app, isFromSource: false, mode, image: '', replicas, ready: replicas, urls: [] };
+        return {
+          name: app,
+          isFromSource: false,
+          mode,
+          image: '',
+          replicas,
+          ready: replicas,
+          health: 'healthy' as const,
+          urls: [],
+        };
       });
     const { deploys: _, ...fields } = record;
-    const status = others.length > 0 ? 'running' : 'empty';
-    return { ...fields, revisions: [], status, ...source, apps: [...own, ...others] };
+    const status = others.length > 0 ? 'deployed' : 'empty';
+    return { ...fields, status, health: stackHealthOf(others), ...source, apps: [...own, ...others] };
   }
   apps = (stack?: string) => this.#list<App>(stack === undefined ? 'apps/' : `apps/${stack}/`);
   app = (stack: string, name: string) => this.apps(stack).find(({ item }) => item.name === name);
+  appHealth = (app: App) =>
+    appHealthOf(app, {
+      containers: this.allContainers
+        .filter((each) => each.stack === app.stack && each.app === app.name)
+        .map((each) => ({ ...each, hostFault: each.hostStatus === 'dead' ? 'lost' : undefined })),
+    });
   versions = (stack: string, app: string) => this.#list<Version>(`versions/${stack}/${app}/`).map(({ item }) => item);
   diffVersions = (stack: string, app: string, from: number, to: number) => {
     const [before, after] = [from, to].map((number) => this.versions(stack, app).find((v) => v.number === number));
@@ -516,10 +529,6 @@ export class FakePlatform implements Platform {
         if (isAppOperation(item))
           return composeOperation(item, this.allContainers, { deployment: this.#deploymentOf(item) });
         const named = { title: toDetail(operationName(item)), steps: [], done: 0 };
-        if (isStackDataOperation(item) || isVolumePart(item))
-          return { ...item, ...named, subject: { type: 'stack' }, total: 1 };
-        if (isBackupOperation(item))
-          return { ...item, ...named, subject: { type: 'backup-target', name: item.target } };
         if (isSequential(item))
           return {
             ...item,
@@ -551,6 +560,9 @@ export class FakePlatform implements Platform {
   teams: Platform['teams'] = (isSelected) => listTeams(this.world, isSelected);
   teamInvitations: Platform['teamInvitations'] = (team) =>
     pendingInvitations(this.world, this.world.context().nowMs, team);
+  hasStack: Platform['hasStack'] = (name) => readStack(this.world, name) !== undefined;
+  planTransfer: Platform['planTransfer'] = (transfer, actor) =>
+    planTransfer(this.world, transfer, { ...this.world.context(), actor });
   grantUses: Platform['grantUses'] = (revoked) => grantUses(this.world, revoked, () => []);
   supportBundle: Platform['supportBundle'] = async function* () {};
   danglingReferences: Platform['danglingReferences'] = () => [];

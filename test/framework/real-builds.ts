@@ -17,7 +17,9 @@ export async function defineBuild(
   const path = `/v1/stacks/${name.replace('/', '/build-definitions/')}`;
   const saved = await cluster.host(1).api('PUT', path, { body: spec });
   if (saved.status >= 400) throw new Error(`not saved: ${JSON.stringify(saved.body)}`);
-  const { body } = await cluster.host(1).api<BuildWebhook>('PUT', `${path}/webhook`, { body: { isEnabled: true } });
+  const [stack, definition] = name.split('/');
+  const change = { body: { definition, isEnabled: true } };
+  const { body } = await cluster.host(1).api<BuildWebhook>('PUT', `/v1/stacks/${stack}/git/webhook`, change);
   await shownByAll<{ webhook: BuildWebhook }>(cluster.hosts, path, (response) => response.body.webhook.isEnabled);
   return body;
 }

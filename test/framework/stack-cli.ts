@@ -35,9 +35,9 @@ interface Machine {
 }
 
 /** Starts simulated hosts for a test file, and runs the real CLI against the API of the first. Each command runs as if on another machine. */
-export async function startStackCli(hosts = 1, { hasPublicAddresses = false } = {}) {
+export async function startStackCli(hosts = 1, options: { hasPublicAddresses?: boolean; localImages?: string[] } = {}) {
   const registry: string[] = [];
-  const mesh = await MemoryMesh.start({ hosts, registry, memoryBytes: 2 ** 34, hasPublicAddresses });
+  const mesh = await MemoryMesh.start({ hosts, registry, memoryBytes: 2 ** 34, ...options });
   const { platform, secretFiles, engine } = mesh.host(1);
   await mesh.run(1, { kind: 'team.put', team: 'blue' });
   await mesh.run(1, { kind: 'robot.create', name: 'ci', team: 'blue', role: 'developer', secretHash: '0'.repeat(64) });

@@ -346,7 +346,10 @@ export class SyntheticMesh extends FakePlatform {
     return {
       id: `12D3KooW${'Host'.padEnd(38, 'x')}${number.replaceAll('0', 'A')}${String.fromCharCode(65 + (index % 8))}` as HostId,
       name: `h${number}`,
-      status: index % 37 === 36 ? 'suspect' : index % 53 === 52 ? 'dead' : 'alive',
+      status: 'alive',
+      health: 'healthy',
+      ...(index % 53 === 52 && { status: 'dead', health: 'down', fault: 'lost' }),
+      ...(index % 37 === 36 && { status: 'suspect', health: 'unknown', fault: 'silent' }),
       since: new Date(startMs).toISOString(),
       incarnation: 1,
       isSelf: index === 0,

@@ -15,16 +15,6 @@ export function addSampleVolumes(mesh: SyntheticMesh): void {
     users: [],
     oldCopies: [],
   };
-  mesh.allSnapshots.push({
-    id: `sn_${'1'.repeat(26)}`,
-    stack: 'shop',
-    volume: 'uploads',
-    origin: 'manual',
-    createdAt: inHours(-2),
-    createdBy: 'admin',
-    sizeBytes: 4 * GiB,
-    storedBytes: GiB,
-  });
   mesh.allVolumes.push(
     {
       ...base,
@@ -37,7 +27,7 @@ export function addSampleVolumes(mesh: SyntheticMesh): void {
       oldCopies: [
         { id: '0'.repeat(26), ...second, dockerName: 'shoal_shop_uploads', sizeBytes: 3 * GiB, expiresAt: inHours(20) },
       ],
-      lastSnapshotAt: inHours(-2),
+      lastBackupAt: inHours(-2),
     },
     { ...base, stack: 'media', name: 'archive', nfs: { server: 'nas.example.com', path: '/archive' } },
     {
@@ -47,7 +37,7 @@ export function addSampleVolumes(mesh: SyntheticMesh): void {
       name: 'web_var-lib-db',
       sharing: 'per-replica',
       status: 'missing',
-      detail: `The data is missing on ${second.hostName}. Restore a snapshot, or reset the volume.`,
+      detail: `The data is missing on ${second.hostName}. Restore a backup, or reset the volume.`,
       image: { app: 'web', path: '/var/lib/db' },
       users: [{ app: 'web', target: '/var/lib/db', readOnly: false }],
     },

@@ -2,7 +2,8 @@ import { recordKinds } from '../../agent/daemon/modules.ts';
 import { ResourceClient } from '../../protocol/resources/client.ts';
 import { flags } from './actions/action.ts';
 import { generatedKinds, removalOf } from './actions/resources.ts';
-import { restoreCopies } from './checks/restores.ts';
+import { checkCollection, leftoverImage } from './checks/images.ts';
+import { restoreBackups } from './checks/restores.ts';
 import { isAccepted, kindOf, type Reply } from './client.ts';
 import { perform } from './perform.ts';
 import type { Doubt, Run } from './run.ts';
@@ -18,21 +19,25 @@ const EMPTY_DEADLINE_MS = 240_000;
 const KEPT_KINDS = [
   ...recordKinds.flatMap(({ name, retention }) => (retention?.maxAgeMs === undefined ? [] : name)),
   ...`operations history deleted secrets secretversions certificates authorities usage hosts evictions subnets meshkeys
-    teams owners memberships quotas grants backups backuppages backupstates`.split(/\s+/),
+    teams owners memberships quotas grants backupstates backupdeletions problems`.split(/\s+/),
 ];
 
-/** Deletes everything, and checks that nothing is left. In between, it restores a copy of what it has removed. */
+const allStacks = async (run: Run) => [
+  ...(await run.admin().list('listStacks')),
+  ...(await run.admin().list('listStacks', { query: { bin: true } })),
+];
+
+/** Deletes everything, and checks that nothing is left. In between, it restores a backup of what it has removed. */
 export async function cleanUp(run: Run, emptyCatalog: readonly string[]): Promise<void> {
   run.journal.say('clean-up');
   const hasBackups = run.layout.features.includes('backups');
-  const params = { setting: 'backup-schedule' } as const;
-  if (hasBackups) await adminDoes(run, 'setting rm backup-schedule', 'deleteSetting', { params });
+  if (hasBackups) await adminDoes(run, 'backup schedule --reset', 'setBackupSchedule', { body: { reset: true } });
   // A backup must restore both into an empty mesh and over what a removal has kept.
   await removeStacks(run, hasBackups && run.dice.chance('clean-up keeps volumes at first'));
-  if (!(await settle(run)) || !(await restoreCopies(run, 1))) return;
+  if (!(await settle(run)) || !(await checkCollection(run)) || !(await restoreBackups(run, 1))) return;
   let refusals: readonly Reply[] = [];
-  for (let round = 0; round < ROUNDS && (await run.admin().list('listStacks')).length > 0; round++) {
-    refusals = [...(await removeCopies(run)), ...(await removeStacks(run))].filter((reply) => !isAccepted(reply));
+  for (let round = 0; round < ROUNDS && (await allStacks(run)).length > 0; round++) {
+    refusals = (await removeStacks(run)).filter((reply) => !isAccepted(reply));
     if (!(await settle(run))) return;
   }
   await removeTheRest(run);
@@ -55,32 +60,19 @@ async function removeStacks(run: Run, keepsVolumes = false): Promise<Reply[]> {
     const request = { params: { stack, definition } };
     replies.push(await adminDoes(run, `build rm ${stack}/${definition}`, 'deleteBuildDefinition', request));
   }
-  for (const { name: stack, preview } of await admin.list('listStacks')) {
+  for (const { name: stack, preview } of await allStacks(run)) {
     const volumes = keepsVolumes ? undefined : true;
-    const request = { params: { stack }, query: { volumes, others: 'remove' } } as const;
+    const request = { params: { stack }, query: { volumes, purge: true } } as const;
     if (!preview)
-      replies.push(await adminDoes(run, `stack rm ${stack}${flags({ volumes })}`, 'deleteStack', request, ALL));
-  }
-  return replies;
-}
-
-async function removeCopies(run: Run): Promise<Reply[]> {
-  const admin = run.admin();
-  const replies: Reply[] = [];
-  for (const { name: stack } of await admin.list('listStacks'))
-    for (const { id: snapshot } of await admin.list('listStackSnapshots', { params: { stack } })) {
-      const request = { params: { stack, snapshot } };
-      replies.push(await adminDoes(run, `stack snapshot rm ${stack} ${snapshot}`, 'deleteStackSnapshot', request));
-    }
-  for (const { stack, volume, id: snapshot, partOf } of await admin.list('listSnapshots')) {
-    const command = `volume snapshot rm ${stack}/${volume} ${snapshot}`;
-    if (!partOf) replies.push(await adminDoes(run, command, 'deleteSnapshot', { params: { stack, snapshot } }));
+      replies.push(await adminDoes(run, `stack rm ${stack} --purge${flags({ volumes })}`, 'deleteStack', request, ALL));
   }
   return replies;
 }
 
 async function removeTheRest(run: Run): Promise<void> {
   const admin = run.admin();
+  for (const { id: backup } of await admin.list('listBackups'))
+    await adminDoes(run, `backup rm ${backup}`, 'deleteBackup', { params: { backup } });
   const resources = new ResourceClient(
     async (route, request) => (await admin.send(route, request as never)).body ?? { items: [] },
   );
@@ -92,6 +84,9 @@ async function removeTheRest(run: Run): Promise<void> {
   for (const { name: cluster } of await admin.list('listClusters'))
     if (cluster === CLUSTER)
       await adminDoes(run, `host cluster rm ${cluster}`, 'deleteCluster', { params: { cluster } });
+  // A stack that is left is reported later.
+  if ((await admin.list('listStacks')).length === 0)
+    await run.eventually('nothing is left', EMPTY_DEADLINE_MS, () => leftoverImage(run));
   for (const { name: repository } of await admin.list('listRepositories'))
     await adminDoes(run, `image rm ${repository} --all`, 'deleteRepository', { params: { repository } });
 }
@@ -99,7 +94,7 @@ async function removeTheRest(run: Run): Promise<void> {
 async function leftoverOf(run: Run, before: readonly string[], refusals: readonly Reply[]): Promise<Doubt | undefined> {
   const { world, lost } = run;
   const admin = run.admin();
-  const [stack] = await admin.list('listStacks');
+  const [stack] = await allStacks(run);
   if (stack !== undefined) {
     const problem = refusals.at(-1)?.problem;
     const kind = stacks.some((name) => name === stack.name) ? 'stack' : 'temporary stack';

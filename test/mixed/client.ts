@@ -13,6 +13,7 @@ import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 import { TEAM_HEADER } from '../../protocol/team-values.ts';
 import { checkResponse } from './checks/responses.ts';
 import type { Run } from './run.ts';
+import { withCurrentNames, withFirstNames } from './stack-names.ts';
 import type { UserName } from './users.ts';
 
 export type BodyOf<N extends RouteName> = N extends CallRoute ? ApiResponse<N> : unknown;
@@ -22,6 +23,8 @@ export interface Reply<T = unknown> {
   readonly status: number;
   readonly body?: T;
   readonly problem?: Problem;
+  /** The body of a download. */
+  readonly file?: Uint8Array | undefined;
 }
 
 /** What a request has besides its parameters and its JSON body. */
@@ -59,7 +62,9 @@ export class Client {
 
   async send<N extends RouteName>(name: N, request?: ApiRequest<N>, extras: Extras = {}): Promise<Reply<BodyOf<N>>> {
     const { world, journal, tokens, mesh } = this.#run;
-    const { method, path, body: text } = buildRequest(name, request as UntypedRequest | undefined);
+    const { method, ...built } = buildRequest(name, request as UntypedRequest | undefined);
+    const { path, body: text } =
+      this.#run.renamed.size > 0 ? await withCurrentNames(this.#run, this.host, built) : built;
     const body = extras.upload ?? (extras.json === undefined ? text : JSON.stringify(extras.json));
     const headers = {
       authorization: `Bearer ${tokens.get(this.user)}`,
@@ -72,9 +77,9 @@ export class Client {
     const response = await world.send(this.host, { method, path, headers, body });
     journal.count('API calls');
     journal.witness(`${this.host} ${path} ${response?.status} ${response?.text}`);
-    const { status = 0, text: responseText = '' } = response ?? {};
-    const parsed = responseText.startsWith('{') ? JSON.parse(responseText) : undefined;
-    const reply = status < 400 ? { status, body: parsed } : { status, problem: parsed };
+    const { status = 0, text: responseText = '', file } = response ?? {};
+    const parsed = responseText.startsWith('{') ? JSON.parse(withFirstNames(responseText)) : undefined;
+    const reply = status < 400 ? { status, body: parsed, file } : { status, problem: parsed };
     if (method !== 'GET' && isAccepted(reply)) journal.count(`accepted ${name}`);
     checkResponse(journal, this, { name, path, text: responseText, reply, wasHealthy: mesh.isHealthySince(sentAtMs) });
     return reply;

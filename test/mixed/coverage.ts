@@ -50,7 +50,8 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
     'createSilence',
     'deleteSilence',
   ],
-  'It changes nothing': ['detectBuild', 'scanBackupHostKey'],
+  'It is for a mounted directory, which the Compose files of the users do not have': ['uploadSeed', 'deleteSeed'],
+  'It changes nothing': ['detectBuild', 'probeBackupTarget'],
   'It works inside a container, and simulated containers have no processes or files': [
     'openShell',
     'createShellTicket',
@@ -82,8 +83,8 @@ export const generatedRoutes: readonly RouteName[] = [
 
 const OPERATION_KINDS =
   `deploy upgrade restart rollback scale delete-app undeploy preheat verify collect drain rebalance
-  volume-create volume-move volume-reset volume-snapshot volume-restore volume-failover snapshot-part restore-part stack-deploy stack-rollback stack-remove stack-fork
-  push reboot key-rotation database-import database-upgrade database-remove backup-run backup-prune backup-check snapshot-stack restore-stack`.split(
+  volume-create volume-move volume-reset volume-failover stack-deploy stack-rollback stack-remove stack-fork stack-bin stack-undelete
+  push reboot key-rotation database-import database-upgrade database-remove backup backup-prune backup-check restore drill`.split(
     /\s+/,
   );
 const EVENT_KINDS = ['volume.failed-over', 'volume.fenced', 'catalog.conflict', 'version.renumbered'];
@@ -94,8 +95,11 @@ export const rareStates: readonly string[] = [
   ...generatedRoutes.map((name) => `accepted ${name}`),
   ...OPERATION_KINDS.map((kind) => `steward dies in ${kind}`),
   ...EVENT_KINDS.map((kind) => `event ${kind}`),
-  ...['volume snapshot', 'stack snapshot', 'backup'].map((kind) => `${kind} restored and checked`),
+  ...['the mesh', 'a target'].map((place) => `backup in ${place} restored and checked`),
+  ...['is done', 'has failed'].map((result) => `data compared after a restore that ${result}`),
+  'restore undone',
   ...['release command', 'cron job', 'job'].map((kind) => `${kind} runs`),
+  '404 is tried on another version',
   'resource saved',
   'export applied',
   'export reproduced',

@@ -1,7 +1,8 @@
-import { Turn } from './actions/action.ts';
+import { intentOf, Turn } from './actions/action.ts';
 import { deployCompose, pushCommit } from './actions/sources.ts';
 import { checkExport } from './checks/exports.ts';
-import { restoreCopies } from './checks/restores.ts';
+import { checkCollection } from './checks/images.ts';
+import { restoreBackups } from './checks/restores.ts';
 import { doubtsOfSettledMesh, statedReleases } from './checks/settled.ts';
 import type { Visitors } from './checks/visitors.ts';
 import { isAccepted, kindOf } from './client.ts';
@@ -28,7 +29,7 @@ export async function heal(run: Run, visitors: Visitors): Promise<boolean> {
   await resetLostVolumes(run);
   for (const [invariant, doubtOf] of Object.entries(doubtsOfSettledMesh))
     await run.eventually(invariant, CONVERGE_MS, () => doubtOf(run, visitors));
-  if (!(await restoreCopies(run, 3))) return false;
+  if (!(await undeleteStacks(run)) || !(await checkCollection(run)) || !(await restoreBackups(run, 3))) return false;
   for (const { name, hasSource, git, fork } of await run.admin().list('listStacks'))
     if ((hasSource || git) && !fork && !isTemporary(name) && !(await deployAgain(run, name, git !== undefined)))
       return false;
@@ -57,6 +58,17 @@ async function removeObstacles(run: Run): Promise<void> {
       await adminDoes(run, `container start ${name}`, 'actOnContainer', { params: { container, verb: 'start' } });
 }
 
+/** Brings back about half of the stacks in the bin, which must then work like the others. The clean-up purges the rest. */
+async function undeleteStacks(run: Run): Promise<boolean> {
+  for (const { name: stack } of await run.admin().list('listStacks', { query: { bin: true } })) {
+    if (!run.dice.chance(`undelete ${stack}`)) continue;
+    await adminDoes(run, `stack undelete ${stack}`, 'undeleteStack', { params: { stack } }, { stops: [`${stack}/*`] });
+    if (!(await settle(run))) return false;
+    await resetLostVolumes(run);
+  }
+  return true;
+}
+
 /** A volume is lost if its host was removed, or if one side of a partition deleted it. Its replica waits for this command. */
 async function resetLostVolumes(run: Run): Promise<void> {
   for (const { stack, name: volume, status, hostName = '' } of await run.admin().list('listVolumes')) {
@@ -74,7 +86,8 @@ async function deployAgain(run: Run, stack: string, followsGit: boolean): Promis
   const params = { stack };
   if (layout.features.includes('secrets')) {
     const request = { params: { stack, secret: SECRET }, body: { value: SECRET_MARK } };
-    await adminDoes(run, `secret set ${stack}/${SECRET}`, 'setSecret', request);
+    // Through the host that plans the deploy, because another one may get the secret a moment later.
+    await perform(run, admin, intentOf('setSecret', { command: `secret set ${stack}/${SECRET}`, request }));
   }
   const dice = run.dice.of(`last deploy of ${stack}`);
   const turn = new Turn(run, admin, dice, LAST_RELEASE_PREFIX + stack).withoutCrashes();
@@ -85,15 +98,8 @@ async function deployAgain(run: Run, stack: string, followsGit: boolean): Promis
     return true;
   }
   await run.eventually('a push deploys', CONVERGE_MS * 2, async () => {
-    const { git, revisions = [] } = (await run.admin().get('getStack', { params })) ?? {};
+    const { git, deploy } = (await run.admin().get('getStack', { params })) ?? {};
     const { id, state, planDigest = '' } = git?.push ?? {};
-    // A new owner must say that it trusts the repository.
-    if (git?.problem?.codedDetail?.code === 'pushes.owner-changed') {
-      const request = { params, body: { url: git.url } };
-      await adminDoes(run, `stack deploy ${stack} --git ${git.url}`, 'connectStack', request, {
-        stops: [`${stack}/*`],
-      });
-    }
     if (id !== undefined && state === 'waiting') {
       const request = { params: { stack, push: id }, body: { planDigest } };
       await adminDoes(run, `stack deploy ${stack} --yes`, 'confirmPush', request, { stops: [`${stack}/*`] });
@@ -108,7 +114,7 @@ async function deployAgain(run: Run, stack: string, followsGit: boolean): Promis
     const cause = (followsGit ? (git?.problem ?? git?.push) : operation?.problem) ?? { detail: '' };
     return {
       kind: `${followsGit ? `push ${state}` : `deploy ${operation?.state}`} ${kindOf(cause)}`,
-      detail: `${stack}/web runs ${web.map(({ release }) => release)} in ${revisions.length} revisions: ${cause.detail}`,
+      detail: `${stack}/web runs ${web.map(({ release }) => release)} from deploy ${deploy?.number}: ${cause.detail}`,
     };
   });
   return settle(run);

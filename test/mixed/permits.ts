@@ -10,7 +10,7 @@ export interface Permit {
   readonly fromMs: number;
   /** It stays open for at least this long, if its effect comes later, as that of a commit that is found by polling. */
   readonly minMs: number;
-  /** The rows from before this time must stay, because the copy that is restored has them. */
+  /** The rows from before this time must stay, because the backup that is restored has them. */
   readonly keepsUntilMs: number;
   untilMs: number;
 }

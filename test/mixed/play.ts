@@ -2,6 +2,8 @@ import { Turn } from './actions/action.ts';
 import { actions } from './actions/index.ts';
 import { ContainerWatch } from './checks/containers.ts';
 import { checkEmptyMesh } from './checks/exports.ts';
+import { watchMixedVersions } from './checks/mixed-versions.ts';
+import { watchOutages } from './checks/problems.ts';
 import { browseAsGuest, browseAsOutsider, checkLog } from './checks/responses.ts';
 import { watchQuietStacks } from './checks/settled.ts';
 import { Visitors } from './checks/visitors.ts';
@@ -15,7 +17,7 @@ import type { Operation } from './mesh-state.ts';
 import { perform } from './perform.ts';
 import { Run } from './run.ts';
 import type { Scenario, Step } from './scenario.ts';
-import { DOMAIN, REPOSITORY } from './test-app.ts';
+import { DOMAIN, REPOSITORY, TARGET } from './test-app.ts';
 import { createUsers, enrolUsers } from './users.ts';
 import type { Witness, World } from './world.ts';
 
@@ -100,7 +102,9 @@ async function playPhases(run: Run, steps: readonly Step[], { lastPhase, onProgr
     repeat(LOOK_MS * 5, async () => onProgress?.(journal.outcome())),
     repeat(BROWSE_MS, () => browseAsOutsider(run)),
     repeat(BROWSE_MS, () => browseAsGuest(run)),
+    repeat(LOOK_MS * 2, watchMixedVersions(run)),
     repeat(LOOK_MS * 6, watchQuietStacks(run)),
+    repeat(LOOK_MS * 8, watchOutages(run, visitors)),
   ]);
   const playing = async () => {
     await Promise.all(steps.map((step) => playStep(run, step)));
@@ -123,8 +127,8 @@ async function prepare(run: Run): Promise<void> {
   await run.require('putNamespace', { params: { namespace: 'base' }, body: { isPublic: true } });
   await pushTestApp(run);
   if (layout.features.includes('teams')) await enrolUsers(run);
-  if (layout.features.includes('backups'))
-    await run.require('putBackupTarget', { params: { name: 'main' }, body: world.backupTarget });
+  if (layout.features.includes('targets'))
+    await run.require('putBackupTarget', { params: { name: TARGET }, body: world.backupTarget });
   await world.sleep(LOOK_MS);
 }
 

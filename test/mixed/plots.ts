@@ -51,12 +51,22 @@ export const plots: readonly Plot[] = [
     ],
   },
   {
-    features: ['backups'],
+    features: ['targets'],
     steps: [
       { what: 'deploy-compose', choices: works, gapMs: 15_000 },
-      { what: 'back-up', choices: { kind: 'run' }, gapMs: 15_000 },
+      { what: 'back-up', gapMs: 15_000 },
       { what: 'drill', gapMs: 1_000 },
-      { what: 'cancel-drill', gapMs: 2_000 },
+      { what: 'cancel', gapMs: 2_000 },
+    ],
+  },
+  {
+    features: ['compose', 'backups', 'databases'],
+    steps: [
+      { what: 'deploy-compose', choices: { ...works, stack: 0 }, gapMs: 15_000 },
+      { what: 'create-database', choices: { stack: 0 }, gapMs: 12_000 },
+      { what: 'back-up', gapMs: 10_000 },
+      { what: 'upgrade-database', gapMs: 30_000 },
+      { what: 'restore', choices: { stack: 0 }, killsSteward: true, gapMs: 2_000 },
     ],
   },
   {

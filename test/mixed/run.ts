@@ -42,6 +42,8 @@ export class Run {
   exported: string | undefined;
   /** The numbers of the pull requests that are open. */
   readonly pullRequests = new Set<number>();
+  /** The stacks that a user has tried to rename. See `stack-names.ts`. */
+  readonly renamed = new Set<string>();
   /** The hosts that have a fault. Each has one at a time. */
   readonly faulty = new Set<string>();
   /** The hosts that are gone for good. */
@@ -77,10 +79,14 @@ export class Run {
     return this.client('admin', well[this.#turns++ % well.length] ?? 'h1');
   }
 
-  /** Commits to the branch `main` of a repository. */
-  commit(repository: string, files: Readonly<Record<string, string>>): void {
+  /** Commits to the branch `main` of a repository, and returns the commit's tag. Only their ancestry orders the tags. */
+  commit(repository: string, files: Readonly<Record<string, string>>): string {
+    const commit = this.world.commit(repository, files);
+    const tag = `v${commit.slice(0, 7)}`;
+    this.world.tag(repository, tag, commit);
     this.headFiles.set(repository, files);
-    this.heads.set(this.world.gitUrlOf(repository), this.world.commit(repository, files));
+    this.heads.set(this.world.gitUrlOf(repository), commit);
+    return tag;
   }
 
   /** Sends a request that prepares the run, through h1. @throws Error if it fails */

@@ -3,6 +3,7 @@ import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import type { ApiBody } from '../../protocol/api-client.ts';
 import type { Dice } from './dice.ts';
 import type { Feature, Layout } from './layout.ts';
+import { firstNameOf } from './stack-names.ts';
 import type { DockerContainer } from './world.ts';
 
 export const MiB = 1024 ** 2;
@@ -11,6 +12,7 @@ export const REPOSITORY = 'base/app';
 export const DOMAIN = 'apps.test';
 export const DATABASE = 'pg';
 export const SECRET = 'key';
+export const TARGET = 'main';
 export const NETWORK = 'lan';
 /** A private cluster. No app asks for it, so a host that joins it leaves all apps. */
 export const CLUSTER = 'edge';
@@ -38,10 +40,11 @@ export const LAST_RELEASE_PREFIX = 'last-';
 export const isCrashing = (release: string): boolean => release.endsWith('-crash');
 
 /** Returns the app of a container as `STACK/APP`. */
-export const appOf = ({ labels }: DockerContainer): string => `${labels[labelKeys.stack]}/${labels[labelKeys.app]}`;
+export const appOf = ({ labels }: DockerContainer): string =>
+  `${firstNameOf(labels[labelKeys.stack] ?? '')}/${labels[labelKeys.app]}`;
 
 /** Previews and drills come and go by themselves. */
-export const isTemporary = (stack: string): boolean => !stacks.some((name) => name === stack);
+export const isTemporary = (stack: string): boolean => !stacks.some((name) => name === firstNameOf(stack));
 
 /** Chooses a release, which may crash at once or after the deploy has succeeded. */
 export function releaseOf(name: string, dice: Dice, { features }: Layout): Release {
@@ -103,11 +106,20 @@ export function filesOf(release: Release, dice: Dice, layout: Layout, isBuilt = 
   const hasReleaseCommand = has('jobs', 'release command', 0.5);
   const hasSecret = has('secrets', 'secret', 0.3);
   const hasVolume = has('volumes', 'db', 0.92);
+  const hasPeer = hasVolume && dice.chance('peer', 0.2);
   const hasStandby = has('standbys', 'standby', 0.8);
+  const hasBuildSecret = isBuilt && dice.chance('build secret', 0.4);
+  const build = hasBuildSecret
+    ? { context: '.', args: { SITE: VALUE_MARK }, secrets: ['npm_token', ...(hasSecret ? [SECRET] : [])] }
+    : '.';
+  const secrets = {
+    ...(hasSecret && { [SECRET]: { external: true } }),
+    ...(hasBuildSecret && { npm_token: { file: 'npm-token' } }),
+  };
   const services = {
     web: service(
       {
-        ...(isBuilt && { image: undefined, build: '.' }),
+        ...(isBuilt && { image: undefined, build }),
         command: release.command,
         deploy: { replicas: dice.pick('replicas', [1, 2, 2, 3]) },
         secrets: hasSecret ? [SECRET] : undefined,
@@ -115,10 +127,11 @@ export function filesOf(release: Release, dice: Dice, layout: Layout, isBuilt = 
       {
         routes: ['80'],
         releaseCommand: hasReleaseCommand ? `sleep 3; exit ${has('crashes', 'migration', 0.2) ? 1 : 0}` : undefined,
-        releaseCommandSnapshot: (hasReleaseCommand && has('snapshots', 'snapshot first', 0.4)) || undefined,
       },
     ),
     db: hasVolume ? service({ volumes: ['data:/data'] }, { routes: ['80'] }) : undefined,
+    // It is a peer of `db`, so the two prefer different hosts.
+    db2: hasPeer ? service({ volumes: ['/peer'] }) : undefined,
     worker: dice.chance('worker') ? service({}) : undefined,
     cron: has('jobs', 'cron', 0.5)
       ? service({ restart: 'no', command: ['sh', '-c', 'sleep 3'] }, { schedule: '* * * * *' })
@@ -131,7 +144,7 @@ export function filesOf(release: Release, dice: Dice, layout: Layout, isBuilt = 
     {
       services,
       volumes: hasVolume ? { data: hasStandby ? { 'x-shoal': standby } : {} } : undefined,
-      secrets: hasSecret ? { [SECRET]: { external: true } } : undefined,
+      secrets: hasSecret || hasBuildSecret ? secrets : undefined,
     },
     { aliasDuplicateObjects: false },
   );
@@ -139,17 +152,25 @@ export function filesOf(release: Release, dice: Dice, layout: Layout, isBuilt = 
     ...services,
     'release command': hasReleaseCommand,
     secret: hasSecret,
+    'build secret': hasBuildSecret,
     standby: hasVolume && hasStandby,
     'automatic failover': hasVolume && hasStandby && standby.autoFailover,
   };
   return {
-    files: { 'compose.yaml': compose, ...(isBuilt && buildFilesOf(release)) },
+    files: {
+      'compose.yaml': compose,
+      ...(isBuilt && buildFilesOf(release)),
+      ...(hasBuildSecret && { 'npm-token': `${SECRET_MARK}-${release.name}` }),
+    },
     /** Describes the file, for the story of a failure. */
     summary: [release.name, ...Object.entries(traits).flatMap(([name, isThere]) => (isThere ? name : []))].join(', '),
   };
 }
 
 export const buildFilesOf = ({ name }: Release) => ({
-  Dockerfile: `FROM ${REPOSITORY}:1\nCOPY release /release\n`,
+  Dockerfile: `FROM ${REPOSITORY}:1\nARG SITE\nCOPY release /release\n`,
   release: name,
 });
+
+/** A namespace that is not named after a stack. If a team took the name of a future stack, that stack could not build. */
+export const SHARED_NAMESPACE = 'shared';

@@ -1,3 +1,4 @@
+import type { ProxyRoute } from '../../agent/traffic/ingress/core/proxy-state.ts';
 import type { BackupTargetValues } from '../../protocol/schemas/data/backup-target.ts';
 
 export interface HttpRequest {
@@ -10,7 +11,12 @@ export interface HttpRequest {
 export interface HttpResponse {
   readonly status: number;
   readonly text: string;
+  /** Replaces the text of a download. */
+  readonly file?: Uint8Array;
 }
+
+export const responseOf = (status: number, type: string | undefined, body: Buffer): HttpResponse =>
+  /^application\/(?!.*json)/.test(type ?? '') ? { status, text: '', file: body } : { status, text: body.toString() };
 
 /** What a client writes to: the HTTP route of an app, or the address of a database. */
 export interface Target {
@@ -89,6 +95,7 @@ export interface World extends AsyncDisposable {
   /** Pushes the test app as `docker push` does, and returns whether the registry accepted it. */
   pushImage(host: string, token: string, repository: string, tag: string): Promise<boolean>;
   gitUrlOf(repository: string): string;
+  tag(repository: string, name: string, commit: string): void;
   /** Commits to `main`, or to a pull request, which it opens. Returns the commit. */
   commit(repository: string, files: Readonly<Record<string, string>>, pullRequest?: PullRequest): string;
   closePullRequest(number: number): void;
@@ -98,6 +105,8 @@ export interface World extends AsyncDisposable {
   volumes(): Promise<readonly DockerVolume[]>;
   /** Returns the keys in a member's catalog, where the world can read them. */
   catalogKeys(host: string): readonly string[];
+  /** Returns what a member's proxy serves, where the world can read it. */
+  proxyRoutes(host: string): readonly ProxyRoute[];
 }
 
 export interface PullRequest {

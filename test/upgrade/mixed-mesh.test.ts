@@ -118,7 +118,8 @@ describe.each(['older', 'newer'])('a simulated mesh of both builds, with a stewa
       const bodies: { readonly incidents: readonly { readonly kind: string }[] }[] = [];
       mesh.postWebhook = async (_url, body) => void bodies.push(JSON.parse(body));
       await mesh.run(roles.other, webhookChannel(mesh.host(roles.other).platform));
-      const lost = () => bodies.flatMap(({ incidents }) => incidents).filter(({ kind }) => kind === 'host.lost').length;
+      const lost = () =>
+        bodies.flatMap(({ incidents }) => incidents).filter(({ kind }) => kind === 'host.agent-down').length;
       await mesh.stopAgent(roles.other);
       await mesh.until('the first message', () => lost() === 1, 120_000);
       await mesh.stopAgent(roles.steward);

@@ -167,7 +167,10 @@ it('gives two teams a stack with a database, routes, a secret, a cron job and a 
     printf hunter2 | ${AS_BLOG} secret set blog/key`,
   );
   forge.repository('site').commit({ Dockerfile: 'FROM web:1\n' });
-  await on('h1', `shoal build set blog/site --git ${forward.baseUrl}/site.git --deploy site --poll 10s --disk 1t`);
+  await on(
+    'h1',
+    `shoal build set blog/site --git ${forward.baseUrl}/site.git --deploy site --poll 10s --build-disk 1t`,
+  );
   await expectPushToGoLive('before');
   await expectDeploysToWork('before');
   [containersBefore, routesBefore] = [await stableContainers(), await routes()];

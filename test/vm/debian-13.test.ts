@@ -88,7 +88,7 @@ async function expectDemoPage(output: string): Promise<void> {
 }
 
 /** No public CA issues a certificate for shop.test, so that warning is right. */
-const PROBLEM = /^(FAIL|WARN(?! shop\.test: The certificate is from the mesh's CA))/im;
+const PROBLEM = /^(FAIL|critical|WARN(?! shop\.test: The certificate is from the mesh's CA))/im;
 
 const expectCleanDoctor = () =>
   Promise.all(GUESTS.map((guest) => expect.poll(() => on(guest, 'shoal doctor')).not.toMatch(PROBLEM)));
@@ -142,7 +142,10 @@ it('builds an image within its memory limit, and runs it on both hosts', async (
   // The agent sets the limit just after the step has started.
   const step = 'until grep -v max /sys/fs/cgroup/memory.max >/limit; do sleep 1; done';
   await writeFile(join(context.path, 'Dockerfile'), `FROM web:1\nRUN ${step}\n`);
-  await shoal('build dir --tag shop/built:1 --memory 128m --cpu 0.5 --disk 1g --build-timeout 5m', context.path);
+  await shoal(
+    'build dir --tag shop/built:1 --build-memory 128m --build-cpu 0.5 --build-disk 1g --build-timeout 5m',
+    context.path,
+  );
   await shoal('deploy shop/built --image shop/built:1 --mode global');
   await expect.poll(() => readyOn('shop/built')).toEqual(GUESTS);
   for (const { name } of await containersOf('shop/built'))
@@ -191,7 +194,7 @@ it('reboots cleanly: no request fails, containers stop before DNS and the tunnel
   await on('v2', 'systemd-run --on-active=2 --timer-property=AccuracySec=1 systemctl reboot');
   await expect.poll(() => vm('status')).toContain('v2 off');
   expect(await statusOf('v2')).toBe('left');
-  expect(await shoal('status')).toContain('1 of 2 alive (1 shut down)');
+  expect(await shoal('status')).toContain('1 of 2 healthy (1 stopped)');
   await expect.poll(() => readyOn('shop/movable')).toEqual(['v1']);
 
   await vm('on', 'v2');

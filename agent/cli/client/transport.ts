@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientOptions, WebSocket } from 'ws';
+import { decodeWarnings, WARNINGS_HEADER } from '../../../protocol/command-warnings.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
@@ -99,6 +100,8 @@ export class Transport {
       try {
         const response = await this.#attempt(url, request);
         this.#warnOfSingleCopy(response);
+        for (const { detail } of decodeWarnings(response.headers[WARNINGS_HEADER]?.toString()))
+          this.#options.warn(detail);
         if ((response.statusCode ?? 0) < 400) return response;
         const error = this.errorOf(await readProblem(response, BODY_MAX_BYTES), request.path);
         const { code } = error.problem;

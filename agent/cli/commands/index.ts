@@ -1,6 +1,8 @@
 import type { CommandModule } from '../command-module.ts';
 import { backupCommands } from './data/backup.ts';
 import { dbCommands } from './data/db.ts';
+import { meshRestoreCommands } from './data/mesh-restore.ts';
+import { restoreCommands } from './data/restore.ts';
 import { agentCommands } from './foundation/agent.ts';
 import { auditCommands } from './foundation/audit.ts';
 import { changesCommands } from './foundation/changes.ts';
@@ -79,6 +81,7 @@ export const commandModules: readonly CommandModule[] = [
   certificateCommands,
   keyCommands,
   backupCommands,
+  restoreCommands,
   operationCommands,
   eventCommands,
   auditCommands,
@@ -95,6 +98,7 @@ export const commandModules: readonly CommandModule[] = [
   contextCommands,
   loginCommands,
   agentCommands,
+  meshRestoreCommands,
   doctorCommands,
   configCommands,
   mcpCommands,

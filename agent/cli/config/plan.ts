@@ -221,6 +221,8 @@ function isAwaited({ kind, names, after }: Step, entry: Entry, { message, lines,
   // A source creates the apps and volumes that other entries describe.
   if (kind === sourceKind) return isInSameStack && (text.includes('source') || exitCode === exitCodes.notFound);
   if (kind.path.startsWith('stacks/*/') && !isInSameStack) return false;
+  // A database creates the app of its name.
+  if (kind.noun === 'database' && entry.kind.noun === 'app' && names[1] === entry.names[1]) return true;
   const words =
     names.length === 0 ? [kind.noun] : kind.scalar === 'team' && isInSameStack ? [after.team] : names.slice(-1);
   const isMentioned = (word: unknown) =>

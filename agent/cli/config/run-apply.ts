@@ -9,6 +9,7 @@ import { confirm, isAgreed } from '../flags/confirm.ts';
 import { readInput } from '../io.ts';
 import type { Session } from '../session.ts';
 import { followPush } from '../stack/follow-push.ts';
+import { offerUndelete } from '../stack/offer-undelete.ts';
 import { count, printableLine } from '../view/format.ts';
 import type { Paint } from '../view/paint.ts';
 import { reviewLines } from '../view/stack-review.ts';
@@ -18,6 +19,7 @@ import { DOCUMENT_BYTES_MAX, filesBelow, otherYamlFiles, readConfigFiles } from 
 import { inFileForm, MAIN_FILE, SPLIT_SECTIONS } from './export-config.ts';
 import { type Runner, STORED, titleOf, type Values } from './kind.ts';
 import { sourceKind } from './kinds/source.ts';
+import { stackKind } from './kinds/stacks.ts';
 import { type PlanOptions, planApply, type Step } from './plan.ts';
 import type { Config } from './read-files.ts';
 import { readConfig } from './read-files.ts';
@@ -199,6 +201,9 @@ export async function runApply(session: Session, flags: ApplyFileFlags): Promise
         `warning: ${printableLine(name)} is not applied; only ${MAIN_FILE}, teams/ and stacks/ are\n`,
       );
   const config = readConfig(files, { ...filesBelow(root), env: session.io.env, allowedEnv: flags.allowEnv ?? [] });
+  for (const { name } of await (await session.api()).list('listStacks', { query: { bin: true } }))
+    if (config.entries.some(({ kind, names }) => kind === stackKind && names[0] === name))
+      await offerUndelete(session, flags, name);
   const { steps, notes } = await planApply(await session.api(), config, flags);
   if (files[0]?.path !== MAIN_FILE) refuseLoneMainFile(config, steps);
   if (session.options.json) {

@@ -1,16 +1,17 @@
 import type { Command } from 'commander';
-import {
-  type BuildSettings,
-  SETTING_EXAMPLES,
-  settingsOf,
-  specOf,
-  unreadableSettings,
-} from '../../../protocol/build-settings.ts';
+import { type BuildSettings, settingsOf, specOf } from '../../../protocol/build-settings.ts';
+import { buildOptionsOf } from '../../../protocol/build-summary.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { BuildDefinitionSpec } from '../../../protocol/schemas/stacks/build-definition.ts';
 import { usageError } from '../cli-error.ts';
 import { readLocal } from '../local-file.ts';
-import { applyLoginFlags, withGitLoginFlags } from './git-login.ts';
+import {
+  applyLoginFlags,
+  buildMemoryOption,
+  checkReadable,
+  withBuildHostFlags,
+  withGitSourceFlags,
+} from './git-source.ts';
 import { repeatable } from './option.ts';
 
 export type DefinitionFlags = Partial<BuildSettings> & { readonly detect?: boolean };
@@ -26,7 +27,7 @@ export const withScriptFlags = (command: Command): Command =>
 
 /** Adds the flags that say how and where to build. */
 export const withRecipeFlags = (command: Command): Command =>
-  withScriptFlags(command)
+  withBuildHostFlags(withScriptFlags(command).addOption(buildMemoryOption()))
     .option('--detect', 'Detect the language even if there is a Dockerfile or a --base-image')
     .option('--no-detect', 'Use the Dockerfile, or only --base-image and the scripts')
     .option('--dockerfile <path>', 'Path in the context directory (default: Dockerfile, generated if it is missing)')
@@ -34,31 +35,17 @@ export const withRecipeFlags = (command: Command): Command =>
       '--dockerfile-inline <file>',
       "Local Dockerfile to store with the build, such as edited output of 'shoal build detect'",
     )
-    .option('--target <stage>', 'Stage of the Dockerfile to build')
-    .option('--cluster <name>', 'Cluster to build in')
-    .option('--allow-workers', 'Also build on workers; root there can read the source and secrets and change the image')
-    .option('--no-allow-workers', "Build only on full members and the cluster's own workers")
-    .option('--memory <size>', 'Memory limit (default: 1g, less on small hosts)')
-    .option('--cpu <cores>', 'CPU limit (default: 1)')
-    .option('--disk <size>', 'Disk limit (default: 10g)')
-    .option('--build-timeout <duration>', 'Time limit (default: 30m)');
+    .option('--target <stage>', 'Stage of the Dockerfile to build');
 
 /** Adds the flags of `shoal build set`. */
 export function withDefinitionFlags(command: Command): Command {
-  command
-    .option('--git <url>', 'HTTP(S) or SSH URL of the git repository')
-    .option('--branch <pattern>', "Branches to build; '*' matches anything (default: main, unless --git-tag is set)")
-    .option('--git-tag <pattern>', "Git tags to build, such as 'v*'");
-  withGitLoginFlags(command)
+  withGitSourceFlags(command)
     .option('--context-dir <path>', "Directory to build (default: the repository's root)")
     .option('--repository <name>', 'Image repository to push to (default: STACK/NAME)')
     .addOption(repeatable('--deploy <app>', 'App of the stack that gets each new image; a missing app is created'))
     .option('--deploy-cluster <name>', 'Cluster to deploy to, if the app runs in several')
     .option('--canary <count>', "Update this many replicas first, then wait for 'shoal rollout continue'")
-    .option('--canary-weight <percent>', 'Percentage of traffic for the new version while the rollout waits')
-    .option('--poll <interval>', 'Look for new commits this often, such as 1m')
-    .option('--rebuild-on-base-change', 'Build again when the tag of a base image changes')
-    .option('--no-rebuild-on-base-change', 'Ignore changes of base images');
+    .option('--canary-weight <percent>', 'Percentage of traffic for the new version while the rollout waits');
   return withRecipeFlags(command);
 }
 
@@ -82,8 +69,8 @@ export function applyFlags(name: string, flags: DefinitionFlags, before?: BuildD
 export function uploadSettings(repository: string, flags: DefinitionFlags) {
   const settings: BuildSettings = { ...settingsOf(), ...flags, repository, ...recipeSettings(flags, settingsOf()) };
   checkSettings(settings);
-  const { git: _, ...rest } = specOf(settings);
-  return rest;
+  const { git, recipe } = specOf(settings);
+  return { recipe, repository, ...buildOptionsOf(git) };
 }
 
 function recipeSettings(
@@ -123,9 +110,5 @@ function recipeType(flags: DefinitionFlags, current: BuildSettings): BuildSettin
 function checkSettings(settings: BuildSettings): void {
   const { recipe, baseImage } = settings;
   if (recipe === 'script' && baseImage === '') throw usageError('--build-script and --start-script need --base-image');
-  const [name] = unreadableSettings(settings);
-  if (name !== undefined)
-    throw usageError(
-      `--${name.replace(/[A-Z]/, '-$&').toLowerCase()}: expected a value such as ${SETTING_EXAMPLES[name]}`,
-    );
+  checkReadable(settings);
 }

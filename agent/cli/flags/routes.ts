@@ -7,7 +7,7 @@ import type { ApiResult } from '../client/api.ts';
 import { DeployRoutes, listWithPorts, waitForIngress, warnOfClosedPorts } from '../deploy-routes.ts';
 import { routeRequest } from '../parse/route.ts';
 import type { AppName } from '../parse/values.ts';
-import { warnOfBypasses, warnOfRemovedRules } from '../route-warnings.ts';
+import { printWarnings, warnOfRemovedRules } from '../route-warnings.ts';
 import type { Session } from '../session.ts';
 import { noteImageVolumes } from '../volume-notes.ts';
 import { type DetachFlag, followOperation } from './detach.ts';
@@ -65,7 +65,7 @@ export async function followDeploy(
   const changes = new DeployRoutes(session, name);
   await changes.begin(routes, plan.routes, response, flags.detach !== true);
   const listed = await api.list('listRoutes', { query: name }).catch(() => []);
-  warnOfBypasses(session, listed);
+  printWarnings(session, listed);
   const urls = deployUrls(listed, { verbose: true });
   try {
     await followOperation(

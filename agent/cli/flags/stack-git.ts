@@ -1,31 +1,19 @@
 import type { Command } from 'commander';
-import type { LoginSettings } from '../../../protocol/build-settings.ts';
-import { parseDuration } from '../parse/values.ts';
-import { withGitLoginFlags } from './git-login.ts';
-import { option, repeatable } from './option.ts';
+import { GIT_SETTING_NAMES, type GitFields } from '../../../protocol/build-settings.ts';
+import { withBuildHostFlags, withGitSourceFlags } from './git-source.ts';
+import { repeatable } from './option.ts';
 import type { StackDeployFlags } from './stack.ts';
 
-export interface GitDeployFlags extends StackDeployFlags, Partial<LoginSettings> {
-  readonly git?: string;
-  readonly branch?: string;
-  readonly submodules?: boolean;
-  /** Milliseconds. */
-  readonly poll?: number;
-  readonly buildCluster?: string;
+export interface GitDeployFlags extends StackDeployFlags, Partial<GitFields> {
+  readonly head?: boolean;
   readonly dockerfileInline?: readonly string[];
   readonly composeInline?: string;
 }
 
 /** The flags that need a repository. */
 export const GIT_FLAGS = [
-  'git',
-  'branch',
-  'submodules',
-  'auth',
-  'authSecret',
-  'authUser',
-  'poll',
-  'buildCluster',
+  ...GIT_SETTING_NAMES.filter((name) => name !== 'buildMemory'),
+  'head',
   'dockerfileInline',
   'composeInline',
 ] as const;
@@ -33,21 +21,14 @@ export const GIT_FLAGS = [
 export const GIT_HELP = `
 With --git, -f names files in the repository, and --env-file stores the variables of a local file.
 The stack keeps these settings. Afterwards, 'shoal stack deploy NAME' deploys the latest commit,
-or confirms a push that waits for a member.
+or confirms a push that waits for a member. With flags that only change settings, it keeps the
+commit that runs, so a rollback holds. Add --head to deploy the latest commit too.
 `;
 
 /** Adds the flags that connect a stack to a git repository. */
 export function withGitFlags(command: Command): Command {
-  command
-    .option('--git <url>', 'Deploy this HTTP(S) or SSH repository, and then each push to it')
-    .option('--branch <name>', "Branch to follow (default: the repository's default branch)");
-  return withGitLoginFlags(command)
-    .addOption(
-      option('--poll <interval>', "Look for new commits this often; 'none' turns that off (default: 1m)", (text) =>
-        text === 'none' ? 0 : parseDuration(text),
-      ),
-    )
-    .option('--build-cluster <name>', 'Cluster in which pushes are built')
+  return withBuildHostFlags(withGitSourceFlags(command))
+    .option('--head', 'Deploy the latest commit, also with other settings or after a rollback')
     .addOption(
       repeatable(
         '--dockerfile-inline <service=file>',

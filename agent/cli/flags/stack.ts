@@ -5,10 +5,11 @@ import { usageError } from '../cli-error.ts';
 import type { Io } from '../io.ts';
 import { readText } from '../local-file.ts';
 import { parseEnv } from '../parse/container.ts';
-import { parseDuration, parseMemory } from '../parse/values.ts';
+import { parseDuration } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { type ConfirmFlags, withConfirmFlags } from './confirm.ts';
 import { type DetachFlag, withDetachFlag } from './detach.ts';
+import { buildMemoryOption } from './git-source.ts';
 import { option, repeatable } from './option.ts';
 import { type VerboseFlag, withVerboseFlag } from './verbose.ts';
 
@@ -51,8 +52,7 @@ export interface ApplyFlags extends ConfirmFlags, DetachFlag, VerboseFlag {
 
 export interface StackDeployFlags extends ComposeFlags, SettingsFlags, ApplyFlags {
   readonly localBuild?: boolean;
-  /** Bytes. */
-  readonly buildMemory?: number;
+  readonly buildMemory?: string;
   readonly registry?: string;
 }
 
@@ -149,13 +149,7 @@ export const withStackDeployFlags = (command: Command): Command =>
         text === 'none' ? 0 : parseDuration(text),
       ),
     )
-    .addOption(
-      option(
-        '--build-memory <size>',
-        'Memory limit of each build on the mesh (default: 1g, less on small hosts)',
-        parseMemory,
-      ),
-    )
+    .addOption(buildMemoryOption())
     .option('--local-build', "Build images with this machine's Docker instead of on the mesh")
     .option(
       '--registry <host:port>',

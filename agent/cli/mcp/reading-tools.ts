@@ -42,7 +42,7 @@ export const readingTools: readonly Tool[] = [
   }),
   tool({
     name: 'stack',
-    description: 'Shows one stack: its apps, URLs, revisions, git pushes and containers.',
+    description: 'Shows one stack: its apps, URLs, latest deploys, last backup and containers.',
     input: Type.Object({ stack }),
     effect: 'none',
     call: ({ stack }, runner, signal) =>
@@ -58,19 +58,10 @@ export const readingTools: readonly Tool[] = [
   tool({
     name: 'problems',
     description:
-      'Shows what is wrong: the current alerts, and the recent warnings and errors, such as crashes and failed deploys.',
-    input: Type.Object({ stack: Type.Optional(stack), since: since('Default: 1h') }),
+      'Lists what is wrong now, such as crashes and failed deploys, each with its evidence and the next step.',
+    input: Type.Object({ stack: Type.Optional(stack) }),
     effect: 'none',
-    call: ({ stack, since = '1h' }, runner, signal) =>
-      runner.read(
-        [
-          ['notify', 'alerts'],
-          ['event', 'ls', ...flagsOf({ stack, since, severity: 'warning' })],
-          ['op', 'ls'],
-        ],
-        signal,
-        'name a stack, or a shorter time',
-      ),
+    call: ({ stack }, runner, signal) => runner.read([stack ? ['status', stack] : ['status']], signal, 'name a stack'),
   }),
   tool({
     name: 'events',
@@ -189,7 +180,7 @@ export const readingTools: readonly Tool[] = [
 async function watchLatest(session: Session, stack: string): Promise<void> {
   const [api, params] = [await session.api(), { stack }];
   const { operationId, git } = await api.call('getStack', { params });
-  const [push] = git ? (await api.call('getGitStack', { params })).pushes : [];
+  const push = git?.push;
   const id = push && !push.finishedAt ? push.id : operationId;
   if (id === undefined) return session.print(`stack ${stack} has no deploy`);
   session.exitCode = await session.run(

@@ -46,7 +46,7 @@ export const writingTools: readonly Tool[] = [
   tool({
     name: 'deploy',
     description:
-      "Builds and deploys the working directory's Compose files, or the latest commit if the stack follows a git repository. A failed deploy is undone. Shoal refuses removals, host access, and new access to secrets or data: a user must deploy those.",
+      "Builds and deploys the working directory's Compose files, or the latest commit if the stack follows a git repository. With routes, such a stack keeps its commit. A failed deploy is undone. Shoal refuses removals, host access, and new access to secrets or data: a user must deploy those.",
     input: DeployInput,
     effect: 'replaces',
     call: (args, runner, signal) => deploy(args, runner, signal, false),
@@ -54,16 +54,19 @@ export const writingTools: readonly Tool[] = [
   tool({
     name: 'rollback',
     description:
-      'Deploys an earlier revision of a stack again. It does not restore data. Shoal refuses it if it would remove something.',
+      'Returns a stack to an earlier deploy. It does not restore data. Shoal refuses it if it would remove something.',
     input: Type.Object({
       stack,
-      revision: Type.Optional(
-        Type.Integer({ minimum: 1, description: 'As listed by the tool stack. Default: the previous one' }),
+      to: Type.Optional(
+        Type.Integer({
+          minimum: 1,
+          description: 'The number of a deploy, as listed by the tool stack. Default: the last good one',
+        }),
       ),
     }),
     effect: 'replaces',
-    call: ({ stack, revision }, runner, signal) =>
-      runner.start(stack, ['stack', 'rollback', stack, ...flagsOf({ to: revision })], signal),
+    call: ({ stack, to }, runner, signal) =>
+      runner.start(stack, ['stack', 'rollback', stack, ...flagsOf({ to })], signal),
   }),
 ];
 

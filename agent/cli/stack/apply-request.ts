@@ -1,3 +1,4 @@
+import { PROBATION_MS } from '../../../protocol/deploy-history.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import { noteCertificates } from '../certificate-warnings.ts';
@@ -93,7 +94,15 @@ export async function printUrls(session: Session, flags: VerboseFlag, stack: str
   noteCertificates(session, found.apps.flatMap(routesOf));
   const apps = found.apps
     .toSorted((a, b) => Number(routesOf(b).some(({ host }) => host)) - Number(routesOf(a).some(({ host }) => host)))
-    .map((app) => (routesOf(app).length === 0 ? app : { ...app, urls: deployUrls(routesOf(app), flags) }));
+    .map((app) => {
+      const onOwnHosts = app.urls.filter((url) => !routesOf(app).some(({ urls }) => urls.includes(url)));
+      return { ...app, urls: [...deployUrls(routesOf(app), flags), ...onOwnHosts] };
+    });
   session.lines(stackUrlLines({ ...found, apps }, session.paint));
+  const [latest] = found.deploys ?? [];
+  if (latest?.state === 'succeeded' && latest.apps?.length)
+    session.info(
+      `deploy ${latest.number} is watched for ${PROBATION_MS / 1_000} s more; a crash in that time fails it`,
+    );
   if (found.expiresAt !== undefined) session.info(`the stack will be removed at ${found.expiresAt}`);
 }

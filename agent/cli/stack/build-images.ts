@@ -1,23 +1,52 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { INSTALL_FILES } from '../../../protocol/build-inputs.ts';
 import { COMPOSE_BUILD_TAG as TAG } from '../../../protocol/build-summary.ts';
 import type { Build } from '../../../protocol/compose/map-project.ts';
 import { notice } from '../../../protocol/compose/notices.ts';
 import { settingsHashOf } from '../../../protocol/compose/source/built-images.ts';
+import { checkBuilds } from '../../../protocol/compose/source/check-builds.ts';
 import type { LoadedSource } from '../../../protocol/compose/source/load-source.ts';
 import { SUMMARY_PATH } from '../../../protocol/exported-files.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Build as MeshBuild } from '../../../protocol/schemas/stacks/build.ts';
+import type { BuildSecret } from '../../../protocol/schemas/stacks/build-context.ts';
+import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { BuiltImage } from '../../../protocol/schemas/stacks/stack-source.ts';
 import { usageError } from '../cli-error.ts';
-import { checkInside } from '../disk-files.ts';
+import { checkInside, filesOf } from '../disk-files.ts';
 import type { StackDeployFlags } from '../flags/stack.ts';
 import { followBuild } from '../follow-build.ts';
+import { parseMemory } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { uploadBuild } from '../upload-build.ts';
 import { buildLocally } from './build-locally.ts';
+import { type LocalStack, PLACEHOLDER } from './local-project.ts';
 import { printNotices } from './print-notices.ts';
+
+/** Checks that the builds of this machine get the secrets and arguments that they ask for. */
+export async function checkLocalBuilds(
+  session: Session,
+  { name: stack, linkedVariables }: LocalStack,
+  loaded: LoadedSource,
+): Promise<StackNotice[]> {
+  const builds = loaded.builds.filter((build) => !keepsImage(build, loaded.source));
+  const needsNames = builds.some(({ secrets = [] }) => secrets.some(({ secret }) => secret));
+  const secrets = needsNames ? await (await session.api()).list('listSecrets', { query: { stack } }) : [];
+  const textOf = ({ context }: Build, path: string) =>
+    context.startsWith('/') ? new TextDecoder().decode(filesOf(session.io).read(resolve(context, path))) : '';
+  const read = builds.map((build) => ({
+    build,
+    dockerfile: build.dockerfileInline ?? textOf(build, build.dockerfile ?? 'Dockerfile'),
+    installFiles: INSTALL_FILES.map((path) => textOf(build, path)).join('\n'),
+  }));
+  return checkBuilds(read, loaded, {
+    stack,
+    linkedVariables,
+    hasSecret: (name) => secrets.some((each) => each.name === name),
+  });
+}
 
 /** Builds the images of a stack, on the mesh where possible. A service whose code is not on this machine keeps its stored image. */
 export async function buildImages(
@@ -29,7 +58,7 @@ export async function buildImages(
   const isLocal = flags.localBuild || flags.registry !== undefined;
   const pushed = new Map<string, string>();
   for (const build of builds) {
-    if (source.images.some(({ service }) => service === build.service) && !hasCode(build, source)) {
+    if (keepsImage(build, source)) {
       printNotices(session, [
         notice('warning', msg('sources.image-kept', { service: build.service, path: build.context })),
       ]);
@@ -51,15 +80,25 @@ export async function buildImages(
         'remove it, or ask a user to deploy',
       );
     if (setting && !isLocal) session.info(`${build.service} has ${setting}, so it is built with this machine's Docker`);
+    const secrets = (build.secrets ?? []).map(withoutStandIn);
     const digest = await (setting || isLocal
-      ? buildLocally(session, build, TAG, flags.registry)
-      : buildOnMesh(session, name, build, flags));
+      ? buildLocally(session, { ...build, secrets }, TAG, flags.registry)
+      : buildOnMesh(session, name, { ...build, secrets }, source.root, flags));
     pushed.set(build.image, `${build.image}@${digest}`);
   }
   return builds.flatMap((build) => {
     const image = pushed.get(build.image);
     return image ? { service: build.service, image, settingsHash: settingsHashOf(build, source.root) } : [];
   });
+}
+
+const keepsImage = (build: Build, source: LoadedSource['source']): boolean =>
+  source.images.some(({ service }) => service === build.service) && !hasCode(build, source);
+
+/** The loader has only a stand-in for a secret that the stack has stored. The agent fills in the value. */
+function withoutStandIn(secret: BuildSecret): BuildSecret {
+  const { valueBase64, ...origin } = secret;
+  return (secret.file ? !existsSync(secret.file) : valueBase64 === btoa(PLACEHOLDER)) ? origin : secret;
 }
 
 /** Checks whether a build's context has a Dockerfile, or anything besides the files that an export of the stack has. */
@@ -90,8 +129,14 @@ function localOnlySetting(build: Build): string | undefined {
   return Object.entries(settings).find(([, value]) => value)?.[0];
 }
 
-async function buildOnMesh(session: Session, stack: string, build: Build, { buildMemory }: StackDeployFlags) {
-  const { context, dockerfile, dockerfileInline, target, args } = build;
+async function buildOnMesh(
+  session: Session,
+  stack: string,
+  build: Build,
+  root: string,
+  { buildMemory }: StackDeployFlags,
+) {
+  const { context, dockerfile, dockerfileInline, target, args, secrets = [] } = build;
   const recipePath = resolve(context, dockerfile ?? 'Dockerfile');
   // The upload follows links only for these.
   for (const path of [context, recipePath, `${recipePath}.dockerignore`, resolve(context, '.dockerignore')])
@@ -101,10 +146,20 @@ async function buildOnMesh(session: Session, stack: string, build: Build, { buil
     stack,
     directory: context,
     dockerfileInline,
-    recipe: { type: 'dockerfile', args, ...(dockerfile && { dockerfile }), ...(target && { target }) },
+    recipe: {
+      type: 'dockerfile',
+      args,
+      ...(dockerfile && { dockerfile }),
+      ...(target && { target }),
+      ...(secrets.length > 0 && { secrets: secrets.map(({ id }) => id) }),
+    },
+    ...(secrets.length > 0 && {
+      secrets: secrets.map((each) => (each.file ? { ...each, file: relative(root, each.file) } : each)),
+    }),
+    secretPaths: secrets.flatMap(({ file }) => file ?? []),
     repository: build.image,
     tag: TAG,
-    ...(buildMemory !== undefined && { limits: { memoryBytes: buildMemory } }),
+    ...(buildMemory && { limits: { memoryBytes: parseMemory(buildMemory) } }),
   });
   const built = await followBuild(session, queued);
   return ((await findDeployedEquivalent(session, built)) ?? built).result?.digest;

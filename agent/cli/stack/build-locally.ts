@@ -1,9 +1,9 @@
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import type { Build } from '../../../protocol/compose/map-project.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
-import { CliError } from '../cli-error.ts';
+import { CliError, usageError } from '../cli-error.ts';
 import { hostSettings } from '../client/host-settings.ts';
 import { detectDirectory, ignoreRulesOf, needsDetection } from '../local-source.ts';
 import type { Session } from '../session.ts';
@@ -24,10 +24,19 @@ export async function buildLocally(
   tag: string,
   givenRegistry: string | undefined,
 ): Promise<string> {
+  const stored = build.secrets?.find(({ valueBase64 }) => valueBase64 === undefined);
+  if (stored)
+    throw usageError(
+      printableLine(
+        `the secret ${stored.id} of ${build.service} is stored on the mesh, so this machine's Docker cannot get it`,
+      ),
+      'build on the mesh, or give the secret a variable or a file of this machine',
+    );
   const registry = givenRegistry ?? (await defaultRegistry(session));
   const name = `${registry}/${build.image}:${tag}`;
   await logIn(session, registry);
-  const isGenerated = build.context.startsWith('/') && needsDetection(build.context, { ...build, type: 'dockerfile' });
+  const { context, secrets: _, ...settings } = build;
+  const isGenerated = context.startsWith('/') && needsDetection(context, { ...settings, type: 'dockerfile' });
   await (isGenerated ? buildGenerated : buildImage)(session, build, name);
   return pushImage(session, name, registry);
 }
@@ -55,13 +64,15 @@ async function logIn(session: Session, registry: string): Promise<void> {
 }
 
 async function buildGenerated(session: Session, build: Build, tag: string): Promise<void> {
-  const detection = await detectDirectory(build.context, { type: 'detect', args: build.args });
+  const { context, args, secrets = [] } = build;
+  const detection = await detectDirectory(context, { type: 'detect', args, secrets: secrets.map(({ id }) => id) });
   for (const line of detection.dockerfile.split('\n')) session.info(printableLine(line));
   await using temporary = await mkdtempDisposable(resolve(tmpdir(), 'shoal-build-'));
   const dockerfile = resolve(temporary.path, 'Dockerfile');
   await writeFile(dockerfile, detection.dockerfile);
   // Only BuildKit reads the ignore file beside a Dockerfile.
-  await writeFile(`${dockerfile}.dockerignore`, ignoreRulesOf(build.context));
+  const secretPaths = secrets.flatMap(({ file }) => (file ? relative(context, file) : []));
+  await writeFile(`${dockerfile}.dockerignore`, [ignoreRulesOf(context), ...secretPaths].join('\n'));
   await buildImage(session, { ...build, dockerfile }, tag, { DOCKER_BUILDKIT: '1' });
 }
 
@@ -73,6 +84,13 @@ async function buildImage(session: Session, build: Build, tag: string, clientEnv
     // Values can be secret, so they go in the environment, which other users cannot read.
     if (!CLIENT_VARIABLE.test(name)) env[name] = value;
     flags.push(CLIENT_VARIABLE.test(name) ? `--build-arg=${name}=${value}` : `--build-arg=${name}`);
+  }
+  for (const [index, { id, file, valueBase64 = '' }] of (build.secrets ?? []).entries()) {
+    const variable = `SHOAL_BUILD_SECRET_${index}`;
+    env.DOCKER_BUILDKIT = '1';
+    if (!file) env[variable] = Buffer.from(valueBase64, 'base64').toString();
+    // The flag's value is a line of CSV.
+    flags.push(`--secret=id=${id},${file ? `"src=${file.replaceAll('"', '""')}"` : `env=${variable}`}`);
   }
   session.info(`building ${build.service}`);
   await runProgram(session, 'docker', ['build', ...flags, '--', build.context], {

@@ -1,3 +1,4 @@
+import { planRemarks } from '../../../protocol/plan-remarks.ts';
 import type { StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
 import { type ConfirmFlags, confirm } from '../flags/confirm.ts';
 import type { Session } from '../session.ts';
@@ -10,22 +11,17 @@ export function printPlan(session: Session, plan: StackPlan): void {
   if (session.options.json) session.jsonLine(plan);
   else if (!session.options.quiet && plan.apps.length > 0)
     session.lines([...stackPlanLines(plan, session.paint), ...reviewLines(plan, session.paint)]);
-  printRemarks(session, plan);
+  printNotices(session, planRemarks(plan));
 }
 
 /** Prints the differences and notices of a plan to stderr, for commands whose stdout has only the operation. */
 export function printPlanAside(session: Session, plan: StackPlan): void {
   for (const line of reviewLines(plan, session.paint).slice(1)) session.info(line);
-  printRemarks(session, plan);
-}
-
-function printRemarks(session: Session, { notices, risks = [] }: StackPlan): void {
-  const others = risks.filter(({ detail }) => notices.every((notice) => notice.detail !== detail));
-  printNotices(session, [...notices, ...others.map(({ detail }) => ({ level: 'warning' as const, detail }))]);
+  printNotices(session, planRemarks(plan));
 }
 
 /**
- * Asks before a plan removes a route, an app or a mount, or gives a foreign source new access.
+ * Asks before a plan removes a route, an app or a mount, makes an unsafe change, or gives a foreign source new access.
  *
  * @returns the `acceptedRisks` of the request
  * @throws CliError with exit code 2 if the plan is not confirmed
@@ -39,12 +35,10 @@ export async function confirmPlan(
   const losses = (risks ?? []).flatMap(({ needsConfirmation, detail }) =>
     needsConfirmation ? `  ${printableLine(detail)}` : [],
   );
-  if (losses.length > 0 || flags.confirm !== undefined)
-    await confirm(
-      session,
-      flags,
-      stack,
-      [`This change to stack ${stack} needs your confirmation:`, ...losses].join('\n'),
-    );
+  const question = `This change to stack ${stack} needs your confirmation`;
+  // -q and --json hide the warnings of the plan.
+  const isHidden = session.options.quiet || session.options.json;
+  const text = isHidden ? [`${question}:`, ...losses].join('\n') : `${question}, because of the warnings above.`;
+  if (losses.length > 0 || flags.confirm !== undefined) await confirm(session, flags, stack, text);
   return risks?.map(({ id }) => id);
 }

@@ -1,18 +1,23 @@
 import type { ApiRequest } from '../../../protocol/api-client.ts';
+import { deployKeyOf } from '../../../protocol/build-summary.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
 import type { GitStack } from '../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackPlan, GitStackRequest } from '../../../protocol/schemas/stacks/git-stack-requests.ts';
 import { ApiError, CliError, usageError } from '../cli-error.ts';
 import { isAgreed } from '../flags/confirm.ts';
+import { flagOf } from '../flags/git-source.ts';
 import { readVariables } from '../flags/stack.ts';
 import { GIT_FLAGS, type GitDeployFlags } from '../flags/stack-git.ts';
 import type { Session } from '../session.ts';
 import { printable, printableLine } from '../view/format.ts';
-import { arrivalText, commitText, publicKeyOf } from '../view/git-stacks.ts';
+import { arrivalText, commitText } from '../view/git-stacks.ts';
 import { printUrls } from './apply-request.ts';
 import { confirmPlan, printPlan, printPlanAside } from './confirm-plan.ts';
 import { confirmPush, followPush, type PushFlags } from './follow-push.ts';
 import { gitRequestOf } from './git-request.ts';
+
+/** They change no setting, so a command that has only these asks for the head. */
+const ONE_DEPLOY_OPTIONS = ['rollback', 'healthyDeadlineMs', 'pull', 'overwrite', 'autoPorts'];
 
 /** Runs `shoal stack deploy` for a repository. With --json, it prints the plan, each update of the push and its operation, and the stack. */
 export async function deployGit(
@@ -22,20 +27,20 @@ export async function deployGit(
   before: GitStack | undefined,
 ): Promise<void> {
   if (before === undefined && flags.git === undefined) {
-    const flag = GIT_FLAGS.find((each) => flags[each] !== undefined)
-      ?.replace(/[A-Z]/, '-$&')
-      .toLowerCase();
-    throw usageError(`--${flag} needs --git, because stack ${name} follows no repository`);
+    const flag = GIT_FLAGS.find((each) => flags[each] !== undefined) ?? '';
+    throw usageError(`${flagOf(flag)} needs --git, because stack ${name} follows no repository`);
   }
-  const body = {
+  const given = {
     ...gitRequestOf(name, flags, before?.settings, session.io.env),
     ...(await readVariables(session, flags.envFile)),
   };
+  const isBare = Object.keys(given).every((field) => ONE_DEPLOY_OPTIONS.includes(field));
+  const body = { ...given, ...((flags.head || flags.git !== undefined || isBare) && { head: true }) };
   if (body.auth?.type === 'deploy-key' && body.auth.secret === undefined) await generateKey(session, flags, name, body);
   const once = [body.rollback === false && '--no-rollback', body.healthyDeadlineMs && '--healthy-deadline'];
   for (const flag of once.filter(Boolean)) session.info(`${flag} applies to this deploy only, not to later pushes`);
   const isDeployed = await deployHead(session, flags, name, body, before);
-  if (!isDeployed || (flags.git === undefined && before?.pushes.length)) return;
+  if (!isDeployed || (flags.git === undefined && before?.push)) return;
   const { settings, webhook } = await (await session.api()).call('getGitStack', { params: { stack: name } });
   session.info(`new commits: ${arrivalText(settings, webhook)}`);
   if (!webhook.isEnabled) session.suggest(`shoal stack webhook ${name} --enable   (to deploy each push at once)`);
@@ -75,12 +80,12 @@ export async function deployHead(
     if (isRefused) session.exitCode = exitCodes.failed;
     return false;
   }
-  let [push] = before?.pushes ?? [];
-  if (push?.state === 'waiting' && push.commit === planned.commit && Object.keys(body).length === 0) {
+  let push = before?.push;
+  if (push?.state === 'waiting' && push.commit === planned.commit && Object.keys(body).join() === 'head') {
     push = await confirmPush(session, flags, name, push, planned);
   } else {
     const acceptedRisks = await confirmPlan(session, flags, name, pruned(planned, flags));
-    [push] = (await api.call('connectStack', { ...request, body: { ...body, acceptedRisks } })).pushes;
+    push = (await api.call('connectStack', { ...request, body: { ...body, acceptedRisks } })).push;
   }
   if (push === undefined)
     throw new CliError(exitCodes.failed, `stack ${name} has no push`, { next: `shoal stack show ${name}` });
@@ -107,6 +112,10 @@ function pruned({ plan }: GitStackPlan, { prune }: PushFlags): GitStackPlan['pla
 
 function printGitPlan(session: Session, { plan, ...commit }: GitStackPlan, { detach, dryRun }: PushFlags): void {
   session.info(printableLine(`commit ${commitText(commit)}`));
+  if (commit.headCommit !== undefined)
+    session.info(
+      `the stack keeps this commit, while the head is ${commit.headCommit.slice(0, 7)}; to deploy that, use shoal stack deploy --head`,
+    );
   const generated = [
     ['compose.yaml', commit.generatedCompose],
     ...commit.builds.map(({ services, generatedDockerfile }) => [
@@ -141,7 +150,7 @@ async function generateKey(
   });
   session.info('add this read-only deploy key to the git repository:');
   if (session.options.json) session.jsonLine(saved);
-  else session.print(printableLine(publicKeyOf(saved.settings) ?? ''));
+  else session.print(printableLine(deployKeyOf(saved.settings) ?? ''));
   if (!session.options.json && (await isAgreed(session, 'Have you added it?'))) return;
   throw new CliError(
     exitCodes.denied,

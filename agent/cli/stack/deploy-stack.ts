@@ -7,11 +7,13 @@ import { checkInside } from '../disk-files.ts';
 import { readVariables, type StackDeployFlags, settingsOf } from '../flags/stack.ts';
 import type { Session } from '../session.ts';
 import { applyPlan, applyRequest, type Content, requestPlan } from './apply-request.ts';
-import { buildImages } from './build-images.ts';
+import { buildImages, checkLocalBuilds } from './build-images.ts';
 import { printPlan } from './confirm-plan.ts';
 import { fetchLinks } from './fetch-links.ts';
 import { findSource } from './fetch-source.ts';
 import { composePathsOf, type LocalStack, loadLocalProject } from './local-project.ts';
+import { offerUndelete } from './offer-undelete.ts';
+import { printNotices } from './print-notices.ts';
 import { findProject } from './read-stack.ts';
 import { listDirectories, withSeeds } from './with-seeds.ts';
 
@@ -19,6 +21,7 @@ import { listDirectories, withSeeds } from './with-seeds.ts';
 export async function deployStack(session: Session, flags: StackDeployFlags, given: string | undefined): Promise<void> {
   const { name, usage, notices } = findProject(given, flags, session.io);
   if (name === undefined) return refuse(session, notices);
+  await offerUndelete(session, flags, name);
   const stored = await findSource(session, name);
   const linkedVariables = (await fetchLinks(session, name)).map(({ env }) => env);
   const stack = { name, usage, stored, linkedVariables, settings: settingsOf(flags, session.io.env) };
@@ -54,18 +57,24 @@ async function deployFiles(
   for (const { source, seed } of loaded.document.volumes ?? [])
     for (const path of [source?.path ?? [], seed?.directory ?? []].flat())
       checkInside(session.io, resolve(directory, path));
-  const images = await buildImages(session, name, loaded, flags);
+  const ofBuilds = await checkLocalBuilds(session, stack, loaded);
+  if (ofBuilds.some(({ level }) => level === 'error')) return refuse(session, [...own, ...ofBuilds]);
+  const images = await buildImages(session, name, loaded, flags).catch((error: unknown) => {
+    // They may name the cause, and no plan follows.
+    printNotices(session, [...own, ...ofBuilds]);
+    throw error;
+  });
   const listed = await listDirectories(directory, withBuiltImages(loaded.document, loaded.builds, images), partial);
   const contentOf = (document: StackDocument): Content => {
     const directories = (document.volumes ?? []).flatMap(({ source, seed }) =>
-      source ? { ...source, ...(seed?.snapshot && { snapshot: seed.snapshot }) } : [],
+      source ? { ...source, ...(seed?.id && { seedId: seed.id }) } : [],
     );
     return { compose: { ...compose, images, directories } };
   };
   const { document } = listed;
   const planned = await requestPlan(session, flags, name, contentOf(document));
   // The agent gets no mounted directories to search, so some advice is only here.
-  const all = [...own, ...listed.notices, ...planned.notices];
+  const all = [...own, ...ofBuilds, ...listed.notices, ...planned.notices];
   const notices = [...new Map(all.map((each) => [[each.at?.line, each.at?.key, each.detail].join(), each])).values()];
   await applyPlan(session, flags, name, { ...planned, notices }, (send) =>
     withSeeds(session, { name, directory, document }, planned.seeds, (seeded) => send(contentOf(seeded))),

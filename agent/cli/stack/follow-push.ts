@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exitCodes } from '../../../protocol/errors.ts';
+import type { Deploy } from '../../../protocol/schemas/stacks/deploy.ts';
 import type { Push } from '../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackPlan } from '../../../protocol/schemas/stacks/git-stack-requests.ts';
 import { CliError } from '../cli-error.ts';
@@ -59,12 +60,12 @@ async function watchPush(
   name: string,
   started: Push,
   shown: GitStackPlan,
-): Promise<Push> {
+): Promise<Deploy> {
   // The builds of a push that has waited are over, so their logs are left out.
   const logs = new Map(
     started.builds.flatMap(({ buildId }) => (started.confirmedBy ? [[buildId, Promise.resolve()]] : [])),
   );
-  let last: Push | undefined;
+  let last: Deploy | undefined;
   for await (const push of reconnecting(() => pollPush(session, name, started.id), session.signal)) {
     const { state, operationId, finishedAt } = push;
     printUpdate(session, push, last);
@@ -82,17 +83,20 @@ async function watchPush(
 }
 
 /** Ends if the member does not know the push, which happens for a moment after a failover. */
-async function* pollPush(session: Session, stack: string, id: string): AsyncGenerator<Push> {
+async function* pollPush(session: Session, stack: string, id: string): AsyncGenerator<Deploy> {
   const api = await session.api();
   for (;;) {
-    const push = (await api.call('getGitStack', { params: { stack } })).pushes.find((each) => each.id === id);
+    const params = { stack };
+    const { push: latest } = await api.call('getGitStack', { params });
+    const push =
+      latest?.id === id ? latest : (await api.call('getStack', { params })).deploys?.find((each) => each.id === id);
     if (push === undefined) return;
     yield push;
     await sleep(POLL_MS, undefined, { signal: session.signal });
   }
 }
 
-function printUpdate(session: Session, push: Push, last: Push | undefined): void {
+function printUpdate(session: Session, push: Deploy, last: Deploy | undefined): void {
   const { state, detail } = push;
   if (session.options.json && JSON.stringify(push) !== JSON.stringify(last)) session.jsonLine(push);
   if ((state === 'queued' || state === 'building') && detail !== undefined && detail !== last?.detail)
@@ -127,9 +131,9 @@ export async function confirmPush(
   session: Session,
   flags: PushFlags,
   name: string,
-  push: Push,
+  push: Deploy,
   shown: GitStackPlan,
-): Promise<Push> {
+): Promise<Push | undefined> {
   const api = await session.api();
   const request = { params: { stack: name, push: push.id }, isTransfer: true };
   const { plan, planDigest = '' } =
@@ -140,8 +144,7 @@ export async function confirmPush(
     session,
     flags,
     name,
-    [`Commit ${push.commit.slice(0, 7)} waits for your confirmation:`, ...reasons].join('\n'),
+    [`Commit ${push.commit?.slice(0, 7)} waits for your confirmation:`, ...reasons].join('\n'),
   );
-  const { pushes } = await api.call('confirmPush', { ...request, body: { planDigest } });
-  return pushes.find(({ id }) => id === push.id) ?? push;
+  return (await api.call('confirmPush', { ...request, body: { planDigest } })).push;
 }

@@ -1,9 +1,9 @@
-import { authOf, gitSettings } from '../../../protocol/build-settings.ts';
+import { GIT_SETTING_NAMES, gitChangesOf, gitSettings } from '../../../protocol/build-settings.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { GitSettings } from '../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackRequest } from '../../../protocol/schemas/stacks/git-stack-requests.ts';
 import { usageError } from '../cli-error.ts';
-import { applyLoginFlags } from '../flags/git-login.ts';
+import { applyLoginFlags, checkReadable } from '../flags/git-source.ts';
 import { settingsOf } from '../flags/stack.ts';
 import type { GitDeployFlags } from '../flags/stack-git.ts';
 import type { Io } from '../io.ts';
@@ -12,7 +12,6 @@ import { parsePair } from '../parse/values.ts';
 import { optionsOf } from './apply-request.ts';
 
 const read = (path: string): string => readLocal(path, limits.fileBytes).toString();
-const orReset = (text: string | undefined) => (text === '' ? null : text);
 
 /** Converts flags to a request that has only what they change. @throws CliError */
 export function gitRequestOf(
@@ -22,21 +21,17 @@ export function gitRequestOf(
   env: Io['env'],
 ): GitStackRequest {
   refuseLocalFlags(name, flags);
-  const hasLogin = (flags.auth ?? flags.authSecret ?? flags.authUser) !== undefined;
   // The stored token must not go to another server unless the user names it again.
   const stored = flags.git === undefined || flags.git === before?.url ? before : undefined;
+  const settings = { ...gitSettings(before), ...flags, ...applyLoginFlags(gitSettings(stored), flags) };
+  checkReadable({ ...settings, dockerfileInline: '' });
+  const given = GIT_SETTING_NAMES.filter((each) => flags[each] !== undefined);
   const request = {
     ...settingsOf(flags, env),
-    url: flags.git,
-    branch: orReset(flags.branch),
-    auth: hasLogin ? (authOf(applyLoginFlags(gitSettings(stored), flags), stored?.auth) ?? null) : undefined,
-    submodules: flags.submodules,
+    ...gitChangesOf(settings, stored, given),
     composeFiles: flags.file?.filter((path) => path !== ''),
-    compose: orReset(flags.composeInline && read(flags.composeInline)),
+    compose: flags.composeInline === '' ? null : flags.composeInline && read(flags.composeInline),
     dockerfiles: flags.dockerfileInline && changeDockerfiles(before?.dockerfiles, flags.dockerfileInline),
-    pollIntervalMs: flags.poll,
-    buildLimits: flags.buildMemory && { ...before?.buildLimits, memoryBytes: flags.buildMemory },
-    buildCluster: orReset(flags.buildCluster),
     ...optionsOf(flags),
     // A push prunes and rolls back by default.
     prune: undefined,

@@ -26,7 +26,7 @@ export interface LocalStack {
 }
 
 /** Stands in for a value that only the agent knows. */
-const PLACEHOLDER = 'hidden';
+export const PLACEHOLDER = 'hidden';
 
 const isOutside = (root: string, path: string): boolean => /^\.\.(\/|$)/.test(relative(root, resolve(root, path)));
 
@@ -147,6 +147,7 @@ export async function loadLocalProject(
   const stored = needsValues(session, stack)
     ? await (await session.api()).call('getStackValues', { params: { stack: name } })
     : stack.stored;
+  const { id: stackId } = await (await session.api()).call('getStackId', { params: { stack: name } });
   const envFiles = place.envFiles ? [] : (stored?.envFiles ?? []);
   if (envFiles.length > 0)
     session.info(printableLine(`using the variables of ${envFiles.join(', ')}, as in the last deploy`));
@@ -166,7 +167,7 @@ export async function loadLocalProject(
     loadSource(
       stored ? sourceOf(stored) : EMPTY_SOURCE,
       { ...settings, ...place, variables, tree },
-      { stack: name, hasSecret: () => true, linkedVariables: stack.linkedVariables },
+      { stack: name, stackId, hasSecret: () => true, linkedVariables: stack.linkedVariables },
     );
 
   const environment = environmentOf(session.io.env);

@@ -30,8 +30,8 @@ const ORIGINS: Readonly<Record<StackVariable['origin'], string>> = {
 
 /** Runs `shoal stack env ls`. */
 export async function listVariables(session: Session, flags: ValuesFlag, stack: string): Promise<void> {
-  const { variables, files, revision, template } = await fetchSource(session, stack, flags);
-  if (revision !== undefined && files.length + variables.length === 0) throw noSourceError(stack);
+  const { variables, files, deploy, template } = await fetchSource(session, stack, flags);
+  if (deploy !== undefined && files.length + variables.length === 0) throw noSourceError(stack);
   const shown = ({ value, isSecret }: StackVariable) =>
     isSecret ? '(secret)' : value === undefined ? undefined : formatVariable('', value).slice(1);
   const describedBy = ({ name }: StackVariable) => template?.variables.find((each) => each.name === name);
@@ -108,10 +108,10 @@ async function deployVariables(
   compose: StackSettings,
 ): Promise<void> {
   const { item: found } = await (await session.api()).find('getStack', { params: { stack } });
-  const push = async (keepCommit: boolean) =>
-    void (await deployHead(session, flags, stack, { ...withoutUndefined(optionsOf(flags)), ...compose, keepCommit }));
-  if (found && headAwaitsVariables(found, compose)) return push(false);
+  const push = async (head: boolean) =>
+    void (await deployHead(session, flags, stack, { ...withoutUndefined(optionsOf(flags)), ...compose, head }));
+  if (found && headAwaitsVariables(found, compose)) return push(true);
   const plan = await requestPlan(session, flags, stack, { compose });
-  if (found?.git && plan.builds?.length) return push(true);
+  if (found?.git && plan.builds?.length) return push(false);
   await applyPlan(session, flags, stack, plan, (send) => send({ compose }));
 }

@@ -57,7 +57,7 @@ export async function listDirectories(project: string, given: StackDocument, par
   return { document, notices };
 }
 
-/** Imports the directory of each volume in `seeds` as a snapshot, and calls `deploy` with a document that names the snapshots. */
+/** Uploads the directory of each volume in `seeds`, and calls `deploy` with a document that names the uploads. */
 export async function withSeeds<T>(
   session: Session,
   stack: { readonly name: string; readonly directory: string; readonly document: StackDocument },
@@ -72,22 +72,20 @@ export async function withSeeds<T>(
     for (const volume of document.volumes ?? []) {
       const { name, source, seed = source && { directory: source.path } } = volume;
       if (seed === undefined || !seeds.includes(name)) continue;
-      const snapshot = await importDirectory(session, resolve(stack.directory, seed.directory), {
+      const id = await importDirectory(session, resolve(stack.directory, seed.directory), {
         stack: stackName,
         volume: name,
       });
-      volume.seed = { ...seed, snapshot };
-      imported.push(snapshot);
+      volume.seed = { ...seed, id };
+      imported.push(id);
     }
     isSent = true;
     return await deploy(document);
   } catch (error) {
-    // A deploy whose outcome is unknown may be running, and then needs its snapshots.
+    // A deploy whose outcome is unknown may be running, and then needs its uploads.
     if (isSent && !(error instanceof ApiError && error.problem.status < 500)) throw error;
     const api = await session.api();
-    await Promise.allSettled(
-      imported.map((snapshot) => api.call('deleteSnapshot', { params: { stack: stackName, snapshot } })),
-    );
+    await Promise.allSettled(imported.map((id) => api.call('deleteSeed', { params: { stack: stackName, seed: id } })));
     throw error;
   }
 }
@@ -104,5 +102,5 @@ async function importDirectory(
   await pipeline(packSeed(itemsOf(directory)), createGzip(), createWriteStream(archive)).catch((error: unknown) => {
     throw usageError(`cannot copy ${directory} to volume ${params.volume}: ${messageOfError(error)}`);
   });
-  return (await (await session.api()).upload('importSnapshot', () => createReadStream(archive), { params })).id;
+  return (await (await session.api()).upload('uploadSeed', () => createReadStream(archive), { params })).id;
 }

@@ -74,7 +74,7 @@ export function definitionLines(definition: BuildDefinition, paint: Paint): stri
       ['definition', `${stack}/${name}`],
       ['revision', revision],
       ...settings,
-      ['deploy key', deployKeyOf(definition)],
+      ['deploy key', deployKeyOf(spec.git)],
       ['updated', `${updatedAt} by ${updatedBy}`],
     ],
     paint,

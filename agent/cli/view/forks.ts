@@ -10,7 +10,7 @@ export const limitsText = ({ limits }: ForkOrigin): string => limits.map((limit)
 
 /** Returns the fields that say what a fork is, and what it lacks. */
 export const forkFields = (fork: ForkOrigin) => ({
-  'fork of': `${fork.source}, revision ${fork.revision}`,
+  'fork of': `${fork.source}, deploy ${fork.deploy}`,
   'data from': fork.dataAt,
   limits: limitsText(fork),
   withheld: fork.withheldSecrets.join(', ') || undefined,

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RestoreReport, UnfinishedItem } from '../../../protocol/schemas/data/offsite-restore.ts';
+import type { RestoreReport, UnfinishedItem } from '../../../protocol/schemas/data/backups/mesh-restore.ts';
 import type { DnsRecord } from '../../../protocol/schemas/traffic/dns-zone.ts';
 import type { Api } from '../client/api.ts';
 import type { Session } from '../session.ts';

@@ -18,8 +18,7 @@ export const stackPlanLines = ({ apps }: StackPlan, paint: Paint): string[] =>
     paint,
   );
 
-function readiness({ runState, ready, finished = 0, replicas, sleep }: Stack['apps'][number]): string {
-  if (sleep !== undefined && ready === 0) return sleep;
+function readiness({ runState, ready, finished = 0, replicas }: Stack['apps'][number]): string {
   if (finished === 0) return runState ?? `${ready}/${replicas}`;
   return finished === replicas ? 'finished' : `${ready}/${replicas - finished}, ${finished} finished`;
 }
@@ -29,13 +28,17 @@ const originColumn = {
   cell: ({ isFromSource }: Stack['apps'][number]) => (isFromSource ? 'yes' : 'no'),
 };
 
+const commitColumn = { title: 'COMMIT', cell: ({ commit }: Stack['apps'][number]) => commit?.slice(0, 7) };
+
 export const stackAppLines = ({ apps }: Stack, paint: Paint): string[] =>
   tableLines(
     [
       { title: 'APP', cell: ({ name }) => name },
+      { title: 'STATE', cell: ({ health }) => health, isState: true },
       { title: 'MODE', cell: ({ mode }) => mode },
       { title: 'READY', cell: readiness, isState: true },
       ...(new Set(apps.map(({ isFromSource }) => isFromSource)).size > 1 ? [originColumn] : []),
+      ...(apps.some(({ commit }) => commit) ? [commitColumn] : []),
       { title: 'IMAGE', cell: shortImage },
       { title: 'URL', cell: ({ urls }) => urls.join(' ') },
     ],

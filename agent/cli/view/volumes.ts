@@ -3,7 +3,7 @@ import { formatNfsShare } from '../../../protocol/volume-mounts.ts';
 import { formatAge, printableLine } from './format.ts';
 
 /** Returns `STACK/NAME`. */
-export const volumeName = ({ stack, name }: Volume): string => `${stack}/${name}`;
+export const volumeName = ({ stack, name }: Pick<Volume, 'stack' | 'name'>): string => `${stack}/${name}`;
 
 export const volumeNames = (volumes: readonly Volume[]): string => volumes.map(volumeName).join(', ');
 
@@ -27,3 +27,12 @@ export const volumeProblems = (volumes: readonly Volume[]): string[] => [
 ];
 
 export const formatPause = (ms: number): string => `${(ms / 1_000).toFixed(2)} s`;
+
+/** Returns a sentence to append to a question that gives up data on a host whose containers may still run. */
+export const stillRespondsWarning = ({
+  isHostResponding,
+  hostName,
+}: Pick<Volume, 'isHostResponding' | 'hostName'> = {}): string =>
+  isHostResponding
+    ? ` Warning: ${hostName} still responds, so clients may be writing there right now. Starting its agent or Docker again loses nothing.`
+    : '';

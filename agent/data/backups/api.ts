@@ -1,7 +1,9 @@
-import type { BackupOptions, RestoreStatus } from '../../../protocol/schemas/data/backup.ts';
+import type { Backup } from '../../../protocol/schemas/data/backups/backup.ts';
+import type { BackupViewer } from './core/list-backups.ts';
 
 export interface BackupsApi {
-  /** Returns the unencrypted archive, which contains the mesh keys. @throws ShoalError not-ready */
-  exportBackup(options: BackupOptions, signal: AbortSignal): AsyncIterable<Uint8Array>;
-  restoreStatus(): RestoreStatus;
+  readonly backups: {
+    /** Lists the backups that someone may see. */
+    list(filter: { readonly stack?: string; readonly id?: string }, viewer: BackupViewer): Backup[];
+  };
 }

@@ -1,11 +1,9 @@
 import Type from 'typebox';
 import { Compile } from 'typebox/compile';
-import { SUMMARY_BYTES } from '../../../protocol/backup-file.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Timestamp } from '../../../protocol/schemas/foundation/common.ts';
-import { DigestSchema } from '../../../protocol/schemas/images/image.ts';
 import { DATA_FORMAT } from '../../../protocol/version.ts';
 import { MeshKey } from '../../foundation/keys/key-ring.ts';
 import type { ByteReader } from '../../foundation/lib/byte-reader.ts';
@@ -14,22 +12,18 @@ import type { ByteReader } from '../../foundation/lib/byte-reader.ts';
 const ENTRY_MAX_BYTES = 8 * limits.recordBytes;
 const count = Type.Integer({ minimum: 0 });
 
-/** An archive is a sequence of entries: a 32-bit big-endian length, then JSON. A blob's bytes follow its entry. */
+/** An archive is a sequence of entries: a 32-bit big-endian length, then JSON. */
 const Entry = Type.Union([
   Type.Object({
     type: Type.Literal('shoal-backup'),
     version: count,
     createdAt: Timestamp,
-    firstKey: MeshKey.properties.hex,
+    /** The archive of a stack has no keys. */
+    firstKey: Type.Optional(MeshKey.properties.hex),
   }),
   Type.Object({ type: Type.Literal('record'), record: Type.String() }),
   Type.Object({ type: Type.Literal('key'), key: MeshKey }),
-  Type.Object({
-    type: Type.Literal('blob'),
-    digest: DigestSchema,
-    sizeBytes: Type.Integer({ minimum: 0, maximum: limits.blobBytes }),
-  }),
-  Type.Object({ type: Type.Literal('end'), records: count, blobs: count, missingBlobs: count }),
+  Type.Object({ type: Type.Literal('end'), records: count }),
 ]);
 type Entry = Type.Static<typeof Entry>;
 
@@ -43,7 +37,7 @@ export function checkFormat(version: number): void {
 }
 
 export function encodeEntry(entry: Entry): Uint8Array {
-  const json = Buffer.from(JSON.stringify(entry).padEnd(entry.type === 'end' ? SUMMARY_BYTES : 0));
+  const json = Buffer.from(JSON.stringify(entry));
   const length = Buffer.alloc(4);
   length.writeUInt32BE(json.length);
   return Buffer.concat([length, json]);

@@ -78,12 +78,14 @@ export async function createDatabase(
     };
     return runner.run(step, { ...context, ...retry });
   };
-  const record = (await send(command)).body as DatabaseRecord;
+  const { body, warnings } = await send(command);
+  const record = body as DatabaseRecord;
   if (Object.keys(standby).length > 0) {
     const kind = readVolume(records, stack, record.volume) ? 'volume.update' : 'volume.create';
     await send({ kind, stack, volume: record.volume, ...standby });
   }
-  return send({ ...deployOf(record), ...pin });
+  const { warnings: _, ...deployed } = await send({ ...deployOf(record), ...pin });
+  return { ...deployed, ...(warnings && { warnings }) };
 }
 
 function defaultImage({ records }: DatabasesDeps, stack: string, { name, engine, volume }: DatabaseRequest): string {

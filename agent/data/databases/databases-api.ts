@@ -6,7 +6,7 @@ import type { Database, DatabaseRecord } from '../../../protocol/schemas/data/da
 import { databaseOperationOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
-import { runningOperation } from '../../workloads/apps/core/operations.ts';
+import { isListed } from '../../workloads/apps/core/stopped-stacks.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
 import type { DatabasesApi } from './api.ts';
@@ -32,6 +32,7 @@ export function createDatabasesApi(deps: DatabasesDeps): DatabasesApi {
     list: (stack) =>
       records
         .list(stack === undefined ? databaseRecords.prefix() : databaseRecords.prefix(stack))
+        .filter(({ value }) => isListed(records, stack, value))
         .map(({ value }) => present(deps, value)),
     get(stack, name) {
       const record = readDatabase(records, stack, name);
@@ -93,18 +94,13 @@ function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
   const operationId = databaseOperationOf(records, record)?.id;
   const deployed = deployedVersionOf(records, record);
   const containerId = readyContainerOf(deps, record)?.id;
-  const statusOf = (): Database['status'] => {
-    if (operationId !== undefined) return 'busy';
-    if (readApp(records, stack, name)?.state !== 'active') return 'removed';
-    if (!deployed?.deployment.replicas) return 'stopped';
-    if (containerId !== undefined) return 'ready';
-    return runningOperation(records, deployed.deployment) === undefined ? 'unavailable' : 'starting';
-  };
+  const app = readApp(records, stack, name);
   return {
     ...record,
     image: deployed?.version.spec.image ?? record.image,
     keptVolumes: keptVolumesOf(records, record),
-    status: statusOf(),
+    health: app === undefined ? 'stopped' : deps.platform.appHealth(app).health,
+    status: operationId ? 'busy' : app?.state === 'active' ? 'active' : 'removed',
     host: appNamesOf({ stack, app: name }).internal,
     port: databaseEngines[engine].port,
     shellCommand: shellCommandOf(engine),

@@ -12,7 +12,7 @@ export type DatabasesModuleDeps = AppsModuleDeps &
   AccessServices &
   SecretsServices &
   OperationsServices &
-  ContainerTasksDeps & { readonly platform: Pick<AppsPlatform, 'images'> };
+  ContainerTasksDeps & { readonly platform: Pick<AppsPlatform, 'images' | 'appHealth'> };
 
 export type DatabasesDeps = DatabasesModuleDeps & {
   readonly records: CatalogView;

@@ -1,4 +1,5 @@
 import type { Command } from '../../../protocol/schemas/commands.ts';
+import { isRestore } from '../../../protocol/schemas/data/backups/restore-operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
@@ -39,7 +40,9 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
   };
   const api = createDatabasesApi(deps);
   const isOwn = (command: Command) =>
-    deps.ownCommands.has(command) || deps.senderOf(command)?.subject.type === 'database';
+    deps.ownCommands.has(command) ||
+    deps.senderOf(command)?.subject.type === 'database' ||
+    isRestore(deps.senderOf(command));
   const adds: Implementations<typeof databasesModule.adds> = {
     appNotManaged: (command) => isOwn(command) || checkApp(records, command),
     volumeNotManaged: (command) => isOwn(command) || checkVolume(records, command),

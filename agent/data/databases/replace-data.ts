@@ -16,7 +16,6 @@ import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import type { StepOptions } from '../../foundation/operations/steps.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
-import { scheduleRecords } from '../../storage/snapshots/records.ts';
 import { currentCopy, readVolume } from '../../storage/volumes/core/copies.ts';
 import type { Replacement } from '../../storage/volumes/core/database-owners.ts';
 import { databaseImport, databaseUpgrade, readDatabase } from '../../storage/volumes/core/database-owners.ts';
@@ -227,8 +226,6 @@ class DataReplacer {
       op.step(`retire-volume ${from.volume}`, async (step) => {
         const { volume } = from;
         const { records } = this.#deps;
-        if (records.get(scheduleRecords.key(stack, volume)))
-          await step.run({ kind: 'snapshot.unschedule', stack, volume });
         if (readVolume(records, stack, volume)?.standbyIntervalMs)
           await step.run({ kind: 'volume.update', stack, volume, standbyIntervalMs: 0 });
       }),
@@ -271,12 +268,19 @@ class DataReplacer {
     const { records } = this.#deps;
     const { stack } = this.onApp;
     const { from, to } = this.#op.input;
-    const schedule = records.get(scheduleRecords.key(stack, from.volume));
-    if (schedule !== undefined) {
-      const { updatedAt: _updatedAt, ...policy } = schedule;
-      await step.run({ kind: 'snapshot.schedule', ...policy, volume: to.volume });
-    }
-    const { standbyIntervalMs = 0, autoFailover = false } = readVolume(records, stack, from.volume) ?? {};
+    const old = readVolume(records, stack, from.volume);
+    const {
+      standbyIntervalMs = 0,
+      autoFailover = false,
+      backup = true,
+      backupMode = 'pause',
+      backupCommand = [],
+    } = old ?? {};
+    if (!backup || backupMode !== 'pause' || backupCommand.length > 0)
+      await step.run(
+        { kind: 'volume.update', stack, volume: to.volume, backup, backupMode, backupCommand },
+        { key: 'backup' },
+      );
     const settings = { standbyIntervalMs, autoFailover: autoFailover && canFailOverAutomatically(records) };
     if (standbyIntervalMs > 0) await step.run({ kind: 'volume.update', stack, volume: to.volume, ...settings });
   }

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { encodeWarnings, WARNINGS_HEADER } from '../../../protocol/command-warnings.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import {
@@ -47,7 +48,12 @@ export const databaseRoutes = defineRoutes<DatabasesPlatform>('databases', (api,
         signal: untilClosed(reply),
         ...(idempotencyKey && { idempotencyKey }),
       };
-      const { operationId = '', body } = await platform.databases.create(request.params.stack, request.body, context);
+      const {
+        operationId = '',
+        body,
+        warnings,
+      } = await platform.databases.create(request.params.stack, request.body, context);
+      if (warnings) reply.header(WARNINGS_HEADER, encodeWarnings(warnings));
       return reply
         .code(202)
         .header('location', `/v1/operations/${operationId}`)

@@ -8,6 +8,7 @@ import { setLimits, startFork } from './core/forks.ts';
 
 export const forkCommands = [
   defineCommand('stack.fork', {
+    action: 'backup.restore',
     // The permission is on the source, because that is whose data is read. The fork belongs to the same team.
     resource: ({ origin }) => ({ type: 'stack', stack: origin.source }),
     stewardKey: ({ stack }) => stackRecords.key(stack),

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { noticeOf } from '../../../protocol/compose/notices.ts';
 import { hasFiles } from '../../../protocol/compose/source/stack-source.ts';
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
+import { looksSecret, type NamedValue } from '../../../protocol/looks-secret.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { currentSecret } from '../../stacks/deploys/core/plan-objects.ts';
@@ -15,7 +16,7 @@ import type { PlanContext } from '../../workloads/apps/api.ts';
 import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import { credentialsOf } from './core/database-credentials.ts';
 import { decode, type Filter, filterApp, filterBase64, filterSource, withOwnSites } from './core/filter-source.ts';
-import { looksSecret, type NamedValue, SecretFilter } from './core/secret-filter.ts';
+import { SecretFilter } from './core/secret-filter.ts';
 
 /** Returns the current value of a secret, in base64. */
 export function readSecret({ records, secretValues }: StacksDeps, stack: string, name: string): string | undefined {

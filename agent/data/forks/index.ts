@@ -9,11 +9,9 @@ import { forkCommands } from './commands.ts';
 import { copyData } from './copy-data.ts';
 import type { ForksModuleDeps } from './deps.ts';
 import { removeFork } from './remove-fork.ts';
-import { forkRoutes } from './routes.ts';
 
 export const forksModule = {
   commands: forkCommands,
-  routes: [forkRoutes],
   adds: {
     forkStack: commandHandler('stack.fork'),
     setLimits: commandHandler('fork.set-limits'),
@@ -29,7 +27,7 @@ export function createForksModule(base: ForksModuleDeps) {
   const planner = () => import('./plan-fork.ts');
   const api: ForksApi = {
     forks: {
-      plan: async (...args) => (await (await planner()).planFork(deps, ...args)).plan,
+      prepare: async (...args) => (await planner()).planFork(deps, ...args),
       command: async (...args) => (await planner()).forkCommand(deps, ...args),
     },
   };

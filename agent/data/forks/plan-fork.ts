@@ -4,7 +4,6 @@ import { FORK_LIMITS, FORK_NAMES_MAX } from '../../../protocol/fork-limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ForkOrigin } from '../../../protocol/schemas/data/fork-origin.ts';
-import type { StackPlan } from '../../../protocol/schemas/stacks/stack.ts';
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { overlay } from '../../foundation/catalog/core/overlay.ts';
@@ -17,20 +16,21 @@ import { actingFor } from '../../stacks/deploys/core/stack-actor.ts';
 import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
 import { describeApp } from '../../stacks/deploys/present.ts';
 import { keyedHash } from '../../stacks/deploys/resolve-document.ts';
-import { readAppFile, readRunningStack } from '../../stacks/deploys/running-stack.ts';
+import { readRunningStack, recreationIn } from '../../stacks/deploys/running-stack.ts';
 import { summaryOf } from '../../stacks/deploys/source/stored-source.ts';
 import { invalid, isError, StackPlanner } from '../../stacks/deploys/stack-planner.ts';
 import { encodeChanges } from '../../stacks/deploys/stored-changes.ts';
+import { databaseRecords } from '../../storage/volumes/records.ts';
 import { ownerWrite } from '../../tenancy/teams/core/names.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
-import { passwordSecretOf } from '../databases/core/databases.ts';
-import type { ForkOptions } from './api.ts';
+import { deployedVersionOf, passwordSecretOf } from '../databases/core/databases.ts';
+import type { ForkOptions, PlannedFork } from './api.ts';
 import { copyDefinition, copySecrets, readSecret } from './copy-definition.ts';
 import { draftDatabases } from './core/copy-databases.ts';
-import { placeVolumes, volumesToCopy } from './core/copy-volumes.ts';
+import { plannedHostOf, volumesToCopy } from './core/copy-volumes.ts';
 import { cronSettingsOf } from './core/cron-settings.ts';
 import { readOnlyDirectoriesOf, withoutApps } from './core/data-only.ts';
 import { decode } from './core/filter-source.ts';
@@ -41,7 +41,7 @@ import type { ForksDeps } from './deps.ts';
 type ForkCommand = CommandOf<'stack.fork'>;
 
 const digestOf = (deps: ForksDeps, source: string, { stored, ...request }: ForkOptions): string =>
-  keyedHash(deps, [source, request, stored?.takenAt ?? '']);
+  keyedHash(deps, [source, request, stored?.backup.takenAt ?? '']);
 
 const namesOf = (names: Iterable<string>): string[] =>
   [...names]
@@ -65,7 +65,7 @@ function reportOthers(
   view: CatalogView,
   source: string,
   apps: readonly string[],
-  links: readonly CopiedLink[],
+  links: readonly Pick<CopiedLink, 'source'>[],
 ): StackNotice[] {
   const copied = [
     ...apps,
@@ -95,7 +95,7 @@ export async function planFork(
   source: string,
   options: ForkOptions,
   context: PlanContext,
-): Promise<{ plan: StackPlan; command?: () => ForkCommand }> {
+): Promise<PlannedFork> {
   const { name: stack, stored, lift = [], ttlMs, healthyDeadlineMs, isDataOnly, drill } = options;
   const { secretValues, clock } = deps;
   const old = { ...deps, records: stored?.records ?? deps.records };
@@ -103,17 +103,22 @@ export async function planFork(
   const team = checkRequest(deps, source, options);
   const names = running.document.apps.map(({ name }) => name);
   const links = copiedLinksOf(old.records, source, stack).filter(({ app }) => app === undefined || names.includes(app));
+  // The apps of a stack need no link to use its own databases.
+  const unlinked = (isDataOnly ? [] : old.records.list(databaseRecords.prefix(source)))
+    .filter(({ value }) => deployedVersionOf(old.records, value))
+    .map(({ value: { name } }) => ({ database: { stack, name }, source: { stack: source, name } }));
+  const pairs = [...links, ...unlinked];
   const passwordOf = (database: CopiedLink['source']) =>
     decode(readSecret(old, database.stack, passwordSecretOf(database.name)));
-  const listed = options.keepsAllSecrets ? undefined : (options.secrets ?? []);
-  const copied = copySecrets(old, source, running, { listed, passwords: links.map((link) => passwordOf(link.source)) });
+  const listed = options.secrets ?? [];
+  const copied = copySecrets(old, source, running, { listed, passwords: pairs.map((pair) => passwordOf(pair.source)) });
 
   const nowMs = clock.nowMs();
   const limits = FORK_LIMITS.filter((limit) => !lift.includes(limit));
   const facts = {
     source,
-    revision: running.revision,
-    dataAt: stored?.takenAt ?? timestamp({ nowMs }),
+    ...(running.deploy && { deploy: running.deploy }),
+    dataAt: stored?.backup.takenAt ?? timestamp({ nowMs }),
     limits,
     ...(drill && { drill }),
   };
@@ -133,10 +138,10 @@ export async function planFork(
   const prerequisites = [...(stored?.objects ?? []), ...[...copied.external].map(setSecret)].filter((command) =>
     base.apply(command),
   );
-  const databases = draftDatabases(base, links, {
+  const databases = draftDatabases(base, pairs, links, {
     records: old.records,
+    deployOf: ({ stack, name }) => recreationIn(old.records, stack, name)[0],
     passwordFor: (database, secret) => secretValues.encrypt(stack, secret, Buffer.from(passwordOf(database))),
-    readFile: (database, sha256) => readAppFile(old, database.stack, database.name, sha256),
     filterEnv: (env) =>
       Object.fromEntries(Object.entries(env).map(([name, value]) => [name, copied.filter.valueOf({ name, value })])),
   });
@@ -146,10 +151,8 @@ export async function planFork(
     source,
     stack,
     apps: copied.apps,
-    databases: new Map(
-      [...databases.copies].map(([from, { volume, drafted }]) => [from, { volume, name: drafted.app.name }]),
-    ),
-    dataOf: stored?.dataOf.bind(stored),
+    databases: databases.copies,
+    backup: stored?.backup,
   });
   const fork: ForkOrigin = {
     ...facts,
@@ -158,14 +161,16 @@ export async function planFork(
     emptyVolumes: namesOf(uncopied),
   };
   const notices = [
-    notice('note', msg('forks.copying', { source, revision: running.revision })),
+    ...(running.deploy ? [notice('note', msg('forks.copying', { source, number: running.deploy }))] : []),
     ...copied.notices,
     ...base.notices,
-    ...reportOrigin(fork, options.emptyVolumes === true),
-    ...reportOthers(old.records, source, names, links),
+    ...reportOrigin(fork, options.allowMissing === true),
+    ...reportOthers(old.records, source, names, pairs),
     ...definition.notices,
   ];
-  if (definition.document === undefined) return { plan: { apps: [], seeds: [], fork, notices } };
+  const filled = volumes.map(({ volume, sizeBytes }) => ({ stack, name: volume.volume, sizeBytes, isReplaced: false }));
+  const plan = { apps: [], seeds: [], fork, notices, volumes: filled, stoppedApps: [] };
+  if (definition.document === undefined) return { plan, command: () => Promise.reject(invalid(notices)) };
 
   const companions = [...databases.copies.values()].map(({ drafted }) => drafted);
   // As in a rollback, the document has run before. So no release command runs.
@@ -185,7 +190,11 @@ export async function planFork(
     return app ? { ...app, change: 'create' as const } : [];
   });
   const copy = {
-    volumes: placeVolumes(volumes, hosts),
+    volumes: volumes.map(({ volume }) => ({
+      ...volume,
+      hostId: plannedHostOf(draft.view, stack, hosts, volume) ?? volume.hostId,
+    })),
+    ...(stored?.spareBytes && { spareBytes: stored.spareBytes }),
     databases: databases.commands,
     ...(healthyDeadlineMs && { healthyDeadlineMs }),
   };
@@ -216,13 +225,14 @@ export async function planFork(
     return { content, apps: [], inventory: { ...inventoryOf(deps.records, stack), volumes: inventory.volumes } };
   };
   return {
-    plan: { apps, seeds: [], fork, notices: [...notices, ...draft.notices] },
-    command: () => ({
+    plan: { ...plan, apps, notices: [...notices, ...draft.notices] },
+    command: async () => ({
       kind: 'stack.fork',
       stack,
       origin: fork,
       digest: digestOf(deps, source, options),
       ...contentOf(),
+      ...(stored && { backup: stored.backup.id }),
       ...(team && { team }),
       ...(ttlMs && { ttlMs }),
     }),
@@ -250,6 +260,6 @@ export async function forkCommand(
       inventory: inventoryOf(records, stack),
     };
   const { plan, command } = await planFork(deps, source, options, context);
-  if (command === undefined || plan.notices.some(isError)) throw invalid(plan.notices);
+  if (plan.notices.some(isError)) throw new ShoalError('conflict', invalid(plan.notices).codedMessage);
   return command();
 }

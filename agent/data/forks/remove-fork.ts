@@ -1,14 +1,14 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
-import { isStackDataOperation } from '../../../protocol/schemas/foundation/operation.ts';
+import { isSequential } from '../../../protocol/schemas/foundation/operation.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
 import { networksNamedAfter } from '../../stacks/deploys/core/inventory.ts';
 import type { StackStep } from '../../stacks/deploys/stack-step.ts';
 import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import { forkActorOf } from './core/forks.ts';
-import { isBusy, objectDeletions, snapshotDeletions, workloadDeletions } from './core/leftovers.ts';
+import { isBusy, objectDeletions, sourceBackupDeletions, workloadDeletions } from './core/leftovers.ts';
 import type { ForksDeps } from './deps.ts';
 
 /** A removal gives up after this long without progress. */
@@ -20,20 +20,21 @@ function nextCommands({ records, runningOperations, platform }: ForksDeps, stack
   const source = forkOf(records, stack)?.source;
   if (source === undefined) return undefined;
   const copying = runningOperations
-    .list(isStackDataOperation)
+    .list(isSequential)
+    .filter(({ kind }) => kind === 'backup' || kind === 'restore')
     .filter((each) => each.actor === forkActorOf(records, stack).id);
   if (copying.length > 0)
-    return copying.flatMap(({ id, cancelRequested, phase }): Command[] =>
-      cancelRequested || phase === 'starting' ? [] : [platform.cancellationOf(id)],
+    return copying.flatMap(({ id, cancelRequested, isCommitted, problem }): Command[] =>
+      cancelRequested || isCommitted || problem ? [] : [platform.cancellationOf(id)],
     );
   const workloads = workloadDeletions(records, stack);
   if (workloads.length > 0 || isBusy(records, stack)) return workloads;
   const networks = networksNamedAfter(records, stack).map((network): Command => ({ kind: 'network.delete', network }));
-  const objects = [...snapshotDeletions(records, stack, source), ...objectDeletions(records, stack), ...networks];
+  const objects = [...sourceBackupDeletions(records, stack, source), ...objectDeletions(records, stack), ...networks];
   return objects.length > 0 ? objects : undefined;
 }
 
-/** Deletes everything in a fork, and the snapshot that it took of its source. @throws ShoalError conflict */
+/** Deletes everything in a fork, and the backup that it took of its source. @throws ShoalError conflict */
 export async function removeFork(deps: ForksDeps, step: StackStep): Promise<void> {
   const { runner, records, clock } = deps;
   const { stack, signal } = step;

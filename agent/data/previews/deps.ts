@@ -1,6 +1,7 @@
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { GitStacksApi } from '../../stacks/builds/git-stacks/api.ts';
-import type { DeploysModuleDeps } from '../../stacks/deploys/deps.ts';
+import type { GitStacksModuleDeps } from '../../stacks/builds/git-stacks/deps.ts';
+import type { BuildTriggersApi } from '../../stacks/builds/triggers/api.ts';
 import type { DatabasesServices } from '../databases/index.ts';
 import type { ForksApi } from '../forks/api.ts';
 import type { LinksApi } from '../links/api.ts';
@@ -13,6 +14,6 @@ export interface PreviewsAdapters {
 
 export type PreviewsModuleDeps = PreviewsAdapters &
   DatabasesServices &
-  DeploysModuleDeps & { readonly platform: GitStacksApi & LinksApi & ForksApi };
+  GitStacksModuleDeps & { readonly platform: BuildTriggersApi & GitStacksApi & LinksApi & ForksApi };
 
 export type PreviewsDeps = PreviewsModuleDeps & { readonly records: CatalogView; readonly mayAct: () => boolean };

@@ -32,15 +32,15 @@ export async function copyParentData(
   if (entry.isFork || records.get(gitStackRecords.key(stack))) return true;
   const deployState = deployStateOf(records, stack);
   if (runningOperationOf(records, stack)) return false;
-  if (!record.copiesData || deployState?.revisions.length) return true;
+  if (!record.copiesData || deployState?.retained.length) return true;
   const { stack: of, commit: tried, operationId: id } = entry.copy ?? {};
   const last = id && of === stack && tried === commit ? readOperation(records, id) : undefined;
   if (last?.problem) throw new ShoalError('conflict', msg('previews.copy-failed', { id: last.id }));
   // The status of a commit is public, and the errors of a plan name the parent's volumes and hosts.
   const command = await platform.forks
-    .command(record.stack, { name: stack, emptyVolumes: true, isDataOnly: true }, context)
+    .command(record.stack, { name: stack, allowMissing: true, isDataOnly: true }, context)
     .catch((error: unknown) => {
-      if (!(error instanceof ShoalError && error.code === 'invalid-request')) throw error;
+      if (!(error instanceof ShoalError && error.code === 'conflict')) throw error;
       throw new ShoalError('conflict', msg('previews.copy-refused', { stack: record.stack }));
     });
   const { operationId } = await runner.run(command, context);

@@ -26,9 +26,9 @@ async function prepare(
   if (model === undefined)
     throw new ShoalError('not-found', msg('databases.not-found', { database: fullNameOf(source) }));
   if (own?.engine === model.engine && own.status !== 'removed') {
-    if (own.status === 'stopped' || own.status === 'unavailable')
-      throw new ShoalError('conflict', msg('databases.not-running', { database: fullNameOf(database) }));
-    return own.status === 'ready';
+    if (own.status === 'busy' || own.health === 'starting') return false;
+    if (own.containerId !== undefined) return true;
+    throw new ShoalError('conflict', msg('databases.not-running', { database: fullNameOf(database) }));
   }
   // Nothing else is copied, because the source's other settings may name production's secrets, volumes or networks.
   const { deployment, version } = deployedVersionOf(records, source) ?? {};

@@ -3,7 +3,6 @@ import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { checkResumed } from '../../foundation/hosts/core/outside-pause.ts';
 import { connectedStack } from '../../stacks/builds/git-stacks/repository.ts';
-import { webhookPurposeOf } from '../../stacks/builds/git-stacks/webhooks.ts';
 import type { PreviewsApi } from './api.ts';
 import { presentPreviews } from './core/present.ts';
 import { readForge, refuseParent } from './core/settings.ts';
@@ -44,11 +43,10 @@ export function createPreviews(deps: PreviewsDeps): PreviewsApi['previews'] {
       const gitStack = parentOf(stack);
       if (!tokenSecretOf(records, gitStack)) throw new ShoalError('conflict', msg('forges.no-token', { stack }));
       checkResumed(records);
-      const encrypted = gitStack.webhookSecret ?? platform.stackWebhooks.generate(stack).encrypted;
+      const { secret, command } = platform.webhooks.generate({ stack }, { isKept: true });
       // GitHub sends a ping at once.
-      await runner.run({ kind: 'git-stack.set-webhook', stack, encrypted }, context);
+      await runner.run(command, context);
       const url = `${origin.replace(/\/$/, '')}${platform.gitStacks.get(stack).webhook.path}`;
-      const secret = cipher.decrypt(encrypted, webhookPurposeOf(stackIdOf(records, stack)));
       const { signal } = context;
       await new ForgeConnections(deps).use(gitStack, signal, (repository) =>
         forges.addWebhook(repository, { url, secret }, signal),

@@ -82,7 +82,7 @@ export const forgeRoutes = defineRoutes<PreviewsApi & CatalogApi>('stacks', (api
 
   api.put(`${path}/forge/webhook`, {
     id: 'addForgeWebhook',
-    needs: ['git-stack.set-webhook', 'stack'],
+    needs: ['webhook.set', 'stack'],
     summary: "Add a stack's webhook to its repository",
     description: 'It replaces a webhook with the same URL. The token must be allowed to manage webhooks.',
     params,

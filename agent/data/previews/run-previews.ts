@@ -8,6 +8,7 @@ import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
 import { ingressSettingsRecord } from '../../traffic/ingress/records.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
 import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
+import { isInBin, isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { obstacleOf } from './core/present.ts';
 import { expiryOf, planDeploys, type StackCondition, withoutEnded } from './core/pull-requests.ts';
@@ -22,6 +23,7 @@ const PROGRESS_CHECK_MS = 1_000;
 const EXPIRY_CHECK_MS = 3_600_000;
 
 function conditionOf(view: CatalogView, parent: string, stack: string): StackCondition {
+  if (isInBin(view, parent)) return 'lost';
   if (previewParentOf(view, stack) !== parent || ownerOf(view, 'stack', stack) !== ownerOf(view, 'stack', parent))
     return 'lost';
   return view.get(gitStackRecords.key(stack)) === undefined ? 'empty' : 'connected';
@@ -72,7 +74,12 @@ export function runPreviews(deps: PreviewsDeps): void {
       for (const { name } of unwanted) await removePreview(deps, name, signal).catch(note);
       let isInProgress = unwanted.length > 0;
       const isRead = record.pullRequests.length > 0 && record.gitUrl === parent?.settings.url;
-      if (parent !== undefined && isRead && obstacleOf(records, stack) === undefined) {
+      if (
+        parent !== undefined &&
+        isRead &&
+        !isStackStopped(records, stack) &&
+        obstacleOf(records, stack) === undefined
+      ) {
         const inputs = inputsOf(deps, parent, record);
         const existing = stacksOf(stack).flatMap(({ preview }) => preview?.number ?? []);
         for (const deploy of planDeploys(record, inputs, existing))

@@ -3,8 +3,9 @@ import { toDetail } from '../../../protocol/messages/message.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { backoffMs } from '../../foundation/lib/core/backoff.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
-import { type GitStackRecord, gitStackRecords, pushRecords } from '../../stacks/deploys/git-records.ts';
+import { type GitStackRecord, gitStackRecords } from '../../stacks/deploys/git-records.ts';
 import { routeRecords } from '../../traffic/ingress/records.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import { secretRecords } from '../../workloads/secrets/records.ts';
 import { readForge, readParent } from './core/settings.ts';
 import { planStatuses, type WantedStatus, withSent } from './core/statuses.ts';
@@ -58,8 +59,8 @@ export function sendStatuses(deps: PreviewsDeps, connections: ForgeConnections):
     name: 'commit-statuses',
     debounceMs: 100,
     watches: [
-      watchRecords(catalog, [gitStackRecords, forgeRecords, pushRecords, previewRecords, pullRequestRecords], stackIn),
-      watchRecords(catalog, [secretRecords, routeRecords], (key) =>
+      watchRecords(catalog, [gitStackRecords, forgeRecords, previewRecords, pullRequestRecords], stackIn),
+      watchRecords(catalog, [secretRecords, routeRecords, stackRecords], (key) =>
         stackIn(key).filter((stack) => readParent(records, stack)),
       ),
     ],

@@ -1,8 +1,12 @@
+import { refName } from '../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { toDetail } from '../../../protocol/messages/message.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { backoffMs } from '../../foundation/lib/core/backoff.ts';
-import { type GitStackRecord, gitStackRecords, pushRecords, readPushState } from '../../stacks/deploys/git-records.ts';
+import { findHead } from '../../stacks/builds/git-stacks/repository.ts';
+import { type GitStackRecord, gitStackRecords } from '../../stacks/deploys/git-records.ts';
+import { readTriggerState, triggerRecords } from '../../stacks/deploys/trigger-records.ts';
+import { isStackStopped, STOPPED_CHECK_MS } from '../../workloads/apps/core/stopped-stacks.ts';
 import { secretRecords } from '../../workloads/secrets/records.ts';
 import { needsConfirmation, type Observation, withObservation } from './core/pull-requests.ts';
 import { repositoryUrlsOf } from './core/repository-urls.ts';
@@ -66,8 +70,11 @@ export function watchPullRequests(deps: PreviewsDeps, connections: ForgeConnecti
       return { inputs, failures, earliestMs: nowMs + gapMs, nextMs: nowMs + Math.max(gapMs, pauseMs) };
     };
     try {
+      // The pull requests of a stack that follows tags target the default branch.
+      const { tag, ...untagged } = settings;
+      const target = tag ? refName((await findHead(deps, { ...gitStack, settings: untagged }, signal)).ref) : branch;
       const seen = await connections.use(gitStack, signal, (repository) =>
-        observe(deps, { stack, branch, repository }, signal),
+        observe(deps, { stack, branch: target, repository }, signal),
       );
       signal.throwIfAborted();
       await changePullRequests(deps, stack, (record) => withObservation(record, seen));
@@ -86,15 +93,17 @@ export function watchPullRequests(deps: PreviewsDeps, connections: ForgeConnecti
     ...onParentSteward,
     name: 'pull-requests',
     watches: [
-      watchRecords(catalog, [previewRecords, forgeRecords, gitStackRecords, pushRecords, secretRecords], ifEnabled),
+      watchRecords(catalog, [previewRecords, forgeRecords, gitStackRecords, triggerRecords, secretRecords], ifEnabled),
     ],
     keys: () => catalog.keys(previewRecords.prefix()).flatMap(ifEnabled),
     forget: (stack) => schedules.delete(stack),
     async reconcile(stack, signal) {
       const [gitStack, { isEnabled, refreshes }] = [readParent(records, stack), readPreviews(records, stack)];
       const branch =
-        gitStack && (gitStack.settings.branch ?? readPushState(records, gitStack).head?.ref.replace('refs/heads/', ''));
+        gitStack &&
+        (gitStack.settings.branch ?? readTriggerState(records, gitStack).head?.ref.replace('refs/heads/', ''));
       if (gitStack === undefined || branch === undefined || !isEnabled) return void schedules.delete(stack);
+      if (isStackStopped(records, stack)) return { requeueAfterMs: STOPPED_CHECK_MS };
       if (!deps.mayAct()) return { requeueAfterMs: WAIT_MS };
       const inputs = [refreshes, branch, gitStack.updatedAt, connections.settingsOf(gitStack)].join();
       const last = schedules.get(stack);

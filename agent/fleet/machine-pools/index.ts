@@ -1,9 +1,10 @@
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
-import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import { msg, optionalMessage, toDetail } from '../../../protocol/messages/message.ts';
 import type { TypeOf } from '../../../protocol/resources/resource.ts';
 import { type MachinePool, machinePools, POOL_DETAIL_LENGTH } from '../../../protocol/schemas/fleet/machine-pool.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandHandler } from '../../foundation/catalog/extension-points.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
@@ -41,7 +42,7 @@ const hooks: HooksOf<typeof machinePools, MachinePoolsApi> = {
 export const machinePoolsModule = {
   records: [machineRecords, poolStateRecords],
   resources: [serveResource(machinePools, hooks)],
-  adds: { putPool: commandHandler('machine-pool.put') },
+  adds: { problemCheck, putPool: commandHandler('machine-pool.put') },
 };
 
 const checkCall = defineCall('machine-pools.check', {
@@ -71,6 +72,13 @@ export function createMachinePoolsModule(base: MachinePoolsModuleDeps) {
 
   const api: MachinePoolsApi = { withPoolStatus: (pools) => withStatus(deps, pools) };
   const adds: Implementations<typeof machinePoolsModule.adds> = {
+    problemCheck: ({ records }) =>
+      records.list(poolStateRecords.prefix()).flatMap(({ key, value: { problems } }) => {
+        const [pool, reason] = [key.slice(poolStateRecords.prefix().length), optionalMessage(problems[0])];
+        return reason
+          ? { kind: 'pool.failing', subject: pool, message: msg('machine-pools.problem', { pool, reason }) }
+          : [];
+      }),
     putPool: async (command, context) => {
       const accessIn = (pool?: Parameters<typeof accessOf>[1]) =>
         pool && canonicalJson([pool.driver, pool.settings ?? {}, pool.encrypted ?? {}]);

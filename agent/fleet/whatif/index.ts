@@ -7,7 +7,7 @@ import {
   type WhatIf,
   type WhatIfQuery,
 } from '../../../protocol/schemas/fleet/whatif.ts';
-import { targetRecords } from '../../data/backups/offsite/records.ts';
+import { targetRecords } from '../../data/backups/places/records.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { hostItem } from '../../foundation/hosts/host-item.ts';

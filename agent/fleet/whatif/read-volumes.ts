@@ -1,35 +1,37 @@
 import { isStaleStandby } from '../../../protocol/standby-age.ts';
-import { backupRecordsOf, withPages } from '../../data/backups/offsite/core/backup-index.ts';
+import { compareText } from '../../foundation/lib/core/order.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
-import { snapshotRecords } from '../../storage/snapshots/records.ts';
+import { backupRecords } from '../../storage/archives/records.ts';
 import { keyOf, standbyOf, standbySetsOf } from '../../storage/standbys/core/sets.ts';
 import { currentCopy, dataSinceOf } from '../../storage/volumes/core/copies.ts';
 import { usesOf, workloadsOf } from '../../storage/volumes/core/mounts.ts';
 import { finishedStandbys } from '../../storage/volumes/core/standby-copies.ts';
 import { volumeRecords } from '../../storage/volumes/records.ts';
+import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import type { Copy, LocalVolume } from './core/state.ts';
 import type { Pace, WhatIfDeps } from './deps.ts';
 
-/** How many of a volume's snapshots are located. The newest may not have all its replicas yet. */
-const LOCATED_SNAPSHOTS = 2;
+/** How many of a volume's backups in the mesh are located. The newest may not have all its replicas yet. */
+const LOCATED_BACKUPS = 2;
 
-/** Returns the latest snapshots and off-site backup of each volume, by `stack/name`. */
+/** Returns the latest backups of each volume in the mesh and off-site, by `stack/name`. */
 async function readArchives({ records, meshBlobs, meshId }: WhatIfDeps, pace: Pace): Promise<Map<string, Copy[]>> {
-  const copies = new Map<string, Copy[]>();
-  for (const backup of backupRecordsOf(records).filter((each) => each.meshId === meshId)) {
-    for (const { stack, name, takenAt } of withPages(records, backup).volumes)
-      if (!copies.has(`${stack}/${name}`)) copies.set(`${stack}/${name}`, [{ kind: 'backup', takenAt }]);
+  const all = [];
+  for (const { value } of records.list(backupRecords.prefix())) {
+    const { takenAt, volumes, cause } = value;
+    for (const { stack, name, refs } of value.meshId === meshId && cause !== 'upload' ? volumes : [])
+      for (const ref of refs) all.push({ key: `${stack}/${name}`, takenAt, digest: 'digest' in ref && ref.digest });
     await pace();
   }
-  const all = records.list(snapshotRecords.prefix()).flatMap(({ value }) => (value.seeded ? [] : value));
-  const latest = [...Map.groupBy(all, ({ stack, volume }) => `${stack}/${volume}`).values()].flatMap((snapshots) =>
-    snapshots.slice(-LOCATED_SNAPSHOTS),
+  const latest = [...Map.groupBy(all, ({ key, digest }) => `${key} ${!digest}`).values()].flatMap((backups) =>
+    backups.sort((a, b) => compareText(b.takenAt, a.takenAt)).slice(0, LOCATED_BACKUPS),
   );
-  const located = await meshBlobs.replication.locate(latest.map(({ digest }) => digest));
-  for (const { stack, volume, createdAt: takenAt, digest } of latest) {
-    const hostIds = located.get(digest)?.holders.map(({ hostId }) => hostId) ?? [];
-    const key = `${stack}/${volume}`;
-    copies.set(key, [...(copies.get(key) ?? []), { kind: 'snapshot', takenAt, hostIds }]);
+  const located = await meshBlobs.replication.locate(latest.flatMap(({ digest }) => digest || []));
+  const copies = new Map<string, Copy[]>();
+  for (const { key, takenAt, digest } of latest) {
+    const hostIds = digest && (located.get(digest)?.holders.map(({ hostId }) => hostId) ?? []);
+    const copy: Copy = hostIds ? { kind: 'backup', takenAt, hostIds } : { kind: 'off-site', takenAt };
+    copies.set(key, [...(copies.get(key) ?? []), copy]);
   }
   return copies;
 }
@@ -40,6 +42,7 @@ export async function readVolumes(deps: WhatIfDeps, pace: Pace): Promise<Map<str
   const archives = await readArchives(deps, pace);
   const volumes = new Map<string, LocalVolume>();
   for (const [stack, own] of Map.groupBy(records.list(volumeRecords.prefix()), ({ value }) => value.stack)) {
+    if (isInBin(records, stack)) continue;
     const sets = standbySetsOf(records, stack);
     const globals = workloadsOf(records, stack).filter(({ app }) => app.mode === 'global');
     for (const { name } of own.map(({ value }) => value)) {

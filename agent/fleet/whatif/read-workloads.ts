@@ -9,9 +9,11 @@ import { readCluster } from '../../foundation/hosts/core/clusters.ts';
 import { isGone, isReachable, type MeshConditions } from '../../foundation/hosts/core/placed-container.ts';
 import { readVolume } from '../../storage/volumes/core/copies.ts';
 import { isExclusive, isSoleWriter, replicaMounts, volumeNameOf } from '../../storage/volumes/core/mounts.ts';
+import { peersOf, type Relations, relationsOf, tiedTo } from '../../storage/volumes/core/related-apps.ts';
 import { appsOf, brokenRuleOf, databaseKeyOf } from '../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../traffic/network/records.ts';
 import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
+import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { requirementOf } from '../../workloads/placement/core/requirement.ts';
@@ -25,7 +27,7 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
   const { stack } = app;
   const { cluster } = deployment;
   const version = readVersion(records, app, deployment.version);
-  if (version === undefined) return [];
+  if (version === undefined || isStackStopped(records, stack)) return [];
   const selector = readCluster(records, cluster)?.selector ?? [];
   const placement = deps.volumePlacement();
   const located = placement.ofVersion(app, cluster, version);
@@ -85,10 +87,16 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
 export async function readWorkloads(deps: WhatIfDeps, pace: Pace): Promise<Workload[]> {
   const conditions = deps.view.conditions();
   const workloads: Workload[] = [];
+  const byStack = new Map<string, Relations>();
   for (const { value: app } of deps.records.list(appRecords.prefix())) {
     // A one-off job has only runs, which are never moved.
     if (app.state !== 'active' || app.mode === 'job') continue;
-    for (const deployment of app.deployments) workloads.push(...workloadOf(deps, app, deployment, conditions));
+    const relations = byStack.get(app.stack) ?? relationsOf(deps.records, app.stack);
+    byStack.set(app.stack, relations);
+    const tied = [...new Set(tiedTo(relations, app.name))];
+    const peers = peersOf(relations, app.name).map((peer) => `${app.stack}/${peer}`);
+    for (const deployment of app.deployments)
+      workloads.push(...workloadOf(deps, app, deployment, conditions).map((each) => ({ ...each, peers, tied })));
     await pace();
   }
   return workloads;

@@ -4,10 +4,9 @@ import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import type { OwnedKind, RoleInTeam } from '../../../protocol/schemas/tenancy/team.ts';
 import type { Actor, Resource } from '../catalog/core/permission.ts';
 import type { CatalogView } from '../catalog/core/verdict.ts';
-import { may, ownerOf, refuseRestricted } from './core/access.ts';
+import { listOwners, may, ownerOf, refuseRestricted } from './core/access.ts';
 import { tenantOf, tenantOfStack } from './core/tenants.ts';
 import { teamsOf } from './core/users.ts';
-import { ownerRecords } from './records.ts';
 
 export type AcquireRule = (actor: Actor, action: AccessAction, resource: Resource) => boolean;
 
@@ -51,9 +50,7 @@ export class AccessControl {
 
   /** Returns the sorted names of a team's things of one kind. */
   ownedBy(team: string, kind: OwnedKind): readonly string[] {
-    return this.#records
-      .list(ownerRecords.prefix(kind))
-      .flatMap(({ value }) => (value.team === team ? value.name : []));
+    return listOwners(this.#records, kind).flatMap((each) => (each.team === team ? each.name : []));
   }
 
   /** Returns a user's teams, with the role in each. */

@@ -4,7 +4,7 @@ import { LastSignIn, SecondFactorRecord } from '../../../protocol/schemas/founda
 import { signInPolicy } from '../../../protocol/schemas/foundation/sign-in-settings.ts';
 import { AccessTokenRecord, User, UserRemoval } from '../../../protocol/schemas/foundation/user.ts';
 import { SshKeyRecord } from '../../../protocol/schemas/inspection/ssh.ts';
-import { Membership, type OwnedKind, Ownership, TeamRecord } from '../../../protocol/schemas/tenancy/team.ts';
+import { Membership, type OwnedKind, OwnerRecord, TeamRecord } from '../../../protocol/schemas/tenancy/team.ts';
 import { AllowListRecord } from '../../../protocol/schemas/traffic/egress.ts';
 import { defineRecordKind } from '../catalog/core/record-kind.ts';
 import { resourceRecords } from '../catalog/core/resource-records.ts';
@@ -29,10 +29,13 @@ export const membershipRecords = defineRecordKind({
   topics: ['members'],
 });
 
-/** Ownership is stored apart from the thing that is owned, so that a concurrent edit of that thing cannot undo a transfer. */
+/**
+ * Ownership is stored apart from the thing that is owned, so that a concurrent edit of that thing cannot undo a transfer.
+ * Read it with `ownerOf` or `listOwners`, because a record can name a stack instead of a team.
+ */
 export const ownerRecords = defineRecordKind({
   name: 'owners',
-  schema: Ownership,
+  schema: OwnerRecord,
   path: (kind: OwnedKind, name: string) => `${kind}/${name}`,
   idOf: ({ kind, name }) => [kind, name] as const,
   topics: ['members'],

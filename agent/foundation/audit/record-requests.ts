@@ -13,14 +13,14 @@ import { detailsOf } from './core/attempt.ts';
 
 /** Reads that are recorded like changes, because they download sensitive data. */
 const downloads: ReadonlySet<string> = new Set([
-  'exportSnapshot',
+  'downloadBackupFile',
   'getFile',
   'getStackValues',
   'downloadContainerFiles',
   'dumpDatabase',
   'getDatabaseConnection',
   'exportAudit',
-  'exportBackup',
+  'downloadBackup',
 ]);
 /** A restricted actor polls while it waits, so repeats of a read are recorded once in this time. */
 const REPEAT_MS = 60_000;
@@ -138,6 +138,7 @@ function teamsOf(
     [resource?.type ?? '']: fields.name,
     [params.kind ?? '']: params.name,
     ...(parent && 'stack' in parent && { stack: parent.stack }),
+    ...(params.backup && { stack: Object(request.query).stack }),
     ...(params.repository && { namespace: namespaceOf(params.repository) }),
     ...params,
   };

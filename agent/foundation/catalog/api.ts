@@ -1,4 +1,5 @@
 import type { OperationId } from '../../../protocol/ids.ts';
+import type { Detail } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Stored } from './catalog.ts';
 import type { Actor } from './core/permission.ts';
@@ -44,6 +45,7 @@ export interface CommandResult {
   readonly replayed: boolean;
   /** True when only this member stored the change, because all other members are unreachable. */
   readonly isSingleCopy?: boolean;
+  readonly warnings?: readonly Detail[];
 }
 
 /** What routes use of the catalog. */

@@ -1,5 +1,5 @@
 import { type ErrorCode, ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
+import { type Detail, msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Event } from '../../../protocol/schemas/foundation/event.ts';
 import type { WithExtensions } from '../lib/extensions.ts';
@@ -7,7 +7,7 @@ import type { CommandContext, CommandResult } from './api.ts';
 import type { CommandService } from './command-service.ts';
 import type { CommandEvent, CommandTable, HostNames } from './core/command.ts';
 import type { Actor, Authorize } from './core/permission.ts';
-import { commandCheck, commandHandler, commandPreparation } from './extension-points.ts';
+import { commandCheck, commandHandler, commandPreparation, commandReview } from './extension-points.ts';
 
 /** Refusals that are recorded in the timeline: the request conflicts with the current state. Invalid requests are not recorded. */
 const recordedRefusals: ReadonlySet<ErrorCode> = new Set([
@@ -43,6 +43,12 @@ export class CommandRunner {
     for (const check of this.#deps.extensions.all(commandCheck(command.kind))) check(command);
   }
 
+  /** Returns what a user should know about the effects of a command. @throws ShoalError with the reason for a refusal */
+  review(command: Command, actor: Actor): Detail[] {
+    const reviews = this.#deps.extensions.all(commandReview(command.kind));
+    return reviews.flatMap((review) => review(command, actor)).map((message) => toDetail(message, 512));
+  }
+
   /** Checks that this member takes commands and that the actor may send this one. @throws ShoalError evicted, forbidden */
   authorize(command: Command, actor: Actor): void {
     const { isEvicted, commandTable, authorize } = this.#deps;
@@ -60,11 +66,12 @@ export class CommandRunner {
     try {
       this.validate(command);
       for (const preparation of extensions.all(commandPreparation)) await preparation(command, context);
+      const warnings = context.isAutomatic ? [] : this.review(command, context.actor);
       const [handler] = extensions.all(commandHandler(command.kind));
       const result = await (handler === undefined ? this.submit(command, context) : handler(command, context));
       const { replayed, operationId } = result;
       if (!replayed) recordEvent({ ...event, ...(operationId === undefined ? {} : { operation: operationId }) });
-      return result;
+      return warnings.length > 0 ? { ...result, warnings } : result;
     } catch (error) {
       if (error instanceof ShoalError && recordedRefusals.has(error.code)) {
         // The event's own kind and message say that the change was made.

@@ -1,7 +1,9 @@
+import type { Message } from '../../../protocol/messages/message.ts';
 import type { Command, CommandKind, CommandOf } from '../../../protocol/schemas/commands.ts';
 import { definePoint } from '../lib/extensions.ts';
 import type { CommandContext, CommandResult } from './api.ts';
 import type { AnyCommand } from './core/command.ts';
+import type { Actor } from './core/permission.ts';
 import type { Write } from './core/verdict.ts';
 import type { ShareGuard, WriteGuard } from './steward.ts';
 
@@ -10,6 +12,13 @@ export const commandCheck = <Kind extends CommandKind>(...keys: readonly Kind[])
   definePoint<(command: CommandOf<Kind>) => void>({
     name: 'catalog.commandCheck',
     description: 'Runs before a command and before its dry run, and refuses it by throwing a ShoalError',
+    keys,
+  });
+
+export const commandReview = <Kind extends CommandKind>(...keys: readonly Kind[]) =>
+  definePoint<(command: CommandOf<Kind>, actor: Actor) => readonly Message[]>({
+    name: 'catalog.commandReview',
+    description: "Returns the warnings about a user's command, or refuses it by throwing a ShoalError",
     keys,
   });
 

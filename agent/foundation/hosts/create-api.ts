@@ -7,6 +7,7 @@ import { revisioned } from '../catalog/api.ts';
 import { type Catalog, catalogViewOf } from '../catalog/catalog.ts';
 import type { MeshServices } from '../mesh/index.ts';
 import type { HostsApi } from './api.ts';
+import { hostHealthOf } from './core/host-health.ts';
 import { outsidePauseOf } from './core/outside-pause.ts';
 import { tokenView } from './core/tokens.ts';
 import type { FeatureGate } from './feature-gate.ts';
@@ -37,8 +38,11 @@ export function createHostsApi(deps: HostsApiDeps, checkControllers: HostsApi['c
   };
   const itemOf = (host: HostView) => {
     const [api, { ipv4 = [], ipv6 = [] }] = [view.apiAddressOf(host.hostId), view.publicAddressesOf(host.hostId)];
+    const fault = view.faultOf(host.hostId);
     return {
       ...hostItem(host, hostId),
+      health: hostHealthOf(fault, host.record),
+      ...(fault && { fault }),
       ...(api !== undefined && { api }),
       ...(view.isBehindNat(host.hostId) && { isBehindNat: true }),
       publicAddresses: view.isWorker(host.hostId) ? [] : [ipv4, ipv6].flat(),

@@ -5,6 +5,7 @@ import type { Catalog } from '../catalog/catalog.ts';
 import type { Clock } from '../lib/clock.ts';
 import { elapsedMs } from '../lib/elapsed.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
+import { WITNESS_WAIT_MS } from './core/host-health.ts';
 import { ENGINE_LOST_MS, effectiveStatusOf, isDown, type PlacedContainer } from './core/placed-container.ts';
 import { restartRecords } from './records.ts';
 
@@ -85,6 +86,7 @@ export class EffectiveStatuses {
       sinceMs === undefined ? 0 : sinceMs + limitMs - this.#clock.monotonicMs();
     const awaitedSinceMs = this.#awaitingRecord.has(hostId) ? this.#statuses.get(hostId)?.sinceMs : undefined;
     const timeoutsMs = [
+      leftMs(awaitedSinceMs, WITNESS_WAIT_MS),
       leftMs(awaitedSinceMs, RECORD_WAIT_MS),
       leftMs(awaitedSinceMs, ENGINE_LOST_MS),
       leftMs(this.#engineDownSinceMs.get(hostId), ENGINE_LOST_MS),

@@ -40,7 +40,7 @@ export class HostChanges {
   readonly liveness = new Emitter<[hostId: HostId, status: Liveness, previous: Liveness | undefined]>();
   /** A host was admitted or evicted, or this agent is starting. `evicted` lists every evicted host. */
   readonly members = new Emitter<[evicted: readonly HostId[]]>();
-  /** A host's status for scheduling changed, also by a timeout, or its membership, engine state, labels, addresses, volume plugins, cordon or drain did. */
+  /** A host's status for scheduling changed, also by a timeout, or its fault, membership, engine state, labels, addresses, volume plugins, cordon or drain did. */
   readonly status = new Emitter<[hostId: HostId]>();
   readonly workers: WorkerRecords;
   readonly #deps: HostChangesDeps;
@@ -79,11 +79,12 @@ export class HostChanges {
   #applyRecord(reported: HostRecord, incarnation: number): void {
     const { view, watchers } = this.#deps;
     const record = this.workers.accept(reported, incarnation);
-    const before = view.recordOf(record.hostId)?.containers ?? [];
+    const { containers: before = [], witnessed = [] } = view.recordOf(record.hostId) ?? {};
     const assumed = view.recordOf(record.hostId) ? [] : view.appsOn(record.hostId);
     view.setRecord(record, incarnation);
     const all = this.checkStatus(record.hostId) ? view.appsOn(record.hostId) : [];
     this.record.emit(record, new Set([...changedApps(before, record.containers), ...assumed, ...all]));
+    for (const hostId of new Set(witnessed).symmetricDifference(new Set(record.witnessed))) this.checkStatus(hostId);
     for (const topic of ['hosts', 'containers', 'operations'] as const) watchers.touch(topic);
   }
 
@@ -102,12 +103,14 @@ export class HostChanges {
       host?.record?.volumePlugins,
       host?.record?.addresses,
       view.reachabilityOf(hostId),
+      host && view.faultOf(hostId),
     ];
     const current =
       host && JSON.stringify([host.status, view.effectiveStatusOf(hostId).hostStatus, view.intentOf(hostId), reported]);
     if (current === this.#announced.get(hostId)) return false;
     this.#announced.set(hostId, current);
     this.status.emit(hostId);
+    this.#deps.watchers.touch('hosts');
     return true;
   }
 

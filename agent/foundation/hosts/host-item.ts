@@ -4,7 +4,7 @@ import { unknownCapacity } from '../../../protocol/unknown-capacity.ts';
 import type { HostView } from './mesh-view.ts';
 
 /** Converts a host to its API form. Until its first host record arrives, its capacity is zero and its engine is unreachable. */
-export function hostItem(host: HostView, self: HostId): Host {
+export function hostItem(host: HostView, self: HostId): Omit<Host, 'health'> {
   const { record } = host;
   return {
     id: host.hostId,

@@ -21,6 +21,7 @@ import { controllerMetrics, serveControllerChecks } from './controller-health.ts
 import { createHostsApi, type HostsApiDeps } from './create-api.ts';
 import { createControllers } from './create-controllers.ts';
 import { defineClockCheck } from './define-clock-check.ts';
+import { problemCheck } from './extension-points.ts';
 import { FeatureGate } from './feature-gate.ts';
 import { HostChanges } from './host-changes.ts';
 import { HostLoss } from './host-loss.ts';
@@ -28,6 +29,7 @@ import { JoinService } from './join-service.ts';
 import { recordMeshTimeline } from './mesh-timeline.ts';
 import { MeshView, type MeshViewDeps } from './mesh-view.ts';
 import { NatDetector, type NatDetectorDeps } from './nat-detector.ts';
+import { findHostProblems } from './problems.ts';
 import {
   activeFeatureRecords,
   assignmentRecords,
@@ -69,6 +71,7 @@ export const hostsModule = {
   commands: hostCommands,
   routes: [meshRoutes, hostRoutes, clusterRoutes, tokenRoutes],
   adds: {
+    problemCheck,
     featuresSupported: commandCheck(...commandKinds),
     createToken: commandHandler('token.create'),
     removeHost: commandHandler('host.remove'),
@@ -120,6 +123,7 @@ export function createHostsModule(base: HostsModuleDeps) {
     ...view.hosts().map(({ status }) => [{ status }, 1] as const),
   ];
   const adds: Implementations<typeof hostsModule.adds> = {
+    problemCheck: (state) => findHostProblems(state, catalog.fullness()),
     featuresSupported: (command) => features.checkCommand(command),
     createToken: (command, context) => tokens.create(command, context),
     removeHost: (command, context) => {

@@ -1,5 +1,6 @@
 import type { ContainerId, HostId, OperationId } from '../../../protocol/ids.ts';
 import { isReservedForOther } from '../../../protocol/private-cluster.ts';
+import type { HostFault } from '../../../protocol/schemas/foundation/health.ts';
 import type { Container, ContainerState, HostRecord, Liveness } from '../../../protocol/schemas/foundation/host.ts';
 import { BEHIND_NAT_LABEL, WAS_REACHABLE_LABEL } from '../../../protocol/schemas/foundation/reachability.ts';
 import type { WorkerRole } from '../../../protocol/schemas/foundation/worker.ts';
@@ -10,6 +11,7 @@ import type { Clock } from '../lib/clock.ts';
 import { isStewardOf, stewardOf } from '../mesh/core/rendezvous.ts';
 import type { LivenessView } from '../mesh/mesh-service.ts';
 import { AddressView, type AddressViewDeps } from './address-view.ts';
+import { hostFaultOf } from './core/host-health.ts';
 import { pathBetween } from './core/path-between.ts';
 import { type MeshConditions, mayBeRunning, type PlacedContainer } from './core/placed-container.ts';
 import { mayRunOn } from './core/worker-rules.ts';
@@ -26,6 +28,8 @@ import {
 /** The maximum number of keys in the steward cache. */
 const STEWARD_CACHE_MAX = 10_000;
 const CONTAINER_PREFIX_MIN = 6;
+/** With more, each restart of an agent would change the record of every member. */
+const WITNESSES = 3;
 
 /** A host as this member sees it. */
 export interface HostView {
@@ -353,6 +357,24 @@ export class MeshView extends AddressView {
   /** Returns a host's status for scheduling. */
   effectiveStatusOf(hostId: HostId): Pick<PlacedContainer, 'hostStatus' | 'hostLostMs'> {
     return this.#statuses.of(hostId);
+  }
+
+  /** Returns the members that publish which hosts respond through the tunnel although their agent is down. */
+  witnessIds(): readonly HostId[] {
+    const canProbe = (hostId: HostId) => {
+      const network = this.#records.get(hostId)?.network;
+      return !network?.hasOwnFault && !network?.reachesNoHost;
+    };
+    return this.aliveIds().values().filter(canProbe).take(WITNESSES).toArray();
+  }
+
+  /** Returns why a host does not report its containers, or undefined if it does. All members use the same witnesses. */
+  faultOf(hostId: HostId): HostFault | undefined {
+    const { status } = this.#liveness.status(hostId);
+    const isWitnessed =
+      status === 'dead' && this.witnessIds().some((id) => this.#records.get(id)?.witnessed?.includes(hostId));
+    const [record, uptimeMs] = [this.#records.get(hostId), this.#clock.monotonicMs() - this.#startedAtMs];
+    return hostFaultOf({ status, isWitnessed, record, uptimeMs, ...this.effectiveStatusOf(hostId) });
   }
 
   /** Returns the time until a timeout may change {@link effectiveStatusOf}. It is infinite if none is running. */

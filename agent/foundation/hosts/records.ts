@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
-import { OutsidePause } from '../../../protocol/schemas/data/backup.ts';
+import { OutsidePause } from '../../../protocol/schemas/data/backups/mesh-restore.ts';
 import { Cluster } from '../../../protocol/schemas/foundation/cluster.ts';
 import { Timestamp } from '../../../protocol/schemas/foundation/common.ts';
 import { HostIntent } from '../../../protocol/schemas/foundation/host.ts';

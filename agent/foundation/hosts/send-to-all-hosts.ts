@@ -14,15 +14,15 @@ interface SendDeps {
   readonly view: Pick<MeshView, 'aliveIds'>;
 }
 
-/** Sends a record that hosts read from their own catalog when they create a container. Gossip covers those that do not respond. */
+/** Sends records that hosts read from their own catalog when they create a container. Gossip covers those that do not respond. */
 export async function sendToAllHosts(
   { catalog, calls, view, hostId }: SendDeps,
-  key: string,
+  keys: string | readonly string[],
   { signal }: { readonly signal: AbortSignal },
 ): Promise<void> {
-  const record = catalog.record(key);
-  if (record === undefined) return;
+  const records = [keys].flat().flatMap((key) => catalog.record(key) ?? []);
+  if (records.length === 0) return;
   const limiter = new Limiter(CALLS_AT_ONCE);
   const others = view.aliveIds().filter((id) => id !== hostId);
-  await Promise.all(others.map((id) => limiter.run(() => calls.tryCall(id, storeCall, [record], { signal }))));
+  await Promise.all(others.map((id) => limiter.run(() => calls.tryCall(id, storeCall, records, { signal }))));
 }

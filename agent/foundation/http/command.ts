@@ -1,4 +1,5 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { encodeWarnings, WARNINGS_HEADER } from '../../../protocol/command-warnings.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
@@ -33,6 +34,7 @@ export async function run(
   });
   if (result.replayed) reply.header('idempotency-replayed', 'true');
   if (result.isSingleCopy) reply.header('x-shoal-warning', 'single-copy');
+  if (result.warnings) reply.header(WARNINGS_HEADER, encodeWarnings(result.warnings));
   if (result.revision !== undefined) reply.header('etag', `"${result.revision}"`);
   return result;
 }

@@ -15,6 +15,14 @@ export const UPLOAD_TYPE = 'application/gzip';
 const IDLE_MS = 60_000;
 /** How long a client has to read an early error response, before its unfinished upload is disconnected. */
 const LINGER_MS = 5_000;
+/** File contents are untrusted. These headers make a browser download them, without sniffing their type or running them. */
+export const downloadHeaders = {
+  'content-disposition': 'attachment',
+  'content-security-policy': "default-src 'none'; sandbox",
+  'x-content-type-options': 'nosniff',
+  'cross-origin-resource-policy': 'same-origin',
+} as const;
+
 const uploading = new WeakSet<Socket>();
 
 /** Whether a connection is exempt from the time limit for sending a request. */
@@ -53,7 +61,7 @@ export async function* uploadOf({ raw }: FastifyRequest, reply: FastifyReply): A
 /** Unlike `request.signal`, this signal does not abort when the request's body has been read. */
 export function untilClosed(reply: FastifyReply): AbortSignal {
   const closed = new AbortController();
-  const abort = () => closed.abort(new ShoalError('cancelled', msg('snapshots.disconnected')));
+  const abort = () => closed.abort(new ShoalError('cancelled', msg('archives.disconnected')));
   if (reply.raw.destroyed) abort();
   else reply.raw.once('close', abort);
   return closed.signal;

@@ -25,7 +25,7 @@ export async function* fromArchiveFile(file: AsyncIterable<Uint8Array>): AsyncGe
   for (; chunk.length > 0; chunk = await read()) yield chunk;
 }
 
-const invalid = (cause?: unknown) => new ShoalError('invalid-request', msg('snapshots.invalid-file'), { cause });
+const invalid = (cause?: unknown) => new ShoalError('invalid-request', msg('archives.invalid-file'), { cause });
 
 /** Passes an archive on, and reports how many bytes have been read so far. */
 export async function* counted(archive: Archive, onProgress: (bytes: number) => void): Archive {

@@ -1,11 +1,13 @@
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { catalogViewOf } from '../catalog/catalog.ts';
-import type { WithExtensions } from '../lib/extensions.ts';
+import { timedProblemCheck } from '../hosts/extension-points.ts';
+import type { Implementations, WithExtensions } from '../lib/extensions.ts';
 import { operationCommands } from './commands.ts';
 import { endOrphanedOperations } from './end-orphaned-operations.ts';
 import { operationKind } from './extension-points.ts';
 import { HostTasks } from './host-tasks.ts';
 import { createOperationsApi } from './operations-api.ts';
+import { createOperationCheck } from './problems.ts';
 import { cancellationRecords } from './records.ts';
 import { restoreCancellations } from './restore-cancellations.ts';
 import { operationRoutes } from './routes.ts';
@@ -17,6 +19,7 @@ export const operationsModule = {
   records: [cancellationRecords],
   commands: operationCommands,
   routes: [operationRoutes],
+  adds: { timedProblemCheck },
 };
 
 /** Creates the engine that runs sequential operations, and the API for operations of all kinds. */
@@ -35,7 +38,9 @@ export function createOperationsModule(
   runOperations(deps);
   endOrphanedOperations(deps);
   restoreCancellations(deps);
+  const adds: Implementations<typeof operationsModule.adds> = { timedProblemCheck: createOperationCheck(deps.catalog) };
   return {
+    adds,
     services: {
       ...services,
       /** Returns the operation that has sent a command, so that a check can let the holder of a lock pass. */

@@ -7,7 +7,6 @@ import { rivalOf } from './core/locks.ts';
 import { showSteps } from './core/steps.ts';
 import type { OperationsDeps } from './run-operations.ts';
 import { hasQuorum } from './run-operations.ts';
-import { stewardField } from './steward-field.ts';
 
 const withoutSecrets = (input: object): object =>
   JSON.parse(JSON.stringify(input), (_name, value: unknown) => (isEncrypted(value) ? undefined : value));
@@ -35,9 +34,10 @@ export function presentSequential(deps: OperationsDeps, record: SequentialRecord
   const steps = showSteps(record, kind?.sequence?.plan?.(record) ?? [], (hostId) => view.nameOf(hostId));
   const counted = steps.filter(({ depth, isUndo }) => depth === 0 && !isUndo);
   const waiting = record.state === 'running' && waitingOf(deps, record);
+  const steward = kind && view.stewardOf(kind.stewardKey(record));
   return {
     ...fields,
-    ...(kind && stewardField(view, kind.stewardKey(record))),
+    ...(steward && { steward }),
     input: withoutSecrets(record.input),
     steps,
     done: counted.filter(({ state, since }) => state === 'done' || (state === 'skipped' && since)).length,

@@ -96,8 +96,11 @@ export function runOperations(deps: OperationsDeps): void {
       if (sequence === undefined) throw new Error(`no module runs operations of kind ${record.kind}`);
       if (!mesh.hasEveryRecord()) return { requeueAfterMs: RECHECK_MS / 10 };
       if (sequence.isReady?.(record) === false) return { requeueAfterMs: RECHECK_MS };
-      const isOwn = () => deps.isReady() && hasQuorum(deps, record) && !isOrphan(deps, record);
-      using journal = new Journal(deps, stored, stewardKeyOf(id), isOwn);
+      const stewardKey = stewardKeyOf(id);
+      // The rename of its stack changes the key. The steward of the new key then starts from the top, with the new name.
+      const isOwn = () =>
+        deps.isReady() && stewardKeyOf(id) === stewardKey && hasQuorum(deps, record) && !isOrphan(deps, record);
+      using journal = new Journal(deps, stored, stewardKey, isOwn);
       signal.addEventListener('abort', () => journal.interrupt());
       journals.set(id, journal);
       try {

@@ -235,10 +235,19 @@ export class StepScope extends Steps implements Disposable {
     await this.join(await this.send(command, options));
   }
 
-  /** Runs a task on a host, which goes on while the operation changes its steward. A step can run one. */
-  onHost<Input, Result>(hostId: HostId, task: HostTask<Input, Result>, input: NoInfer<Input>): Promise<Result> {
+  /**
+   * Runs a task on a host, which goes on while the operation changes its steward.
+   *
+   * @param among is needed if the step runs several tasks. Nothing is then stored of them, so `isOnce` holds only within this call
+   */
+  onHost<Input, Result>(
+    hostId: HostId,
+    task: HostTask<Input, Result>,
+    input: NoInfer<Input>,
+    among?: { readonly key: string; onProgress(progress: Progress): void },
+  ): Promise<Result> {
     const { hostTasks, journal } = this.context;
-    this.#update({ hostId });
+    if (among === undefined) this.#update({ hostId });
     return hostTasks.follow(hostId, task, input, {
       operationId: this.record.id,
       key: this.place.key,
@@ -252,6 +261,7 @@ export class StepScope extends Steps implements Disposable {
       },
       onProgress: (progress) => this.progress(progress),
       onWait: (what) => this.#showWait(what),
+      ...(among && { ...among, key: `${this.place.key} ${among.key}`, async saveClaim() {}, onWait() {} }),
     });
   }
 

@@ -1,4 +1,4 @@
-import { looksSecret } from '../../data/forks/core/secret-filter.ts';
+import { looksSecret } from '../../../protocol/looks-secret.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import { versionRecords } from '../../workloads/apps/records.ts';
 import type { SecretsServices } from '../../workloads/secrets/index.ts';

@@ -1,19 +1,16 @@
 import Type from 'typebox';
 import { ControllerCheck } from '../../../protocol/schemas/foundation/controller-failure.ts';
-import { DanglingReference } from '../../../protocol/schemas/tenancy/dangling-reference.ts';
 import { NetworkCheck } from '../../../protocol/schemas/traffic/network.ts';
 import type { HostsApi } from '../../foundation/hosts/api.ts';
 import { defineRoutes } from '../../foundation/http/define-routes.ts';
 import { ref } from '../../foundation/http/schemas.ts';
 import { toArchiveFile } from '../../foundation/lib/archive-file.ts';
-import type { IntegrityApi } from '../../tenancy/integrity/api.ts';
 import type { NetworkApi } from '../../traffic/network/api.ts';
 import type { DiagnosticsApi } from './api.ts';
 
 const TYPE = 'application/gzip';
-const REFERENCES_MAX = 1_000;
 
-type DiagnosticsPlatform = DiagnosticsApi & HostsApi & NetworkApi & IntegrityApi;
+type DiagnosticsPlatform = DiagnosticsApi & HostsApi & NetworkApi;
 
 export const diagnosticsRoutes = defineRoutes<DiagnosticsPlatform>('mesh', (api, { platform, streams }) => {
   api.get('/v1/checks', {
@@ -22,16 +19,13 @@ export const diagnosticsRoutes = defineRoutes<DiagnosticsPlatform>('mesh', (api,
     description:
       '`controllers` lists the controllers that have failed for at least a minute, on the hosts that respond. `network` checks the ' +
       'network service of the host that serves the request, and the tunnel, MTU and DNS from there to every other host. Another host ' +
-      `connects to the TCP ports of its routes. That takes up to 20 s. \`references\` lists up to ${REFERENCES_MAX} missing objects that apps need to start containers.`,
+      'connects to the TCP ports of its routes. That takes up to 20 s.',
     query: {
-      only: Type.Optional(
-        Type.Enum(['controllers', 'network', 'references'], { description: 'Leaves the other lists empty.' }),
-      ),
+      only: Type.Optional(Type.Enum(['controllers', 'network'], { description: 'Leaves the other list empty.' })),
     },
     returns: Type.Object({
       controllers: Type.Array(ControllerCheck),
       network: Type.Array(ref(NetworkCheck)),
-      references: Type.Array(DanglingReference),
     }),
     async handle({ query: { only } }) {
       const isWanted = (check: typeof only) => check === (only ?? check);
@@ -39,8 +33,7 @@ export const diagnosticsRoutes = defineRoutes<DiagnosticsPlatform>('mesh', (api,
         isWanted('controllers') ? platform.checkControllers() : [],
         isWanted('network') ? platform.checkNetwork() : [],
       ]);
-      const references = isWanted('references') ? platform.danglingReferences().slice(0, REFERENCES_MAX) : [];
-      return { controllers, network, references };
+      return { controllers, network };
     },
   });
 

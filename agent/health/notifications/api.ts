@@ -1,11 +1,8 @@
-import type { Alert } from '../../../protocol/schemas/health/alert.ts';
 import type { DeliveryStatus } from '../../../protocol/schemas/health/delivery.ts';
 import type { ChannelRecord } from '../../../protocol/schemas/health/notification.ts';
 
 /** What routes use of the notifications module. */
 export interface NotificationsApi {
-  /** Returns the current alerts of all teams. */
-  alerts(): readonly Alert[];
   readonly notifications: {
     deliveryOf(channel: Pick<ChannelRecord, 'name' | 'team' | 'createdAt'>): DeliveryStatus;
     /** Sends a test message from this host. @throws ShoalError not-delivered */

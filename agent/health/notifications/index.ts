@@ -1,49 +1,45 @@
-import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { fromDetail, msg } from '../../../protocol/messages/message.ts';
+import { pathOf } from '../../../protocol/resources/resource.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
-import { hostReport } from '../../workloads/runtime/extension-points.ts';
-import { HostMonitor, type HostMonitorDeps } from './alerts/host-monitor.ts';
-import { listAlerts } from './alerts/list-alerts.ts';
-import { alertRoutes } from './alerts/routes.ts';
 import type { NotificationsApi } from './api.ts';
 import { type ChannelsDeps, createChannels } from './channels/create-channels.ts';
 import { deliveryRecords } from './delivery/records.ts';
 import { Notifier, type NotifierDeps } from './notifier.ts';
+import { channelRecords } from './records.ts';
 import { notificationResources } from './resources.ts';
-import type { SilencesApi } from './silences/api.ts';
-import { silenceCommands } from './silences/commands.ts';
-import { activeSilences } from './silences/core/silences.ts';
-import { silenceRecords } from './silences/records.ts';
-import { silenceRoutes } from './silences/routes.ts';
 
 export const notificationsModule = {
   resources: notificationResources,
-  records: [deliveryRecords, silenceRecords],
-  commands: silenceCommands,
-  routes: [alertRoutes, silenceRoutes],
-  adds: { alertReport: hostReport('alerts') },
+  records: [deliveryRecords],
+  adds: { problemCheck },
 };
 
 export type NotificationsAdapters = Pick<ChannelsDeps, 'postWebhook' | 'sendMail'>;
 
-/** Reports incidents to channels. */
-export function createNotificationsModule(deps: Omit<NotifierDeps, 'send'> & ChannelsDeps & HostMonitorDeps) {
+/** Sends the problems that last to channels. */
+export function createNotificationsModule(deps: Omit<NotifierDeps, 'send'> & ChannelsDeps) {
   const { send, tests, mailInvitation } = createChannels(deps);
   const notifier = new Notifier({ ...deps, send });
   const notifications: NotificationsApi['notifications'] = {
     ...tests,
     deliveryOf: (channel) => notifier.statusOf(channel),
   };
-  const silences: SilencesApi['silences'] = {
-    list: () => activeSilences(catalogViewOf(deps.catalog), deps.clock.nowMs()),
-  };
-  const monitor = new HostMonitor(deps);
   const adds: Implementations<typeof notificationsModule.adds> = {
-    alertReport: () => monitor.report,
+    *problemCheck({ records }) {
+      for (const { value: channel } of records.list(channelRecords.prefix())) {
+        const [{ failure }, { name, team }] = [notifier.statusOf(channel), channel];
+        if (failure === undefined) continue;
+        yield {
+          kind: 'notification.failing',
+          subject: pathOf(channel),
+          resource: team === undefined ? undefined : { type: 'team', team },
+          message: msg('problems.channel-failing', { name }),
+          // Only a team's admins may know its receivers.
+          evidence: team === undefined ? fromDetail(failure) : undefined,
+        };
+      }
+    },
   };
-  return {
-    api: { mailInvitation, notifications, silences, alerts: () => listAlerts(deps) },
-    adds,
-    stop: () => notifier.stop(),
-    init: () => monitor.load(),
-  };
+  return { api: { mailInvitation, notifications }, adds, stop: () => notifier.stop() };
 }

@@ -11,11 +11,12 @@ import type { Result } from '../../foundation/lib/controllers/controller.ts';
 import { backoffMs } from '../../foundation/lib/core/backoff.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import { STEWARD_KEY } from '../problems/records.ts';
 import { advance } from './delivery/core/advance.ts';
 import { dequeue, emptyState, newestOf, nextOf, summaryOf } from './delivery/core/queue.ts';
 import { channelIdIn, deliveryRecords, segmentOf } from './delivery/records.ts';
 import { readSituations } from './delivery/situations.ts';
-import { channelRecords, STEWARD_KEY } from './records.ts';
+import { channelRecords } from './records.ts';
 import type { Send } from './send.ts';
 import { type TrackerDeps, trackIncidents } from './track-incidents.ts';
 
@@ -62,10 +63,10 @@ export class Notifier {
   constructor(deps: NotifierDeps) {
     const { catalog } = deps;
     this.#deps = deps;
-    this.#situation = readSituations({ ...deps, incidents: trackIncidents(deps) });
+    this.#situation = readSituations({ ...deps, incidents: trackIncidents(deps, () => controller.wakeAll()) });
     this.#startedMs = deps.clock.monotonicMs();
     const idIn = (key: string) => key.slice(channelRecords.prefix().length);
-    deps.controllers.define({
+    const controller = deps.controllers.define({
       name: 'notifications',
       watches: [watchRecords(catalog, [channelRecords], (key) => [idIn(key)])],
       keys: () => [

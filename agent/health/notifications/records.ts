@@ -5,6 +5,3 @@ import { resourceRecords } from '../../foundation/catalog/core/resource-records.
 export const channelRecords = resourceRecords(notificationChannels);
 export const smtpRecord = resourceRecords(smtp);
 export const heartbeatRecord = resourceRecords(heartbeat);
-
-/** One steward decides all channels and sends all notifications. */
-export const STEWARD_KEY = 'notifications';

@@ -5,9 +5,10 @@ import { refuse } from '../../foundation/catalog/core/verdict.ts';
 import type { HooksOf } from '../../foundation/resources/serve-resource.ts';
 import { invalidField, serveResource } from '../../foundation/resources/serve-resource.ts';
 import { parseCaBundle } from '../../traffic/certificates/pem.ts';
+import { STEWARD_KEY } from '../problems/records.ts';
 import type { NotificationsApi } from './api.ts';
 import { TELEGRAM_URL } from './channels/webhook-formats.ts';
-import { STEWARD_KEY, smtpRecord } from './records.ts';
+import { smtpRecord } from './records.ts';
 
 /** Parses the URL of a webhook or a monitor. @throws ShoalError invalid-request */
 function parseUrl(field: string, text: string): URL {

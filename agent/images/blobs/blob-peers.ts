@@ -6,6 +6,7 @@ import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { rank } from '../../foundation/mesh/core/rendezvous.ts';
+import type { ReplicaRules } from './blob-references.ts';
 import type { PieceSource } from './blobs.ts';
 import { holdersOf, rendezvousKey } from './core/holders.ts';
 import { Distance } from './core/swarm/distance.ts';
@@ -39,6 +40,7 @@ export interface BlobPeersDeps {
     | 'serverAddressesOf'
   >;
   readonly clock: Clock;
+  readonly replicaRules?: () => ReplicaRules;
 }
 
 /** Maps each blob to its trackers and holders, based on this member's view of the mesh. A worker is alone in its own swarm. */
@@ -47,7 +49,7 @@ export class BlobPeers {
   readonly #deps: BlobPeersDeps;
   readonly #holders: MemoCache<Digest, readonly HostId[]>;
   #holdersFor = '';
-  #members: readonly { readonly hostId: HostId; readonly zone: string }[] = [];
+  #members: readonly { readonly hostId: HostId; readonly zone: string; readonly isDraining: boolean }[] = [];
   #membersAtMs = Number.NEGATIVE_INFINITY;
   readonly #trackers: MemoCache<Digest, readonly HostId[]>;
   #trackersFor: readonly HostId[] = [];
@@ -139,7 +141,19 @@ export class BlobPeers {
   /** Returns the hosts that should store the replicas of a pushed blob. */
   holdersOf(digest: Digest): readonly HostId[] {
     const members = this.#eligibleHolders();
-    return this.#holders.get(digest, () => holdersOf(digest, members, COPIES));
+    const barred = this.barredHostsOf(digest);
+    const choose = () => {
+      const allowed = members.filter(({ hostId }) => !barred.includes(hostId));
+      // Draining hosts get no replicas unless there are no other hosts.
+      const staying = allowed.filter(({ isDraining }) => !isDraining);
+      return holdersOf(digest, staying.length === 0 ? allowed : staying, COPIES);
+    };
+    return barred.length > 0 ? choose() : this.#holders.get(digest, choose);
+  }
+
+  /** Returns the members that must not keep a blob. */
+  barredHostsOf(digest: Digest): readonly HostId[] {
+    return this.#deps.replicaRules?.().barredHostsOf(digest) ?? [];
   }
 
   /** Returns a text that changes whenever the holders of any blob may have changed. */
@@ -163,7 +177,7 @@ export class BlobPeers {
   }
 
   /** Returns the members that can hold replicas, with their zones: those that are up or went down only recently. */
-  #eligibleHolders(): readonly { readonly hostId: HostId; readonly zone: string }[] {
+  #eligibleHolders(): readonly { readonly hostId: HostId; readonly zone: string; readonly isDraining: boolean }[] {
     const { view, clock } = this.#deps;
     if (clock.monotonicMs() - this.#membersAtMs < ELIGIBLE_CACHE_MS) return this.#members;
     this.#membersAtMs = clock.monotonicMs();
@@ -173,13 +187,9 @@ export class BlobPeers {
       if (host.status === 'alive' || host.status === 'suspect') return true;
       return host.incarnation > 0 && elapsedMs(clock, host.sinceMs) < AWAY_MS;
     };
-    const eligible = this.members().filter(isEligible);
-    // Draining hosts get no replicas unless there are no other hosts.
-    const staying = eligible.filter((hostId) => !this.isDraining(hostId));
-    const members = (staying.length === 0 ? eligible : staying).map((hostId) => ({
-      hostId,
-      zone: this.zoneOf(hostId),
-    }));
+    const members = this.members()
+      .filter(isEligible)
+      .map((hostId) => ({ hostId, zone: this.zoneOf(hostId), isDraining: this.isDraining(hostId) }));
     const state = JSON.stringify(members);
     if (state !== this.#holdersFor) {
       this.#holdersFor = state;

@@ -1,5 +1,7 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
+import type { StoreUsage } from './blob-store/blob-store.ts';
 import type { UpstreamAccess } from './blobs.ts';
 
 /** Says which repositories reference which blobs. The `registry` module provides it. */
@@ -32,4 +34,14 @@ export interface BlobBucket {
   /** Asks the bucket, and returns the size of the blob if it is there now. */
   confirm(digest: Digest): Promise<number | undefined>;
   originOf(digest: Digest): Promise<BlobOrigin>;
+}
+
+/** Limits where private blobs are stored. The `archives` module provides it. */
+export interface ReplicaRules {
+  /** Returns the members that must not keep a blob. `keptBlobs` returns a new map when they change. */
+  barredHostsOf(digest: Digest): readonly HostId[];
+  /** Returns the size of this host's replicas that have their own budget, and so take no space from pushes. */
+  budgetedBytes(): number;
+  /** Checks whether a replica fits in its budget on this host. Returns undefined if it has none. */
+  fitsBudget(digest: Digest, usage: StoreUsage): boolean | undefined;
 }

@@ -1,6 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import { definePoint } from '../../foundation/lib/extensions.ts';
-import type { BlobBucket, BlobOrigin, BlobReferences } from './blob-references.ts';
+import type { BlobBucket, BlobOrigin, BlobReferences, ReplicaRules } from './blob-references.ts';
 import type { ReadRule } from './worker-reads.ts';
 
 export const blobReferences = definePoint<BlobReferences>({
@@ -25,6 +25,12 @@ export const blobOrigin = definePoint<(repository: string) => BlobOrigin>({
 export const keptBlobs = definePoint<() => ReadonlyMap<Digest, number>>({
   name: 'blobs.keptBlobs',
   description: 'Returns private blobs to keep, with their sizes',
+});
+
+export const replicaRules = definePoint<ReplicaRules>({
+  name: 'blobs.replicaRules',
+  description: 'Limits the hosts and the disk space of private blobs',
+  isExclusive: true,
 });
 
 /** On a worker, the registry and `PrivateBlobs.open` then get these blobs. */

@@ -13,7 +13,7 @@ import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.t
 import { transfersCall } from './blob-calls.ts';
 import { BlobPeers } from './blob-peers.ts';
 import type { Blobs, TransferStats } from './blobs.ts';
-import { blobBucket, blobOrigin, blobReferences, keptBlobs, workerReadRule } from './extension-points.ts';
+import { blobBucket, blobOrigin, blobReferences, keptBlobs, replicaRules, workerReadRule } from './extension-points.ts';
 import { HeldTickets } from './held-tickets.ts';
 import { PrivateBlobs } from './private-blobs.ts';
 import { hiddenBlobRecords } from './records.ts';
@@ -43,11 +43,13 @@ const transferCounters: readonly (readonly [name: string, help: string, field: k
 /** Creates peer-to-peer transfer, replication and private blobs, on top of this host's blob store. */
 export function createBlobsModule(deps: BlobsModuleDeps) {
   const { blobs, catalog, calls, mesh, transport, extensions } = deps;
-  const peers = new BlobPeers(deps);
+  const rules = () => extensions.one(replicaRules);
+  const peers = new BlobPeers({ ...deps, replicaRules: rules });
   const common = {
     ...deps,
     log: deps.log.child({ part: 'images' }),
     peers,
+    replicaRules: rules,
     changed: deps.hostRecordChanged,
     blobReferences: () => extensions.one(blobReferences),
     blobBucket: () => extensions.one(blobBucket),

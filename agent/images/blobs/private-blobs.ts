@@ -1,13 +1,15 @@
 import { createHash } from 'node:crypto';
 import type { Digest } from '../../../protocol/digest.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { BlobClaim } from '../../../protocol/schemas/images/image.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import type { Blobs } from './blobs.ts';
-import { pieceCountOf } from './core/pieces.ts';
+import { pieceBytesOf, pieceCountOf } from './core/pieces.ts';
 import { hiddenBlobRecords, hideBlob } from './records.ts';
 import type { Replication, SizedBlob } from './replication/replication.ts';
 import type { Swarm } from './swarm/swarm.ts';
@@ -49,17 +51,22 @@ export class PrivateBlobs {
   }
 
   /** Writes a blob to this host's disk, and protects it from garbage collection until the result is disposed. */
-  async write(chunks: AsyncIterable<Uint8Array>): Promise<SizedBlob & Disposable> {
+  async write(chunks: AsyncIterable<Uint8Array>, claim?: () => BlobClaim): Promise<SizedBlob & Disposable> {
     const { blobs, replication, clock, log } = this.#deps;
     const { id } = await blobs.beginUpload();
     try {
       const hash = createHash('sha256');
+      // The next chunk is produced while the store's thread writes this one.
+      let appended: Promise<unknown> = Promise.resolve();
       for await (const chunk of chunks) {
         hash.update(chunk);
-        await blobs.append(id, chunk);
+        await appended;
+        appended = blobs.append(id, chunk);
+        appended.catch(() => undefined);
       }
+      await appended;
       const digest = `sha256:${hash.digest('hex')}` as Digest;
-      await this.#hide(digest, false);
+      await this.#hide(digest, false, claim?.());
       const { sizeBytes } = await blobs.finishUpload(id, digest);
       const lease = () =>
         void replication.find([digest], true).catch((error: unknown) => log.warn({ error }, 'could not lease a blob'));
@@ -72,13 +79,13 @@ export class PrivateBlobs {
   }
 
   /** Resolves once a second host has the blob, unless no other host is alive. If that fails, the blob is deleted. */
-  async replicate({ digest, sizeBytes }: SizedBlob, signal: AbortSignal): Promise<void> {
+  async replicate({ digest, sizeBytes }: SizedBlob, signal: AbortSignal, full?: readonly HostId[]): Promise<void> {
     const aborted = Promise.withResolvers<never>();
     const onAbort = () => aborted.reject(signal.reason);
     signal.addEventListener('abort', onAbort);
     try {
       signal.throwIfAborted();
-      await Promise.race([this.#deps.replication.replicate({ digest, sizeBytes }), aborted.promise]);
+      await Promise.race([this.#deps.replication.replicate({ digest, sizeBytes }, full), aborted.promise]);
     } catch (error) {
       // If this write fails too, garbage collection frees the blob.
       await this.#hide(digest, true).catch(() => undefined);
@@ -96,13 +103,14 @@ export class PrivateBlobs {
     return this.read(blob, signal);
   }
 
-  /** Reads a blob that this host has. @throws ShoalError not-found */
-  async *read(blob: SizedBlob, signal: AbortSignal): AsyncGenerator<Uint8Array> {
-    for (let piece = 0; piece < pieceCountOf(blob.sizeBytes); piece++) {
+  /** Reads a blob that this host has, from the byte `start`. @throws ShoalError not-found */
+  async *read(blob: SizedBlob, signal: AbortSignal, start = 0): AsyncGenerator<Uint8Array> {
+    const pieceBytes = pieceBytesOf(blob.sizeBytes);
+    for (let piece = Math.floor(start / pieceBytes); piece < pieceCountOf(blob.sizeBytes); piece++) {
       signal.throwIfAborted();
       const bytes = await this.#deps.blobs.readPiece(blob.digest, piece);
       if (bytes === undefined) throw notFound(blob);
-      yield bytes;
+      yield bytes.subarray(Math.max(0, start - piece * pieceBytes));
     }
   }
 
@@ -115,8 +123,8 @@ export class PrivateBlobs {
       blobs.remove(deleted).catch((error: unknown) => log.warn({ error }, 'could not delete blobs'));
   }
 
-  #hide(digest: Digest, isDeleted: boolean): Promise<void> {
-    return this.#deps.steward.change(hiddenBlobRecords.prefix(), () => [hideBlob(digest, isDeleted)]);
+  #hide(digest: Digest, isDeleted: boolean, claim?: BlobClaim): Promise<void> {
+    return this.#deps.steward.change(hiddenBlobRecords.prefix(), () => [hideBlob(digest, isDeleted, claim)]);
   }
 
   async #download(blob: SizedBlob, signal: AbortSignal): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Digest } from '../../../protocol/digest.ts';
-import { HiddenBlob } from '../../../protocol/schemas/images/image.ts';
+import { type BlobClaim, HiddenBlob } from '../../../protocol/schemas/images/image.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 
@@ -13,7 +13,7 @@ export const hiddenBlobRecords = defineRecordKind({
 });
 
 /** Returns the write that hides a private blob. With `isDeleted`, every host also removes its copy. */
-export const hideBlob = (digest: Digest, isDeleted: boolean): Write => ({
+export const hideBlob = (digest: Digest, isDeleted: boolean, claim?: BlobClaim): Write => ({
   key: hiddenBlobRecords.key(digest),
-  value: { digest, isDeleted },
+  value: { digest, isDeleted, ...(claim && { claim }) },
 });

@@ -14,6 +14,7 @@ import type {
   Replication,
   ReplicationRequest,
   Repository,
+  UnusedImage,
 } from '../../../protocol/schemas/images/registry-storage.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { HostsApi } from '../../foundation/hosts/api.ts';
@@ -37,6 +38,8 @@ export interface ImagePlatform extends ImageResolution {
   locations(repository: string, digest: Digest): Promise<readonly BlobLocation[]>;
   /** Lists the blob downloads in progress on all hosts. Hosts that do not respond are left out. */
   transfers(): Promise<readonly Transfer[]>;
+  /** Lists the images that stacks have built, and that garbage collection will delete. */
+  unused(): Promise<UnusedImage[]>;
   usage(): readonly HostImageUsage[];
   namespaces(): readonly Namespace[];
 }

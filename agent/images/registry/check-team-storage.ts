@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { formatBytes } from '../../../protocol/units.ts';
-import { ownerRecords } from '../../foundation/access/records.ts';
+import { listOwners } from '../../foundation/access/core/access.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { quotaOfOwner } from '../../workloads/apps/core/team-quota.ts';
 
@@ -18,8 +18,8 @@ export function checkTeamStorage(
   const quota = quotaOfOwner(catalogViewOf(catalog), 'namespace', namespace);
   if (quota?.imageBytes === undefined) return;
   const { team, imageBytes } = quota;
-  const owned = catalog.list(ownerRecords.prefix('namespace')).filter(({ value }) => value.team === team);
-  const usedBytes = owned.reduce((sum, { value }) => sum + usedBytesIn(value.name), 0);
+  const owned = listOwners(catalogViewOf(catalog), 'namespace').filter((each) => each.team === team);
+  const usedBytes = owned.reduce((sum, { name }) => sum + usedBytesIn(name), 0);
   if (usedBytes + addedBytes <= imageBytes) return;
   const sizes = {
     quota: formatBytes(imageBytes),

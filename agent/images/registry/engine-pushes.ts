@@ -10,7 +10,7 @@ import type { MeshRegistry } from './mesh-registry.ts';
 import type { Permit, PutManifest } from './registry-backend.ts';
 import type { RegistryGate } from './registry-gate.ts';
 
-export interface EnginePush {
+export interface EnginePush extends Pick<PutManifest, 'builtBy'> {
   readonly actor: Actor;
   readonly repository: string;
   readonly tag: string;
@@ -44,10 +44,10 @@ export class EnginePushes {
    * @throws ShoalError forbidden (before `send` is called), not-ready, or an error of `RegistryBackend.putManifest`
    */
   async push(push: EnginePush, send: (target: PushTarget) => Promise<unknown>): Promise<Digest> {
-    const { actor, repository, tag, annotations } = push;
+    const { actor, repository, tag, builtBy, annotations } = push;
     const held = await this.hold(actor, repository, send);
-    const manifest = { repository, tag, digest: undefined, ...annotateManifest(held, annotations) };
-    const caller = await this.#gate.withToken(actor, (token) => this.#authorize(token, repository));
+    const manifest = { repository, tag, builtBy, digest: undefined, ...annotateManifest(held, annotations) };
+    const caller = await this.permit(actor, repository);
     return (await this.#registry.putManifest(manifest, caller)).digest;
   }
 
@@ -67,7 +67,7 @@ export class EnginePushes {
 
   /** Adds a tag to an image of the repository. Returns false if the image has been deleted. @throws ShoalError like `push` */
   async addTag(
-    { actor, repository, tag }: Omit<EnginePush, 'annotations'>,
+    { actor, repository, tag, builtBy }: Omit<EnginePush, 'annotations'>,
     digest: Digest,
     signal: AbortSignal,
   ): Promise<boolean> {
@@ -76,9 +76,14 @@ export class EnginePushes {
       const found = await this.#registry.resolve(repository, digest, signal);
       if (found === undefined) return false;
       const bytes = await this.#registry.manifest(repository, digest, signal);
-      await this.#registry.putManifest({ repository, tag, digest, mediaType: found.mediaType, bytes }, caller);
+      await this.#registry.putManifest({ repository, tag, builtBy, digest, mediaType: found.mediaType, bytes }, caller);
       return true;
     });
+  }
+
+  /** Checks that an actor may push to a repository, and acquires its namespace if that is free. @throws ShoalError forbidden */
+  permit(actor: Actor, repository: string): Promise<Permit> {
+    return this.#gate.withToken(actor, (token) => this.#authorize(token, repository));
   }
 
   #authorize(token: string, repository: string): Promise<Permit> {

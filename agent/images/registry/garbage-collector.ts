@@ -4,19 +4,25 @@ import { imagesOf } from '../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { ManifestRecord, TagRecord } from '../../../protocol/schemas/images/image.ts';
+import type { TagRecord } from '../../../protocol/schemas/images/image.ts';
+import { imageCleanup } from '../../../protocol/schemas/images/image-settings.ts';
+import type { UnusedImage } from '../../../protocol/schemas/images/registry-storage.ts';
 import { formatBytes } from '../../../protocol/units.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
-import type { Write } from '../../foundation/catalog/core/verdict.ts';
+import { readSetting } from '../../foundation/catalog/core/resource-records.ts';
+import { stackNameOf } from '../../foundation/catalog/core/stack-id.ts';
+import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
+import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import { createPacer } from '../../foundation/lib/pacer.ts';
 import { restoreRecord, versionRecords } from '../../workloads/apps/records.ts';
-import { digestsOf, type ImageUse } from '../../workloads/runtime/core/image-digests.ts';
+import { digestsOf } from '../../workloads/runtime/core/image-digests.ts';
 import type { RuntimeServices } from '../../workloads/runtime/index.ts';
 import type { StoredBlob } from '../blobs/blob-store/blob-store.ts';
 import type { Blobs } from '../blobs/blobs.ts';
@@ -24,9 +30,10 @@ import { chooseEvictions } from '../blobs/core/eviction.ts';
 import type { Replication } from '../blobs/replication/replication.ts';
 import { withAttachments } from './core/attachments.ts';
 import { isImmutable } from './core/immutable-tags.ts';
-import { isExpired, isKeptByTags, mark, type Reachable, reachable } from './core/reachable.ts';
-import { tagsToDelete } from './core/retention.ts';
+import { isExpired, isKeptByTags, mark, type Reachable } from './core/reachable.ts';
+import { type BuiltTag, builtTagsOf, tagsToDelete } from './core/retention.ts';
 import { fingerprintOf } from './core/sizes.ts';
+import { imageUses } from './extension-points.ts';
 import type { ImageMetadata } from './image-metadata.ts';
 import { PENDING_KEPT_MS } from './pending-blobs.ts';
 import { manifestRecords, repositoryRecords, tagRecords } from './records.ts';
@@ -45,9 +52,11 @@ const REMOVE_BATCH = 32;
 /** The maximum number of records of one repository that one sweep changes. */
 const WRITES_MAX = 1_000;
 
-export interface GarbageCollectorDeps extends Pick<RuntimeServices, 'diskShortage' | 'recordCleanup'> {
+export interface GarbageCollectorDeps extends WithExtensions, Pick<RuntimeServices, 'diskShortage' | 'recordCleanup'> {
   readonly blobs: Blobs;
   readonly catalog: Pick<Catalog, 'get' | 'list'>;
+  readonly records: CatalogView;
+  readonly events: Pick<EventRecorder, 'record'>;
   readonly images: ImageMetadata;
   readonly hostId: HostId;
   readonly replication: Pick<Replication, 'isLeased'>;
@@ -68,6 +77,12 @@ export interface Collected {
   readonly freedBytes: number;
 }
 
+/** The images that are in use. If the list is not complete, every pushed image counts as within its grace period. */
+interface Uses {
+  readonly digests: ReadonlySet<Digest>;
+  readonly isComplete: boolean;
+}
+
 const heldBytesOf = (blobs: readonly StoredBlob[]): number => blobs.reduce((sum, { heldBytes }) => sum + heldBytes, 0);
 
 /**
@@ -79,18 +94,25 @@ export class GarbageCollector {
   /** By repository: whether it can have no garbage until it changes. Sweeps do not read such a repository. */
   readonly #settled = new Map<string, boolean>();
   readonly #blobSweeps = new Limiter(1);
+  /** They are kept in memory, because they become garbage without a change of their repository. */
+  readonly #builtTags: (repository: string) => readonly BuiltTag[];
 
   constructor(deps: GarbageCollectorDeps) {
     this.#deps = deps;
     const { images, controllers } = deps;
     images.onChange((repository) => this.#settled.delete(repository));
+    this.#builtTags = images.memoize((repository) => {
+      const settings = images.settingsOf(repository);
+      const tags = builtTagsOf(images.each(tagRecords.prefix(repository)), settings);
+      return tags.filter(({ tag }) => !isImmutable(settings, tag));
+    });
     /** Shared by the repositories of one sweep. Deletions are decided with the current uses. */
-    let used: ReadonlySet<Digest> | undefined;
+    let used: Uses | undefined;
     controllers.define({
       name: 'image-retention',
       keys: () => {
         used = undefined;
-        return images.repositories().filter((repository) => !this.#settled.get(repository));
+        return images.repositories().filter((name) => !this.#settled.get(name) || this.#builtTags(name).length > 0);
       },
       stewardKey: repositoryRecords.key,
       // A sweep in a minority is skipped. If it waited for `majority`, it would run before the other side's tags have arrived.
@@ -98,7 +120,7 @@ export class GarbageCollector {
       debounceMs: FIRST_SWEEP_MS,
       concurrency: 1,
       reconcile: async (repository) => {
-        used ??= digestsOf(this.#uses());
+        used ??= await this.#readUses();
         if (!this.#isRestoring()) await this.#sweepRecords(repository, used, GRACE_MS);
       },
     });
@@ -121,21 +143,35 @@ export class GarbageCollector {
     return this.#deps.isReady() ? heldBytesOf(await this.#unneededBlobs(0)) : 0;
   }
 
+  /** Lists the tags of stacks that sweeps delete once their grace period has passed. */
+  async unusedImages(): Promise<UnusedImage[]> {
+    const { images, clock } = this.#deps;
+    const [used, pace] = [await this.#readUses(), createPacer(clock)];
+    const found: UnusedImage[] = [];
+    for (const repository of images.repositories()) {
+      await pace();
+      found.push(...this.#unusedIn(repository, used, 0).map(({ digest: _, ...image }) => image));
+    }
+    return found;
+  }
+
   /** Sweeps now, at a user's request. */
   async collect(graceMs: number = GRACE_MS): Promise<Collected> {
     const { images, view, hostId, clock, isReady } = this.#deps;
     if (!isReady()) throw new ShoalError('not-ready', msg('images.catalog-not-synced'));
     if (this.#isRestoring()) throw new ShoalError('conflict', msg('backups.waiting'));
     const pace = createPacer(clock);
-    const used = digestsOf(this.#uses());
+    const used = await this.#readUses();
     let written = 0;
+    const hasUnused = (await this.unusedImages()).length > 0;
     for (const repository of images.repositories()) {
       await pace();
       if (view.stewardOf(repositoryRecords.key(repository)) === hostId)
         written += await this.#sweepRecords(repository, used, graceMs);
     }
     // Other stewards may be applying retention rules right now. Wait for their writes, so that this sweep frees those layers too.
-    if (written > 0 || this.#hasRetention()) await new Promise<void>((resolve) => clock.after(GOSSIP_MS, resolve));
+    if (written > 0 || hasUnused || this.#hasRetention())
+      await new Promise<void>((resolve) => clock.after(GOSSIP_MS, resolve));
     return this.#blobSweeps.run(() => this.#dropBlobs(graceMs));
   }
 
@@ -160,21 +196,42 @@ export class GarbageCollector {
   }
 
   /** Sweeps a repository that this member is the steward of. Returns the number of changed records. */
-  async #sweepRecords(repository: string, used: ReadonlySet<Digest>, graceMs: number): Promise<number> {
-    const { images, steward, clock, isInMajority } = this.#deps;
-    if (!isInMajority() || this.#isSettled(repository)) return 0;
-    const { unreachable, outdated } = this.#mark(repository, used, graceMs);
-    const tags = images.tags(repository);
-    const hasExpired = tags.some((tag) => isExpired(tag, clock.nowMs()));
-    if (!hasExpired && this.#unretained(repository, tags).length + unreachable.length + outdated.length === 0) return 0;
+  async #sweepRecords(repository: string, used: Uses, graceMs: number): Promise<number> {
+    const { images, steward, clock, isInMajority, events, records } = this.#deps;
+    if (!isInMajority()) return 0;
+    let unused = this.#unusedIn(repository, used, graceMs);
+    if (unused.length === 0) {
+      if (this.#isSettled(repository)) return 0;
+      const { unreachable, outdated } = this.#mark(repository, used, graceMs);
+      const tags = images.tags(repository);
+      const hasExpired = tags.some((tag) => isExpired(tag, clock.nowMs()));
+      if (!hasExpired && this.#unretained(repository, tags).length + unreachable.length + outdated.length === 0)
+        return 0;
+    }
     let count = 0;
     // Compute the writes in the repository's command queue, so that an image that was just tagged is not deleted.
     await steward.change(repositoryRecords.key(repository), () => {
-      const writes = this.#writesFor(repository, graceMs);
+      const current = this.#uses();
+      unused = this.#unusedIn(repository, current, graceMs).slice(0, WRITES_MAX);
+      const writes = this.#writesFor(repository, current, unused, graceMs);
       count = writes.length;
       return writes;
     });
+    for (const [id, own] of Map.groupBy(unused, ({ builtBy }) => builtBy)) {
+      const stack = stackNameOf(records, id);
+      const message = msg('images.cleaned-up', { stack, repository, tags: own.map(({ tag }) => tag) });
+      events.record({ kind: 'image.cleaned-up', stack, message });
+    }
     return count;
+  }
+
+  /** Returns the tags of stacks that nothing uses. The grace period covers the time between a build and its deploy. */
+  #unusedIn(repository: string, { digests, isComplete }: Uses, graceMs: number): readonly BuiltTag[] {
+    const { records, clock } = this.#deps;
+    if (!isComplete || readSetting(records, imageCleanup).keepsUnused) return [];
+    return this.#builtTags(repository).filter(
+      ({ digest, pushedAt }) => !digests.has(digest) && (graceMs === 0 || elapsedMs(clock, pushedAt) >= graceMs),
+    );
   }
 
   /** Returns the tags that the retention rules delete. */
@@ -183,21 +240,20 @@ export class GarbageCollector {
     return tagsToDelete(tags, settings?.retention).filter((tag) => !isImmutable(settings, tag));
   }
 
-  #writesFor(repository: string, graceMs: number): readonly Write[] {
+  #writesFor(repository: string, used: Uses, unused: readonly BuiltTag[], graceMs: number): readonly Write[] {
     const { images, clock } = this.#deps;
     const manifests = images.manifests(repository);
     const tags = images.tags(repository);
-    const expired = tags.filter((tag) => isExpired(tag, clock.nowMs())).map(({ tag }) => tag);
-    const untagged = new Set([...this.#unretained(repository, tags), ...expired]);
+    const expired = [...unused, ...tags.filter((tag) => isExpired(tag, clock.nowMs()))].map(({ tag }) => tag);
+    const untagged = new Set([...expired, ...this.#unretained(repository, tags)]);
     // Mark without those tags, so that their images are handled in the same sweep.
     const kept = tags.filter(({ tag }) => !untagged.has(tag));
-    const uses = this.#uses();
-    const { unreachable, outdated } = reachable({ ...this.#inputOf(manifests, kept, graceMs), uses });
+    const { unreachable, outdated } = this.#mark(repository, used, graceMs, kept);
     const gone = withAttachments(
       unreachable.map(({ digest }) => digest),
       manifests,
       kept,
-      digestsOf(uses),
+      used.digests,
     );
     const deletions = [...gone.digests].map((digest) => ({
       key: manifestRecords.key(repository, digest),
@@ -260,7 +316,7 @@ export class GarbageCollector {
       for (const digest of digests) garbage.delete(fingerprintOf(digest));
     };
     const pace = createPacer(clock);
-    const usedBefore = digestsOf(this.#uses());
+    const usedBefore = await this.#readUses();
     const changed = new Set<string>();
     const stopWatching = images.onChange((repository) => changed.add(repository));
     try {
@@ -274,25 +330,26 @@ export class GarbageCollector {
       stopWatching();
     }
     // Catch up, without yielding again, with the references that were added during the loop.
-    const used = digestsOf(this.#uses());
-    for (const digest of used.difference(usedBefore))
+    const used = this.#uses();
+    for (const digest of used.digests.difference(usedBefore.digests))
       for (const name of images.candidatesFor(digest)) changed.add(name);
     for (const { repository } of images.conflictingTags()) changed.add(repository);
     for (const repository of changed) keep(this.#mark(repository, used, graceMs).blobs.keys());
-    keep(used);
+    keep(used.digests);
     return garbage;
   }
 
   /** Marks one repository. Manifests in other repositories cannot keep its manifests, but uses by digest can. */
-  #mark(repository: string, used: ReadonlySet<Digest>, graceMs: number): Reachable {
-    const { images } = this.#deps;
-    return mark(this.#inputOf(images.manifests(repository), images.tags(repository), graceMs), used);
-  }
-
-  #inputOf(manifests: readonly ManifestRecord[], kept: readonly TagRecord[], graceMs: number) {
+  #mark(repository: string, { digests, isComplete }: Uses, graceMs: number, kept?: readonly TagRecord[]): Reachable {
     const { images, clock } = this.#deps;
-    const tags = [...kept, ...images.conflictingTags()];
-    return { manifests, tags, nowMs: clock.nowMs(), graceMs, elapsedMs: (since: string) => elapsedMs(clock, since) };
+    const input = {
+      manifests: images.manifests(repository),
+      tags: [...(kept ?? images.tags(repository)), ...images.conflictingTags()],
+      nowMs: clock.nowMs(),
+      graceMs: isComplete ? graceMs : Number.POSITIVE_INFINITY,
+      elapsedMs: (since: string) => elapsedMs(clock, since),
+    };
+    return mark(input, digests);
   }
 
   /**
@@ -311,9 +368,18 @@ export class GarbageCollector {
     return { blobs: removed.length, freedBytes: heldBytesOf(removed) };
   }
 
-  #uses(): ImageUse[] {
-    const { catalog, view } = this.#deps;
+  /** Like `#uses`, but does not block the agent while the other modules read their records for the first time. */
+  async #readUses(): Promise<Uses> {
+    const pace = createPacer(this.#deps.clock);
+    for (const list of this.#deps.extensions.all(imageUses)) for (const _ of list()) await pace();
+    return this.#uses();
+  }
+
+  #uses(): Uses {
+    const { catalog, view, extensions } = this.#deps;
     const versions = catalog.list(versionRecords.prefix()).flatMap(({ value }) => imagesOf(value));
-    return [...versions, ...view.containers()];
+    const others = extensions.all(imageUses).flatMap((list) => [...list()]);
+    const digests = digestsOf([...versions, ...view.containers(), ...others.filter((use) => use !== undefined)]);
+    return { digests, isComplete: !others.includes(undefined) };
   }
 }

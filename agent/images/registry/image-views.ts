@@ -14,10 +14,11 @@ import type {
   TagRecord,
   Transfer,
 } from '../../../protocol/schemas/images/image.ts';
-import type { Repository } from '../../../protocol/schemas/images/registry-storage.ts';
+import type { Repository, UnusedImage } from '../../../protocol/schemas/images/registry-storage.ts';
 import { parseCachedName } from '../../../protocol/upstream-cache.ts';
-import { ownerRecords } from '../../foundation/access/records.ts';
+import { listOwners } from '../../foundation/access/core/access.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
@@ -32,6 +33,7 @@ import type { ImagePlatform } from './api.ts';
 import { mayPull } from './core/image-access.ts';
 import { blobsOf, reachedFrom, uniqueSizeBytes } from './core/sizes.ts';
 import { findLineage } from './find-lineage.ts';
+import type { GarbageCollector } from './garbage-collector.ts';
 import type { ImageMetadata } from './image-metadata.ts';
 import type { ImageResolver, ImageResolverDeps } from './image-resolver.ts';
 import { manifestRecords, namespaceRecords, repositoryRecords, tagRecords } from './records.ts';
@@ -46,6 +48,7 @@ export interface ImageViewsDeps extends Pick<ImageResolverDeps, 'records' | 'own
   readonly images: ImageMetadata;
   readonly bucket: Pick<BlobBucket, 'mayEvict' | 'canRead'>;
   readonly replication: Pick<Replication, 'locate'>;
+  readonly collector: Pick<GarbageCollector, 'unusedImages'>;
   readonly resolver: ImageResolver;
   readonly peers: BlobPeers;
   readonly calls: Calls;
@@ -189,6 +192,10 @@ export class ImageViews implements ImagePlatform {
     return found.sort((a, b) => compareText(a.hostName, b.hostName) || compareText(a.digest, b.digest));
   }
 
+  unused(): Promise<UnusedImage[]> {
+    return this.#deps.collector.unusedImages();
+  }
+
   usage(): readonly HostImageUsage[] {
     return this.#deps.view.hosts().flatMap(({ hostId, name, record }) => {
       if (record?.blobs === undefined) return [];
@@ -202,7 +209,7 @@ export class ImageViews implements ImagePlatform {
     const own = images.repositories().filter((repository) => upstreamOf(repository) === undefined);
     const byName = Map.groupBy(own, namespaceOf);
     const records = catalog.list(namespaceRecords.prefix()).map(({ value }) => value);
-    const owners = new Map(catalog.list(ownerRecords.prefix('namespace')).map(({ value }) => [value.name, value.team]));
+    const owners = new Map(listOwners(catalogViewOf(catalog), 'namespace').map(({ name, team }) => [name, team]));
     const names = new Set([...byName.keys(), ...owners.keys(), ...records.map(({ name }) => name)]);
     return [...names].sort(compareText).map((name) => {
       const usedBytes = this.#namespaceBytes.get(name) ?? images.usedBytes(name);

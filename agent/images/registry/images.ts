@@ -17,6 +17,7 @@ import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controllers } from '../../foundation/lib/controllers/controller.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import type { Identity } from '../../foundation/mesh/identity.ts';
@@ -54,6 +55,7 @@ import { WorkerPulls, type WorkerPullsDeps } from './worker-pulls.ts';
 
 export interface ImagesDeps
   extends BlobsServices,
+    WithExtensions,
     Pick<RuntimeServices, 'engineCleaner' | 'diskShortage' | 'recordCleanup'>,
     Pick<WorkerPullsDeps, 'versionsOnWorker'>,
     Pick<ImageTasksDeps, 'hostTasks'> {
@@ -140,7 +142,7 @@ export class Images implements HostImages {
     this.workerPulls = workerPulls;
     this.registry = new MeshRegistry({ ...common, gate, prefetch: this.#prefetch, upstreams, workerPulls });
     this.pushes = new EnginePushes(this.#gate, this.registry, deps.registryHost);
-    this.platform = new ImageViews({ ...common, bucket: this.bucket, resolver, ownHosts });
+    this.platform = new ImageViews({ ...common, bucket: this.bucket, collector, resolver, ownHosts });
     deps.controllers.define({
       name: 'transfer-limits',
       watches: [watchRecords(catalog, [imageLimitsRecord])],

@@ -3,6 +3,7 @@ import type { AuditServices } from '../../foundation/audit/index.ts';
 import type { CommandTable } from '../../foundation/catalog/core/command.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
@@ -17,6 +18,7 @@ import type { ImagesApi } from './api.ts';
 import { imageCommands } from './commands.ts';
 import { collectOperation, preheatOperation, verifyOperation } from './image-operations.ts';
 import { Images, type ImagesDeps } from './images.ts';
+import { findImageProblems } from './problems.ts';
 import {
   bucketObjectRecords,
   bucketRecords,
@@ -51,6 +53,7 @@ export const registryModule = {
   resources: imageResources,
   routes: [repositoryRoutes, imageRoutes, imageOperationRoutes, storageRoutes, namespaceRoutes],
   adds: {
+    problemCheck,
     preheat: operationKind('preheat'),
     verify: operationKind('verify'),
     collect: operationKind('collect'),
@@ -79,7 +82,7 @@ export type RegistryModuleDeps = ImagesAdapters &
   OperationsServices &
   AuditServices &
   BlobsServices &
-  Pick<ImagesDeps, 'versionsOnWorker'> &
+  Pick<ImagesDeps, 'versionsOnWorker' | 'extensions'> &
   RuntimeServices & { readonly commandTable: CommandTable; readonly acquireNamespace: RegistryAccounts['acquire'] };
 
 /** Creates the registry's backend, the cache of upstream registries, and garbage collection. */
@@ -101,6 +104,11 @@ export function createRegistryModule(deps: RegistryModuleDeps) {
   defineTagConflictResolver(deps);
   const api: ImagesApi = { images: images.platform, imageBucket: images.bucketViews, replications: images.replicator };
   const adds: Implementations<typeof registryModule.adds> = {
+    problemCheck: (state) =>
+      findImageProblems(
+        state,
+        images.replicator.list(() => true),
+      ),
     preheat: preheatOperation,
     verify: verifyOperation,
     collect: collectOperation,

@@ -5,6 +5,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { ManifestFacts, ManifestRecord } from '../../../protocol/schemas/images/image.ts';
+import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { formatBytesRoundedDown } from '../../../protocol/units.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { CommandService } from '../../foundation/catalog/command-service.ts';
@@ -141,7 +142,7 @@ export class MeshRegistry implements RegistryBackend {
   }
 
   async putManifest(put: PutManifest, caller: Caller): Promise<{ digest: Digest; subject: Digest | undefined }> {
-    const { repository, tag, mediaType, bytes } = put;
+    const { repository, tag, builtBy, mediaType, bytes } = put;
     this.#refuseUpstream(repository);
     const digest = hashLike(put.digest, bytes);
     if (put.digest !== undefined && put.digest !== digest) {
@@ -169,7 +170,7 @@ export class MeshRegistry implements RegistryBackend {
     const config = await this.#readConfig(facts);
     const [revision, platform] = [facts.revision ?? revisionOfConfig(config), platformText(config)];
     const manifest = { ...facts, ...(revision && { revision }), ...(platform && { platform }) };
-    await this.#run({ kind: 'image.push', repository, manifest, ...(tag === undefined ? {} : { tag }) }, caller);
+    await this.#run({ kind: 'image.push', repository, manifest, ...withoutUndefined({ tag, builtBy }) }, caller);
     this.#pending.referenced(
       repository,
       blobsOf(manifest).map((blob) => blob.digest),

@@ -35,7 +35,7 @@ interface ReceivedImage extends EnginePush {
  */
 export async function receiveImage(deps: Deps, image: ReceivedImage): Promise<Digest> {
   const { registry, metadata } = deps.images;
-  const { repository, tag, manifest, maxBytes } = image;
+  const { repository, tag, builtBy, manifest, maxBytes } = image;
   const caller = { actor: image.actor, address: image.address };
   const read = readManifest(manifest.bytes, manifest.mediaType, hashLike(undefined, manifest.bytes));
   if (!read.ok) throw new ShoalError('invalid-request', read.message);
@@ -65,7 +65,7 @@ export async function receiveImage(deps: Deps, image: ReceivedImage): Promise<Di
     await registry.uploaded(repository, blob.digest, blob.sizeBytes);
   }
   const annotated = annotateManifest(manifest, image.annotations);
-  return (await registry.putManifest({ ...annotated, repository, tag, digest: undefined }, caller)).digest;
+  return (await registry.putManifest({ ...annotated, repository, tag, builtBy, digest: undefined }, caller)).digest;
 }
 
 async function store(blobs: Blobs, { digest, sizeBytes }: SizedBlob, content: AsyncIterable<Uint8Array>) {

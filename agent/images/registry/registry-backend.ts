@@ -25,6 +25,8 @@ export interface PutManifest {
   readonly digest: Digest | undefined;
   readonly mediaType: string;
   readonly bytes: Uint8Array;
+  /** Marks the tag. Only builds set it, so no client can. */
+  readonly builtBy?: string | undefined;
 }
 
 /** The sender of a registry request. */

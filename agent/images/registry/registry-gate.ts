@@ -126,7 +126,8 @@ export class RegistryGate {
   async checkWrite(caller: Caller, action: RegistryAction, repository: string): Promise<void> {
     const namespace = namespaceOf(repository);
     const decide = () => may(caller.actor, action, repositoryResource(repository), this.#deps.records);
-    if (action === 'image.push' && !decide().ok)
+    // A mesh admin may push anywhere, and acquires the namespace of a team's stack for that stack.
+    if (action === 'image.push' && (caller.actor.role === 'admin' || !decide().ok))
       await this.#deps.accounts.acquire(namespace, { ...caller, signal: deadlineAfter(limits.apiCommandMs) });
     const verdict = decide();
     if (verdict.ok) return;

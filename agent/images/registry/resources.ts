@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { imageBucket, imageLimits } from '../../../protocol/schemas/images/image-settings.ts';
+import { imageBucket, imageCleanup, imageLimits } from '../../../protocol/schemas/images/image-settings.ts';
 import { upstreams } from '../../../protocol/schemas/images/upstream.ts';
 import { refuse, refuseField } from '../../foundation/catalog/core/verdict.ts';
 import { checkResumed } from '../../foundation/hosts/core/outside-pause.ts';
@@ -57,5 +57,6 @@ const bucketHooks: HooksOf<typeof imageBucket, ImagesApi & ResourcesApi> = {
 export const imageResources = [
   serveResource(upstreams, upstreamHooks),
   serveResource(imageLimits),
+  serveResource(imageCleanup),
   serveResource(imageBucket, bucketHooks),
 ];

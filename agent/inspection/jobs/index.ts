@@ -1,5 +1,7 @@
 import { isJob } from '../../../protocol/run-state.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { definePerApp } from '../../workloads/apps/controller/define-per-app.ts';
 import { OperationWriter } from '../../workloads/apps/controller/operation-writer.ts';
 import type { AppsModuleDeps, AppsServices } from '../../workloads/apps/index.ts';
@@ -8,12 +10,13 @@ import type { LogsApi } from '../logs/api.ts';
 import type { JobsApi } from './api.ts';
 import { jobCommands } from './commands.ts';
 import { JobController } from './job-controller.ts';
+import { findFailedRuns } from './problems.ts';
 import { runRoutes } from './routes.ts';
 import { RunLogs } from './run-logs.ts';
 import { RunOwnership } from './run-ownership.ts';
 import { RunWriter } from './run-writer.ts';
 
-export const jobsModule = { commands: jobCommands, routes: [runRoutes] };
+export const jobsModule = { commands: jobCommands, routes: [runRoutes], adds: { problemCheck } };
 
 /** Creates the controllers that execute the runs of the jobs that this member is the steward of. */
 export function createJobsModule(
@@ -49,5 +52,6 @@ export function createJobsModule(
     runLogs: (run, options, signal) => logs.read(run, options, signal),
   };
 
-  return { api };
+  const adds: Implementations<typeof jobsModule.adds> = { problemCheck: findFailedRuns };
+  return { adds, api };
 }

@@ -9,8 +9,10 @@ import { isReachable, type PlacedContainer } from '../../foundation/hosts/core/p
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { RECHECK_MS } from '../../workloads/apps/controller/define-per-app.ts';
+import { restoreHolding } from '../../workloads/apps/core/restore-holds.ts';
 import { controlledAmong } from '../../workloads/apps/core/restore-pause.ts';
 import { cancelRun, runsOf } from '../../workloads/apps/core/runs.ts';
+import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords, runRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { AttemptObserver } from './attempt-observer.ts';
 import { hasEnded } from './core/attempts.ts';
@@ -70,6 +72,11 @@ export class JobController {
     );
   }
 
+  #isStopped({ stack, name }: App): boolean {
+    const records = catalogViewOf(this.#deps.catalog);
+    return isStackStopped(records, stack) || restoreHolding(records, stack, name) !== undefined;
+  }
+
   #settingsOf({ stack, app, version }: Run): RunSettings | undefined {
     return this.#deps.catalog.get(versionRecords.key(stack, app, version))?.value.spec;
   }
@@ -84,7 +91,8 @@ export class JobController {
     if (isGone && ownership.canTakeOver()) await revokeAttempt(this.#deps, seen, last);
     await writer.change(seen, (stored, context) => {
       const containers = this.#containersOf(app);
-      const isCancelled = operations.running(stored.operationId)?.cancelRequested || this.#hasLostStop(stored);
+      const isCancelled =
+        operations.running(stored.operationId)?.cancelRequested || this.#hasLostStop(stored) || this.#isStopped(app);
       let run = isCancelled ? cancelRun(stored) : stored;
       // A container that the record does not list was started by another steward, whose write was overridden or is still on its way.
       const unlisted = containers.find(
@@ -122,6 +130,7 @@ export class JobController {
       const remove = (why: string) => hosts.power(hostId, id, 'remove', { why, signal });
       const run = runs.find(({ operationId }) => operationId === container.operationId);
       if (run === undefined) {
+        if (this.#isStopped(app)) return remove('undeployed');
         const sinceMs = this.#strays.get(id) ?? clock.monotonicMs();
         strays.set(id, sinceMs);
         return hasEnded(container) && this.#isDue(sinceMs + STRAY_MS - clock.monotonicMs())
@@ -130,9 +139,9 @@ export class JobController {
       }
       if (hasEnded(container)) {
         const isRecorded = !run.attempts.some((a) => a.containerId === id && a.outcome === undefined);
-        return isRecorded && mustLeave(container) ? remove('job finished') : [];
+        return isRecorded && (mustLeave(container) || this.#isStopped(app)) ? remove('job finished') : [];
       }
-      if (!this.#mustStop(run, container)) return [];
+      if (!this.#isStopped(app) && !this.#mustStop(run, container)) return [];
       if (phase === 'claimed' || phase === 'pulling') return remove('on request');
       return container.wanted === 'stopped' ? [] : hosts.power(hostId, id, 'stop', { signal });
     });

@@ -8,6 +8,7 @@ import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { OpenFolder } from '../../foundation/lib/folder.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import type { MetricDefinition } from '../../foundation/lib/module.ts';
@@ -19,6 +20,7 @@ import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/i
 import type { MetricsApi } from './api.ts';
 import { createAppEndpoints } from './app-endpoints.ts';
 import { usageFields } from './core/history.ts';
+import { laterMetric } from './extension-points.ts';
 import { HistoryStore } from './history-store.ts';
 import { createMeshTraffic } from './mesh-traffic.ts';
 import type { MeshUsageDeps } from './mesh-usage.ts';
@@ -46,6 +48,7 @@ export interface MetricsAdapters {
 
 export type MetricsModuleDeps = Pick<MeshUsageDeps, 'calls'> &
   MetricsAdapters &
+  WithExtensions &
   RuntimeAdapters &
   IngressAdapters &
   CatalogServices &
@@ -97,13 +100,14 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
     },
   });
   const usage = new MeshUsage({ ...deps, sampler, store, inTurn, containers: () => deps.view.containers() });
-  const registry = createRegistry([
+  let registry: Registry | undefined;
+  const definitions = [
     ...processMetrics().map(({ name, help, isTotal, read }) =>
       (isTotal ? counter : gauge)(`shoal_agent_${name}`, help, read),
     ),
     ...deps.moduleMetrics,
     ...usageMetrics(sampler, deps),
-  ]);
+  ];
   const api: MetricsApi = {
     usage: () => usage.now(),
     usageHistory: ({ host, container }, range) =>
@@ -112,7 +116,10 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
     trafficHistory: createMeshTraffic({ ...deps, store, inTurn }),
     recentTraffic: createRecentTraffic({ ...deps, store, inTurn }),
     ...createAppEndpoints({ ...deps, records }),
-    metrics: () => registry.metrics(),
+    metrics() {
+      registry ??= createRegistry([...definitions, ...deps.extensions.all(laterMetric)]);
+      return registry.metrics();
+    },
   };
   /** Returns the latest usage of each running container on this host. */
   const localUsage = () =>

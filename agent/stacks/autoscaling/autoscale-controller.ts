@@ -1,10 +1,12 @@
 import { settingOf, targetsOf } from '../../../protocol/autoscale-settings.ts';
 import type { Autoscaler, AutoscaleStatus } from '../../../protocol/schemas/stacks/autoscale.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { RecordKey } from '../../foundation/catalog/core/record-kind.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Controller, Controllers, Result } from '../../foundation/lib/controllers/controller.ts';
+import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { autoscalersOf } from './core/writes.ts';
 import { DeploymentScaler, type DeploymentScalerDeps } from './deployment-scaler.ts';
@@ -63,7 +65,8 @@ export class AutoscaleController {
 
   async #scale(id: string): Promise<Result> {
     const [autoscaler] = this.all([id]);
-    if (autoscaler === undefined || this.#deps.isAppPaused(appOf(id))) {
+    const isStopped = autoscaler !== undefined && isStackStopped(catalogViewOf(this.#deps.catalog), autoscaler.stack);
+    if (autoscaler === undefined || isStopped || this.#deps.isAppPaused(appOf(id))) {
       this.#own.delete(id);
       return { requeueAfterMs: autoscaler && ROUND_MS };
     }

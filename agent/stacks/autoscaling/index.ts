@@ -2,12 +2,14 @@ import Type from 'typebox';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { AutoscaleStatus } from '../../../protocol/schemas/stacks/autoscale.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { defineCall, QUERY_MS } from '../../foundation/mesh/define-call.ts';
 import type { MeshModuleDeps, MeshServices } from '../../foundation/mesh/index.ts';
 import type { WithVolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
+import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import type { AppsServices } from '../../workloads/apps/index.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import type { AutoscalingApi } from './api.ts';
@@ -45,7 +47,7 @@ export function createAutoscalingModule(deps: AutoscalingModuleDeps & Pick<AppsS
     }),
   );
   const api: AutoscalingApi = {
-    autoscalers: () => controller.all(),
+    autoscalers: () => controller.all().filter(({ stack }) => !isInBin(catalogViewOf(deps.catalog), stack)),
     async withAutoscaleStatus(autoscalers) {
       const bySteward = Map.groupBy(autoscalers, ({ stack, app }) => view.stewardOf(appRecords.key(stack, app)));
       const responses = await Promise.all(

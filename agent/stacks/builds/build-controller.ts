@@ -122,7 +122,7 @@ export class BuildController {
     if (status?.state !== 'succeeded') return afterInterruption(build, clock.nowMs());
     const spec = records.get(queueKey(build))?.spec;
     // A user may try out any branch, but only those that the definition names are deployed.
-    const isDeployed = spec && build.source.type === 'git' && matchesRef(spec.git, build.source.ref);
+    const isDeployed = spec && !build.isTrial && build.source.type === 'git' && matchesRef(spec.git, build.source.ref);
     return withResult(build, status.result, isDeployed ? deployedApps(spec.deploy) : [], clock.nowMs());
   }
 

@@ -7,9 +7,10 @@ import { ownerOf } from '../../foundation/access/core/access.ts';
 import { TEAMLESS_PUSH } from '../../foundation/access/core/push-actors.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
+import { projectOfStack } from '../../foundation/catalog/core/stack-id.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { submitWithStack } from '../../workloads/apps/submit-with-stack.ts';
-import { buildActor, ownedNow } from './core/rights.ts';
+import { buildActor } from './core/rights.ts';
 import { createDeployKey, deleteUnusedKey, needsDeployKey } from './deploy-keys.ts';
 import type { BuildsDeps } from './deps.ts';
 import { definitionRecords } from './records.ts';
@@ -61,7 +62,8 @@ function restrictedBuilder(
   const refusal = (what: string) => new ShoalError('forbidden', msg('access.restricted', { what }));
   if (recipe.secrets?.length) throw refusal('recipe.secrets');
   const team = ownerOf(records, 'stack', stack);
-  if (namespaceOf(repository) !== stack || (ownerOf(records, 'namespace', stack) ?? team) !== team)
+  const namespace = projectOfStack(records, stack);
+  if (namespaceOf(repository) !== namespace || (ownerOf(records, 'namespace', namespace) ?? team) !== team)
     throw refusal(`repository=${repository}`);
   // The build may have to create its stack, which a restricted actor cannot do by itself.
   const { restriction: _checked, ...builder } = actor;
@@ -69,7 +71,7 @@ function restrictedBuilder(
 }
 
 function acquireNamespace(deps: BuildsDeps, stack: string, repository: string, { actor, signal }: CommandContext) {
-  const builder = buildActor(deps.records, ownedNow(deps.records, stack), actor.id);
+  const builder = buildActor(deps.records, { stack }, actor.id);
   return deps.acquireNamespace(namespaceOf(repository), { actor: builder, signal });
 }
 

@@ -1,3 +1,4 @@
+import { buildOptionsOf } from '../../../protocol/build-summary.ts';
 import { namespaceOf } from '../../../protocol/image-reference.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ownerRecords } from '../../foundation/access/records.ts';
@@ -8,7 +9,7 @@ import { stackRecords } from '../../workloads/apps/records.ts';
 import { secretRecords } from '../../workloads/secrets/records.ts';
 import { deleteDefinition, putDefinition, secretsOf } from './core/definitions.ts';
 import { buildCommit, cancelBuild, rerunBuild, startBuild, uploadBuild } from './core/queue.ts';
-import type { BuildSettings } from './core/rights.ts';
+import { type BuildSettings, stackSecretsOf } from './core/rights.ts';
 import { buildRecords, definitionRecords, type QueueId, queueKey } from './records.ts';
 
 const resource = ({ stack }: QueueId): Resource => ({ type: 'stack', stack });
@@ -34,7 +35,7 @@ export const buildCommands = [
     stewardKey: definitionKey,
     references: (command) => [
       definitionKey(command),
-      ...settingKeys(command.stack, command.spec, secretsOf(command.spec)),
+      ...settingKeys(command.stack, { ...command.spec, ...buildOptionsOf(command.spec.git) }, secretsOf(command.spec)),
     ],
     decide: putDefinition,
     event: ({ stack, name }) => ({
@@ -66,7 +67,7 @@ export const buildCommands = [
   }),
   defineCommand('build.upload', {
     ...onQueue,
-    references: (command) => settingKeys(command.stack, command, command.recipe.secrets),
+    references: (command) => settingKeys(command.stack, command, stackSecretsOf(command)),
     decide: uploadBuild,
     event: ({ stack, repository }) => ({
       kind: 'build.queued',
@@ -77,7 +78,7 @@ export const buildCommands = [
   defineCommand('build.commit', {
     ...onQueue,
     action: 'build.upload',
-    references: (command) => settingKeys(command.stack, command, command.recipe.secrets),
+    references: (command) => settingKeys(command.stack, command, stackSecretsOf(command)),
     decide: buildCommit,
     event: ({ stack, repository, source }) => ({
       kind: 'build.queued',

@@ -1,7 +1,7 @@
 import { COMPOSE_BUILD_TAG, queueName } from '../../../protocol/build-summary.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
-import type { Build, BuildResult } from '../../../protocol/schemas/stacks/build.ts';
+import type { Build, BuildRecord, BuildResult } from '../../../protocol/schemas/stacks/build.ts';
 import type { Detection } from '../../../protocol/schemas/stacks/build-detection.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { allowListOf } from '../../foundation/access/core/allow-lists.ts';
@@ -10,6 +10,7 @@ import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { anonymous } from '../../images/registry/core/image-access.ts';
 import { previewParentOf } from '../../workloads/apps/core/stacks.ts';
+import { readBuildSecrets } from './build-secrets.ts';
 import { baseResolver, buildImage, type ImageJob } from './builder/build-image.ts';
 import { COMMIT_VARIABLE } from './core/confine-dockerfile.ts';
 import { imageTag } from './core/image-tag.ts';
@@ -17,7 +18,7 @@ import { cacheSourceOf } from './core/queue.ts';
 import { buildActor, refuseLogin, refuseSettings } from './core/rights.ts';
 import type { BuildsDeps } from './deps.ts';
 import { mayBuildUnconfined } from './extension-points.ts';
-import { readSecrets, remoteOf } from './git-remote.ts';
+import { remoteOf } from './git-remote.ts';
 import { hashSource } from './input-hashes.ts';
 import { detectUpload } from './source/detect-upload.ts';
 import { indexUpload } from './source/index-upload.ts';
@@ -59,26 +60,28 @@ const engineOf = ({ engine }: BuildsDeps, { worker }: Job) => (worker ? { findIm
 /** Fetches the source of a build, builds it and pushes the image. @throws ShoalError that says why the build failed */
 export async function executeBuild(
   deps: BuildsDeps,
-  build: Build,
+  build: BuildRecord,
   onLog: (text: string) => void,
   signal: AbortSignal,
   worker?: WorkerBuild,
 ): Promise<BuildResult> {
   const { records } = deps;
-  const { stack, source, recipe, repository, limits, noCache } = build;
-  const secrets = await readSecrets(deps, stack, recipe.secrets ?? [], signal);
+  const { stack, source, repository, limits, noCache } = build;
+  const secrets = await readBuildSecrets(deps, build, signal);
   await checkRights(deps, build, signal);
   const team = ownerOf(records, 'stack', stack);
   const actor = buildActor(records, build, build.createdBy === TEAMLESS_PUSH ? TEAMLESS_PUSH : undefined);
+  // A user has named the image of any other upload, and may want it later.
+  const isForStack = source.type === 'git' ? build.definition === undefined : build.tag === COMPOSE_BUILD_TAG;
   const job: Job = {
     repository,
+    builtBy: isForStack ? stackIdOf(records, stack) : undefined,
     limits,
     noCache,
     onLog,
     signal,
     actor,
-    secrets: new Map([...secrets].map(([name, { value }]) => [name, value])),
-    secretIds: (recipe.secrets ?? []).map((name) => secrets.get(name)?.id),
+    ...secrets,
     resolveBase: baseResolver(deps.images, { actor, stack, signal }),
     resolveFrontend: baseResolver(deps.images, { actor: anonymous, signal }),
     worker,

@@ -6,21 +6,30 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import { commandCheck, commandHandler } from '../../foundation/catalog/extension-points.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { keptBlobs } from '../../images/blobs/extension-points.ts';
+import { imageUses } from '../../images/registry/extension-points.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
+import { isListed } from '../../workloads/apps/core/stopped-stacks.ts';
 import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
+import { stackBuilds } from '../deploys/extension-points.ts';
 import type { BuildsApi } from './api.ts';
 import { BuildController } from './build-controller.ts';
 import { BuildLogs } from './build-logs.ts';
 import { BuildRunner } from './build-runner.ts';
+import { secretSourcesOf } from './build-secrets.ts';
 import { deleteDefinition, putDefinition, submitBuild } from './command-handlers.ts';
 import { buildCommands } from './commands.ts';
 import { secretsOf } from './core/definitions.ts';
 import { parseGitUrl } from './core/git-url.ts';
+import { imagesOfBuilds } from './core/images-of-builds.ts';
+import { isActive } from './core/progress.ts';
+import { withoutSecrets } from './core/queue.ts';
 import type { BuildsDeps, BuildsModuleDeps } from './deps.ts';
 import { remoteOf, resolveRef } from './git-remote.ts';
+import { createFirstDeployCheck, findBuildProblems, findDeployProblems } from './problems.ts';
 import type { QueueId } from './records.ts';
 import { buildRecords, definitionRecords, queueIn, queueKey, queuePrefix } from './records.ts';
 import { buildRoutes } from './routes/builds.ts';
@@ -35,13 +44,17 @@ export const buildsModule = {
   commands: buildCommands,
   routes: [definitionRoutes, buildRoutes, uploadRoutes],
   adds: {
+    problemCheck,
+    firstDeploys: problemCheck,
     putDefinition: commandHandler('build-definition.put'),
     deleteDefinition: commandHandler('build-definition.delete'),
     submitBuild: commandHandler('build.upload', 'build.commit'),
     gitUrlValid: commandCheck('build-definition.put'),
     secretNotInUse: commandCheck('secret.delete'),
     keptContexts: keptBlobs,
+    imagesOfBuilds: imageUses,
     stackHasNoDefinitions: stackEmptyCheck,
+    stackBuilds,
   },
 };
 
@@ -76,15 +89,23 @@ export function createBuildsModule(base: BuildsModuleDeps) {
   const api: BuildsApi = {
     buildContexts: deps.uploads,
     builds: {
-      definitions: (stack) => catalog.list(definitionRecords.prefix(...within(stack))).map(revisioned),
-      list: (stack) => records.list(buildRecords.prefix(...within(stack))).map(({ value }) => value),
-      resolveRef: (...args) => resolveRef(deps, ...args),
+      definitions: (stack) =>
+        catalog
+          .list(definitionRecords.prefix(...within(stack)))
+          .filter(({ value }) => isListed(records, stack, value))
+          .map(revisioned),
+      list: (stack) => records.list(buildRecords.prefix(...within(stack))).map(({ value }) => withoutSecrets(value)),
+      secretSources: (...args) => secretSourcesOf(deps, ...args),
+      resolveRef: async ({ stack, spec: { git } }, name, signal) =>
+        resolveRef(deps, await remoteOf(deps, stack, git, signal), git, name, signal),
       detect: (...args) => detectBuild(deps, ...args),
       log: (...args) => logs.read(...args),
     },
   };
   const definitionsOf = (stack: string) => records.list(definitionRecords.prefix(stack)).map(({ value }) => value);
   const adds: Implementations<typeof buildsModule.adds> = {
+    firstDeploys: createFirstDeployCheck(deps.catalog),
+    problemCheck: (state) => [...findDeployProblems(state), ...findBuildProblems(state)],
     putDefinition: (command, context) => putDefinition(deps, command, context),
     deleteDefinition: (command, context) => deleteDefinition(deps, command, context),
     submitBuild: (command, context) => submitBuild(deps, command, context),
@@ -97,7 +118,16 @@ export function createBuildsModule(base: BuildsModuleDeps) {
       const name = definitionsOf(stack)[0]?.name;
       if (name !== undefined) throw new ShoalError('conflict', msg('builds.stack-not-empty', { stack, name }));
     },
+    stackBuilds: {
+      cancellations: (stack) =>
+        api.builds
+          .list(stack)
+          .filter(isActive)
+          .map(({ definition, id }) => ({ kind: 'build.cancel', stack, ...(definition && { definition }), id })),
+      deletions: (stack) => definitionsOf(stack).map(({ name }) => ({ kind: 'build-definition.delete', stack, name })),
+    },
     keptContexts: () => deps.uploads.keptBlobs(),
+    imagesOfBuilds: () => imagesOfBuilds(records),
   };
 
   return { api, stop: () => runner.stop(), adds };
@@ -115,7 +145,7 @@ async function detectBuild(
   if (actor.role !== 'admin' && readStack(deps.records, stack) === undefined)
     throw new ShoalError('not-found', msg('detect.no-stack', { stack }));
   const remote = await remoteOf(deps, stack, git, signal);
-  const head = await resolveRef(deps, { stack, spec: { git } }, undefined, signal);
+  const head = await resolveRef(deps, remote, git, undefined, signal);
   const { detection } = await deps.git.readCommit(remote, { ...head, submodules: git.submodules }, signal, ({ tree }) =>
     selectSource(tree, recipe),
   );

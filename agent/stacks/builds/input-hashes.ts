@@ -9,7 +9,7 @@ import { baseResolver, type ResolveBase } from './builder/build-image.ts';
 import { IMAGES_MAX } from './builder/prepare-dockerfile.ts';
 import { COMMIT_VARIABLE } from './core/confine-dockerfile.ts';
 import { type DockerfileInputs, dockerfileInputs, useOf } from './core/dockerfile-inputs.ts';
-import { buildActor, ownedNow } from './core/rights.ts';
+import { buildActor } from './core/rights.ts';
 import { scriptDockerfile } from './core/script-dockerfile.ts';
 import type { BuildsDeps } from './deps.ts';
 import type { Commit } from './source/git.ts';
@@ -18,7 +18,7 @@ import { type SelectedSource, selectSource } from './source/select-source.ts';
 const ENTRIES_PER_TURN = 500;
 const PLATFORM = `linux/${process.arch === 'x64' ? 'amd64' : process.arch}`;
 
-type Deps = Pick<BuildsDeps, 'records' | 'images' | 'engine' | 'secretValues'>;
+type Deps = Pick<BuildsDeps, 'records' | 'images' | 'engine'>;
 
 /**
  * The hash of what the Dockerfile reads, and that of the whole context with all arguments. A build records the second if a base image
@@ -34,9 +34,9 @@ interface Job extends SelectedSource {
 }
 
 /**
- * Hashes the inputs of a build without running it. An image is up to date if the list includes the `inputHash` of its build.
+ * Hashes the inputs of a stack's build without running it. An image is up to date if the list includes the `inputHash` of its build.
  *
- * @throws ShoalError if the context, the Dockerfile or a secret is missing
+ * @throws ShoalError if the context or the Dockerfile is missing
  */
 export async function inputHashes(
   deps: Deps,
@@ -44,12 +44,9 @@ export async function inputHashes(
   { tree, commit }: Commit,
   signal: AbortSignal,
 ): Promise<InputHashes> {
-  const { records, images, secretValues } = deps;
-  const { secrets = [] } = recipe;
-  const versions = secrets.length === 0 ? undefined : await secretValues.current(stack, secrets, signal);
-  const secretIds = secrets.map((name) => versions?.get(name)?.id);
-  const resolveBase = baseResolver(images, { actor: buildActor(records, ownedNow(records, stack)), stack, signal });
-  return hashSource(deps.engine, { ...(await selectSource(tree, recipe)), commit, secretIds, resolveBase }, signal);
+  const { records, images } = deps;
+  const resolveBase = baseResolver(images, { actor: buildActor(records, { stack }), stack, signal });
+  return hashSource(deps.engine, { ...(await selectSource(tree, recipe)), commit, secretIds: [], resolveBase }, signal);
 }
 
 /** Like `inputHashes`, for a build that has already chosen its files, secrets and base images. */

@@ -2,6 +2,7 @@ import type { ReservationId } from '../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../protocol/messages/message.ts';
 import type { Constraint } from '../../../protocol/schemas/foundation/common.ts';
 import type { Build } from '../../../protocol/schemas/stacks/build.ts';
+import { ownerOf } from '../../foundation/access/core/access.ts';
 import { teamCountOf } from '../../foundation/access/core/tenants.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import { readCluster } from '../../foundation/hosts/core/clusters.ts';
@@ -41,13 +42,15 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   const refusal = deps.steward.refusalOf([buildWrite({ ...build, state: 'running' })]);
   if (refusal !== undefined) return { ok: false, reasons: [refusal.codedDetail] };
   const isDivided = teamCountOf(records) > 1;
-  const all = isDivided ? records.list(buildRecords.prefix()).map(({ value }) => value) : [];
-  if (mustYield(build, all, clock.nowMs())) return { ok: false, reasons: [msg('builds.other-first')] };
+  const withTeam = (each: Build) => ({ ...each, team: ownerOf(records, 'stack', each.stack) });
+  const all = isDivided ? records.list(buildRecords.prefix()).map(({ value }) => withTeam(value)) : [];
+  const { team } = withTeam(build);
+  if (mustYield({ ...build, team }, all, clock.nowMs())) return { ok: false, reasons: [msg('builds.other-first')] };
   const constraints = [...selector, allowsBuilds];
   const eligible = view
     .hosts()
     .filter((host) => match(host.labels, constraints).ok && mayRunOn(records, host.hostId, build));
-  if (eligible.some(({ worker }) => worker) && coordinatedCount(deps, build) >= COORDINATED_MAX)
+  if (eligible.some(({ worker }) => worker) && coordinatedCount(deps, team) >= COORDINATED_MAX)
     return { ok: false, reasons: [msg('builds.worker-builds-full', { count: COORDINATED_MAX })] };
   const limits = fitLimits(
     build,
@@ -58,7 +61,7 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
     app: 'shoal-builds',
     appUid: BUILDS_APP_UID,
     // One more slot is the reserve of the mesh admins.
-    maxPerHost: BUILDS_PER_HOST_MAX + Number(isDivided && build.team === undefined),
+    maxPerHost: BUILDS_PER_HOST_MAX + Number(isDivided && team === undefined),
     cluster,
     image: `shoal-build:${build.id}`,
     memoryReservationBytes: limits.memoryBytes,
@@ -88,7 +91,9 @@ export async function placeBuild(deps: BuildsDeps, build: Build, signal: AbortSi
   return { ok: true, reservationId, limits, attempt: { ...attempt, ...coordinator } };
 }
 
-const coordinatedCount = ({ records, hostId }: BuildsDeps, { team }: Build): number =>
+const coordinatedCount = ({ records, hostId }: BuildsDeps, team: string | undefined): number =>
   records
     .list(buildRecords.prefix())
-    .filter(({ value }) => value.team === team && currentAttempt(value)?.coordinatorId === hostId).length;
+    .filter(
+      ({ value }) => currentAttempt(value)?.coordinatorId === hostId && ownerOf(records, 'stack', value.stack) === team,
+    ).length;

@@ -1,4 +1,4 @@
-import { Build } from '../../../protocol/schemas/stacks/build.ts';
+import { BuildRecord } from '../../../protocol/schemas/stacks/build.ts';
 import { BuildDefinition } from '../../../protocol/schemas/stacks/build-definition.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
@@ -23,7 +23,7 @@ export const definitionRecords = defineRecordKind({
 
 export const buildRecords = defineRecordKind({
   name: 'builds',
-  schema: Build,
+  schema: BuildRecord,
   isPerStack: true,
   path: ({ stack, definition = UPLOADS, id }: QueueId & { readonly id: string }) => `${stack}/${definition}/${id}`,
   idOf: (build) => [build] as const,

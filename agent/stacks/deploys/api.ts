@@ -10,8 +10,11 @@ import type { PlanContext } from '../../workloads/apps/api.ts';
 /** What routes use of the stacks module. */
 export interface StacksApi {
   readonly stacks: {
-    list(): readonly Stack[];
+    /** Lists either the stacks in the bin, or the others. */
+    list(isInBin?: boolean): readonly Stack[];
     get(name: string): Revisioned<Stack> | undefined;
+    /** Returns the ID of a stack, or the ID that it will get. */
+    idOf(name: string): string;
     /** Computes what a deploy would do, and changes nothing. Problems of the stack are returned as notices. */
     plan(name: string, request: StackRequest, context: PlanContext): Promise<StackPlan>;
     /** Plans a deploy and returns its command. @throws ShoalError invalid-request with all errors of the plan */
@@ -26,11 +29,11 @@ export interface StacksApi {
     overrides(name: string): FieldChange[];
     /** Lists the differences between what two stacks run, with secrets masked. @throws ShoalError not-found */
     compare(from: string, to: string): FieldChange[];
-    /** Lists what a revision has changed, with secrets masked. @throws ShoalError not-found, not-ready */
-    diffRevision(name: string, number: number): StackDiff;
+    /** Lists what a deploy has changed, with secrets masked. @throws ShoalError not-found, not-ready */
+    diffDeploy(name: string, number: number): StackDiff;
     /** Computes what a rollback would do. @throws ShoalError not-found */
     planRollback(name: string, to: number | undefined, context: PlanContext): Promise<StackPlan>;
-    /** Returns the command that deploys an earlier revision. @throws ShoalError not-found, invalid-request */
+    /** Returns the command that repeats an earlier deploy. @throws ShoalError not-found, invalid-request */
     rollbackCommand(
       name: string,
       to: number | undefined,

@@ -1,8 +1,10 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
-import { deleteStack, deployStack, saveSettings } from './core/stacks.ts';
+import { removeStack, undeleteStack } from './core/bin.ts';
+import { deployStack, saveSettings } from './core/stacks.ts';
 import { settingsRecords } from './records.ts';
 
 interface OnStack {
@@ -19,9 +21,9 @@ export const stackCommands = [
   defineCommand('stack.deploy', {
     ...onStack,
     decide: deployStack,
-    event: ({ stack, isRollback }) => ({
+    event: ({ stack, rollbackTo }) => ({
       kind: 'stack.deploy',
-      message: msg(isRollback ? 'operation-kinds.stack-rollback' : 'operation-kinds.stack-deploy', { stack }),
+      message: msg(rollbackTo ? 'operation-kinds.stack-rollback' : 'operation-kinds.stack-deploy', { stack }),
       stack,
     }),
   }),
@@ -33,10 +35,29 @@ export const stackCommands = [
   }),
   defineCommand('stack.delete', {
     ...onStack,
-    decide: deleteStack,
+    decide: removeStack,
     event: ({ stack, isExpiry }) => ({
       kind: 'stack.delete',
       message: msg(isExpiry ? 'stacks.event-expired' : 'operation-kinds.stack-remove', { stack }),
+      stack,
+    }),
+  }),
+  defineCommand('stack.undelete', {
+    ...onStack,
+    action: 'stack.delete',
+    route: {
+      id: 'undeleteStack',
+      at: 'POST /v1/stacks/:stack/undelete',
+      on: 'stack',
+      tag: 'stacks',
+      summary: 'Bring a stack back from the bin',
+      description: 'Starts it as it was. It leaves out the routes that `getStack` lists in `bin.takenRoutes`.',
+      returns: { 202: Operation },
+    },
+    decide: undeleteStack,
+    event: ({ stack }) => ({
+      kind: 'stack.undelete',
+      message: msg('operation-kinds.stack-undelete', { stack }),
       stack,
     }),
   }),

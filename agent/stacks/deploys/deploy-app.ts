@@ -1,9 +1,12 @@
 import { endedOf } from '../../../protocol/ended-replicas.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import type { OperationId } from '../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import { isAwaitedRoute, keepsContainers } from '../../../protocol/route-ports.ts';
 import { isActive } from '../../../protocol/run-state.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
+import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { routeIdOf } from '../../traffic/ingress/core/route-decisions.ts';
 import { lateMessage } from '../../workloads/apps/core/deploy/lifecycle.ts';
@@ -97,7 +100,7 @@ async function awaitOtherStarts(step: StackStep): Promise<void> {
 }
 
 /** Returns a check that throws once this deploy has waited too long for a first start. The app's own operation goes on. */
-export function firstStartDeadline(
+function firstStartDeadline(
   { deps, stack }: Pick<StackStep, 'deps' | 'stack'>,
   { name, rollout }: Pick<PinnedApp, 'name' | 'rollout'>,
 ): () => void {
@@ -111,6 +114,23 @@ export function firstStartDeadline(
     if (clock.monotonicMs() - sinceMs >= deadlineMs)
       throw new ShoalError('container-unhealthy', lateMessage(container, deadlineMs));
   };
+}
+
+/** Waits for the deploy of an app that is in no source. @throws ShoalError that names the app, with its last output */
+export async function awaitFirstStart(
+  deps: StacksDeps,
+  step: StepScope,
+  { stack, app: name }: CommandOf<'app.deploy'>,
+  operationId: OperationId | undefined,
+  healthyDeadlineMs: number | undefined,
+): Promise<void> {
+  const scope = { deps, stack, signal: step.signal };
+  const check = healthyDeadlineMs ? firstStartDeadline(scope, { name, rollout: { healthyDeadlineMs } }) : undefined;
+  const failure = await failureOf(step.join(operationId, check));
+  if (failure === undefined) return;
+  if (failure.code === 'cancelled') throw failure;
+  const { code, codedMessage: reason } = await withLastOutput(scope, name, failure);
+  throw new ShoalError(code, msg('stacks.app-failed', { name, reason }));
 }
 
 /** Starts an app again that had used up its restarts before this deploy, as `docker compose up` does. */

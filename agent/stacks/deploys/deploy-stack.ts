@@ -1,3 +1,5 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
@@ -6,19 +8,22 @@ import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
 import { hasSettings, previewParentOf } from '../../workloads/apps/core/stacks.ts';
 import type { ChangeSet } from './core/change-set.ts';
+import { pausesOnFailure } from './core/crashes.ts';
+import { storedDeploysOf } from './core/history.ts';
 import { asStackRun } from './core/operation-types.ts';
 import { removedAppsOf } from './core/progress.ts';
 import { finishWrites } from './core/stacks.ts';
+import { restoreAdviceOf } from './data-operations.ts';
 import { cleanUp, deleteApps, inTurn, objectDeletionsOf } from './delete-parts.ts';
 import { addRoutes, deployAppStep, lateRoutesOf } from './deploy-app.ts';
 import type { StacksDeps } from './deps.ts';
 import { seedDeletionsOf } from './directories.ts';
 import { forkSteps } from './extension-points.ts';
 import { releaseCommandStep } from './run-release-command.ts';
-import { restoreAdviceOf } from './snapshots/release-command-snapshot.ts';
 import { onStack, type StackStep } from './stack-step.ts';
 import { readChanges } from './stored-changes.ts';
 import { addUndoSteps, outcomeOfUndo } from './undo-deploy.ts';
+import { crashOf } from './watch-deploys.ts';
 
 /** Lists the steps that every user of a deploy expects. The others exist only if they have something to do. */
 export function planDeploy({ apps, copiesData }: StackInput): StepName[] {
@@ -34,8 +39,11 @@ export async function performDeploy(deps: StacksDeps, op: Op<StackInput>): Promi
   const changes = readChanges(deps, op.stack, op.record.id);
   const { setup, fork, document, rollsBack } = changes;
   const step = (name: StepName, work: (step: StackStep) => Promise<void>) => op.step(name, onStack(deps, work));
-  addUndoSteps(deps, op, changes);
   op.atEnd(() => endDeploy(deps, op, changes));
+  // A partition can hide a rename. The commands would then create another stack under the old name, on empty volumes.
+  if (changes.apps.some(({ deploy }) => deploy.stack !== op.stack))
+    throw new ShoalError('conflict', msg('renames.deploy-outdated'));
+  addUndoSteps(deps, op, changes);
 
   const copyData = (each: StackStep) => deps.extensions.one(forkSteps).copyData(each, changes);
   if (op.input.copiesData) await op.step('copy-stack', onStack(deps, copyData), NO_TIMEOUT);
@@ -52,6 +60,7 @@ export async function performDeploy(deps: StacksDeps, op: Op<StackInput>): Promi
   const lateFailure = await failureOf(finalize());
   if (failure ?? lateFailure) throw failure ?? lateFailure;
 
+  if (!op.record.isCommitted) checkNoCrash(deps, op, changes);
   await op.commit();
   const removed = removedAppsOf(asStackRun(op.record), changes);
   const kept = { networks: namesOf(document.networks), secrets: namesOf(document.secrets) };
@@ -63,6 +72,14 @@ export async function performDeploy(deps: StacksDeps, op: Op<StackInput>): Promi
         ...seedDeletionsOf(deps, op.stack, changes, true),
       ]),
   );
+}
+
+/** Fails a deploy if an app has crashed while the others were deployed. A first deploy or a rollback has nothing better to return to. @throws ShoalError */
+function checkNoCrash(deps: StacksDeps, { stack, record }: Op<StackInput>, changes: ChangeSet): void {
+  const deploy = storedDeploysOf(deps.records, stack).find(({ operationId }) => operationId === record.id);
+  const crash = deploy?.previous !== undefined && deploy.rollbackTo === undefined && crashOf(deps, stack, deploy);
+  if (crash && !pausesOnFailure(deps.records, stack, changes, crash.app))
+    throw new ShoalError('container-exited', crash.reason);
 }
 
 const namesOf = (objects: readonly { readonly name: string }[] = []): string[] => objects.map(({ name }) => name);
@@ -85,7 +102,7 @@ function endDeploy(deps: StacksDeps, op: Op<StackInput>, changes: ChangeSet): Wr
   const { stack, kind, problem, isCommitted } = operation;
   if (problem === undefined) return finishWrites(records, operation, { isEmpty: false });
   const { notes = [], revertedTo } = isCommitted ? {} : outcomeOfUndo(deps, operation, changes);
-  for (const note of [...restoreAdviceOf(records, operation), ...notes]) op.note(note);
+  for (const note of [...restoreAdviceOf(deps, operation), ...notes]) op.note(note);
   // A preview is deleted by its parent. A failed first deploy keeps the settings that a user gave the stack.
   const isUndone = changes.rollsBack && !isCommitted && (kind === 'stack-fork' || !hasSettings(records, stack));
   const isEmpty = isUndone && previewParentOf(records, stack) === undefined && whatIsLeftIn(deps, stack) === undefined;

@@ -2,8 +2,7 @@ import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { JobsApi } from '../../inspection/jobs/api.ts';
 import type { LogsApi } from '../../inspection/logs/api.ts';
-import type { SnapshotsApi } from '../../storage/snapshots/api.ts';
-import type { Seeds } from '../../storage/snapshots/seeds.ts';
+import type { Seeds } from '../../storage/archives/seeds.ts';
 import type { IngressApi } from '../../traffic/ingress/api.ts';
 import type { IngressServices } from '../../traffic/ingress/index.ts';
 import type { AppsPlatform } from '../../workloads/apps/api.ts';
@@ -16,10 +15,10 @@ export type DeploysModuleDeps = AppsModuleDeps &
   WithExtensions &
   IngressServices &
   SecretsServices & {
-    readonly platform: AppsPlatform & IngressApi & JobsApi & LogsApi & SnapshotsApi;
+    readonly platform: AppsPlatform & IngressApi & JobsApi & LogsApi;
     /** Returns the hosts that machine pools could add. That module is created later. */
     readonly newMachines?: () => readonly HostView[];
-    readonly seeds: Pick<Seeds, 'compare'>;
+    readonly seeds: Seeds;
   };
 
 export type StacksDeps = DeploysModuleDeps & { readonly records: CatalogView };

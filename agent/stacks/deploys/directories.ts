@@ -6,8 +6,10 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StackDocument } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { ComposeSource } from '../../../protocol/schemas/stacks/stack-source.ts';
 import { hashSeed, listingOf, packSeed, type SeedItem } from '../../../protocol/seed-archive.ts';
-import { seedsOf } from '../../storage/snapshots/core/snapshots.ts';
-import { COMPARE_MS } from '../../storage/snapshots/seeds.ts';
+import { seedsOf } from '../../storage/archives/core/seeds.ts';
+import { seedRecords } from '../../storage/archives/records.ts';
+import { COMPARE_MS } from '../../storage/archives/seeds.ts';
+import { readVolume } from '../../storage/volumes/core/copies.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 import type { ChangeSet, PinnedDocument } from './core/change-set.ts';
 import { type Comparison, pendingUpdates } from './core/plan-directories.ts';
@@ -28,7 +30,7 @@ export async function compareDirectories(
   using timer = new DisposableStack();
   timer.defer(clock.after(COMPARE_MS, () => late.abort()));
   for (const { name: volume, path, listing, stored, hostId } of updates) {
-    const request = { stack: input.stack, volume, listing, ...(stored && { snapshot: stored }) };
+    const request = { stack: input.stack, volume, listing, ...(stored && { seedId: stored }) };
     try {
       comparisons.set(volume, await seeds.compare(hostId, request, limited));
     } catch (error) {
@@ -52,8 +54,8 @@ export async function withListings(
   for (const volume of volumes) {
     const { seed, source } = volume;
     if (source === undefined) continue;
-    const { listing, snapshot } = listed.find(({ path }) => path === source.path) ?? {};
-    if (snapshot) volume.seed = { directory: source.path, ...seed, snapshot };
+    const { listing, seedId } = listed.find(({ path }) => path === source.path) ?? {};
+    if (seedId) volume.seed = { directory: source.path, ...seed, id: seedId };
     if (listing) source.listing = listing;
     const items = seed && !listing ? read(source.path) : undefined;
     if (items === undefined) continue;
@@ -74,9 +76,9 @@ async function* withOwner(
     yield item.entry.uid || item.entry.gid ? item : { ...item, entry: { ...item.entry, ...owner } };
 }
 
-/** Stores directories of a request as snapshots. Files without an owner belong to a writer's numeric `user`, or to root. */
+/** Stores directories of a request as seeds. Files without an owner belong to a writer's numeric `user`, or to root. */
 export async function importSeeds(
-  { platform }: StacksDeps,
+  { seeds }: StacksDeps,
   { stack, document, read }: { stack: string; document: PinnedDocument; read: DirectoryReader },
   names: readonly string[],
   { actor, signal }: PlanContext,
@@ -96,30 +98,37 @@ export async function importSeeds(
         ?.split(':')
         .map(Number) ?? [];
     const archive = packSeed(withOwner(items, { uid, gid }));
-    seed.snapshot = (await platform.snapshots.import(stack, name, archive, actor, signal)).id;
+    seed.id = await seeds.add(stack, name, archive, actor, signal);
   }
   return { ...document, volumes };
 }
+
+/** Returns the commands that delete the seeds of a stack whose volumes do not exist. */
+export const orphanSeedDeletionsOf = ({ records }: StacksDeps, stack: string): Command[] =>
+  records
+    .list(seedRecords.prefix(stack))
+    .filter(({ value }) => readVolume(records, stack, value.volume) === undefined)
+    .map(({ value }) => ({ kind: 'seed.delete', stack, seed: value.id }));
 
 /** Returns the commands that delete the stored versions of a volume's directory, except the latest ones. */
 export const oldSeedDeletionsOf = ({ records }: StacksDeps, stack: string, volume: string, keep: number): Command[] =>
   seedsOf(records, stack, volume)
     .slice(keep)
-    .map(({ id: snapshot }) => ({ kind: 'snapshot.delete', stack, snapshot }));
+    .map(({ id: seed }) => ({ kind: 'seed.delete', stack, seed }));
 
-/** Returns the commands that delete the snapshots which neither a later deploy nor a rollback needs. */
+/** Returns the commands that delete the seeds which neither a later deploy nor a rollback needs. */
 export const seedDeletionsOf = (
   deps: StacksDeps,
   stack: string,
   { document: { volumes = [] }, setup }: ChangeSet,
   hasSucceeded: boolean,
 ): Command[] =>
-  volumes.flatMap(({ name, seed: { snapshot } = {} }): Command[] => {
+  volumes.flatMap(({ name, seed: { id: seed } = {} }): Command[] => {
     // The host's record of the copy may arrive after the end of its operation.
     const isCopied =
-      seedsOf(deps.records, stack, name).some(({ id }) => id === snapshot) ||
+      seedsOf(deps.records, stack, name).some(({ id }) => id === seed) ||
       (hasSucceeded &&
-        setup.some((command) => command.kind === 'snapshot.restore' && command.seed && command.snapshot === snapshot));
+        setup.some((command) => command.kind === 'seed.copy' && command.digest && command.seed === seed));
     const old = oldSeedDeletionsOf(deps, stack, name, limits.seedVersions);
-    return snapshot === undefined || isCopied ? old : [{ kind: 'snapshot.delete', stack, snapshot }, ...old];
+    return seed === undefined || isCopied ? old : [{ kind: 'seed.delete', stack, seed }, ...old];
   });

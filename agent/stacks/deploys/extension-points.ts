@@ -1,9 +1,9 @@
-import type { RestoreSource } from '../../../protocol/schemas/stacks/stack-snapshot.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
+import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { definePoint } from '../../foundation/lib/extensions.ts';
 import type { ChangeSet, PinnedDocument } from './core/change-set.ts';
-import type { RestoreFiller } from './snapshots/restore-parts.ts';
 import type { StackStep } from './stack-step.ts';
 
 /** The steps of a stack's operations that only forks have. The later `forks` module provides them. Each can be repeated. */
@@ -20,13 +20,29 @@ export const forkSteps = definePoint<ForkSteps>({
   isExclusive: true,
 });
 
-export const isDeployedByBuild = definePoint<(view: CatalogView, stack: string, app: string, image: string) => boolean>(
-  {
-    name: 'deploys.isDeployedByBuild',
-    description: 'Checks whether the image of an app comes from a build definition, so that a deploy keeps it',
-    isExclusive: true,
-  },
-);
+/** What deploys and removals need of backups. The later `schedules` module provides it. */
+export interface StackBackups {
+  /** Backs up the stack before a release command, if it had data. @throws ShoalError if a required backup fails */
+  take(step: StackStep, changes: ChangeSet, need: 'required' | 'default'): Promise<void>;
+  /** Returns the id of the complete backup that one of these operations has taken. */
+  takenBy(operationIds: readonly string[]): string | undefined;
+  /** @param view the catalog after the deploy */
+  planNotes(view: CatalogView, stack: string, changes: ChangeSet): Message[];
+  removalNotes(stack: string): Message[];
+}
+
+export const stackBackups = definePoint<StackBackups>({
+  name: 'deploys.stackBackups',
+  description:
+    'Backs up a stack before its release commands, and says what a deploy or a removal means for its backups',
+  isExclusive: true,
+});
+
+export const stackBuilds = definePoint<Record<'cancellations' | 'deletions', (stack: string) => Command[]>>({
+  name: 'deploys.stackBuilds',
+  description: "Returns the commands that cancel a removed stack's builds, and those that delete its build definitions",
+  isExclusive: true,
+});
 
 export const stackNeeds = definePoint<
   (view: CatalogView, stack: string, document: PinnedDocument, actor: Actor) => string[]
@@ -35,11 +51,3 @@ export const stackNeeds = definePoint<
   description: "Lists the privileges and foreign names that a stack's files use",
   isExclusive: true,
 });
-
-export const restoreSource = <Key extends RestoreSource['type']>(...keys: readonly Key[]) =>
-  definePoint<RestoreFiller<Extract<RestoreSource, { type: Key }>>>({
-    name: 'deploys.restoreSource',
-    description: 'Fills a volume from one type of source when a stack is restored',
-    keys,
-    isExclusive: true,
-  });

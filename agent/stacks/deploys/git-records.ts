@@ -1,8 +1,7 @@
 import Type from 'typebox';
 import { Name, Timestamp } from '../../../protocol/schemas/foundation/common.ts';
-import { BuildIdSchema } from '../../../protocol/schemas/stacks/build.ts';
-import { TriggerProblem, WebhookDelivery } from '../../../protocol/schemas/stacks/build-trigger.ts';
-import { GitHead, GitPin, GitSettings, Push } from '../../../protocol/schemas/stacks/git-stack.ts';
+import { BaseImages, BuildIdSchema } from '../../../protocol/schemas/stacks/build.ts';
+import { GitPin, GitSettings } from '../../../protocol/schemas/stacks/git-stack.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.ts';
 
@@ -21,12 +20,8 @@ const perStack = {
 
 const GitStackRecord = Type.Object({
   ...ownerFields,
-  /** The owner of the stack when the settings were saved. */
-  team: Type.Optional(Name),
   settings: GitSettings,
   pin: Type.Optional(GitPin),
-  /** Encrypted. */
-  webhookSecret: Type.Optional(Type.String()),
   /** Whether a deploy has been asked for. The pushes cannot tell, because they can lose a conflict that this record wins. */
   isStarted: Type.Boolean(),
   createdAt: Timestamp,
@@ -49,6 +44,7 @@ const PushBuild = Type.Object({
       image: Type.String(),
       commit: Type.Optional(Type.String()),
       inputsHash: Type.Optional(Type.String()),
+      baseImages: Type.Optional(BaseImages),
     }),
   ),
 });
@@ -56,25 +52,18 @@ export type PushBuild = Type.Static<typeof PushBuild>;
 
 const PushState = Type.Object({
   ...ownerFields,
-  /** The last head that became a push. It is not compared with what runs, so a rollback holds until the head moves. */
-  head: Type.Optional(GitHead),
-  problem: Type.Optional(TriggerProblem),
-  /** Newest first. Their states are copies, which may be out of date while their operations exist. Use `pushesOf`. */
-  pushes: Type.Array(Push),
   /** The builds of the last push that was planned. */
   work: Type.Optional(Type.Object({ pushId: Type.String(), builds: Type.Array(PushBuild) })),
-  /** Oldest first. */
-  deliveries: Type.Array(WebhookDelivery),
 });
 export type PushState = Type.Static<typeof PushState>;
 
 /** What has happened in the repository of each stack. The stack's steward writes it. */
 export const pushRecords = defineRecordKind({ ...perStack, name: 'stackpushes', schema: PushState });
 
-/** Reads a stack's pushes. Those of an earlier connection count as absent. */
-export function readPushState(view: CatalogView, { stack, uid }: GitStackRecord): PushState {
+/** Reads what has happened in a stack's repository. The state of an earlier connection counts as absent. */
+export function readPushState(view: CatalogView, { stack, uid }: Pick<GitStackRecord, 'stack' | 'uid'>): PushState {
   const state = view.get(pushRecords.key(stack));
-  return state?.uid === uid ? state : { stack, uid, pushes: [], deliveries: [] };
+  return state?.uid === uid ? state : { stack, uid };
 }
 
 export const pushStateWrite = (value: PushState): Write => ({ key: pushRecords.key(value.stack), value });

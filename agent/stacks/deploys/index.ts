@@ -1,14 +1,17 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
-import { commandCheck, commandPreparation } from '../../foundation/catalog/extension-points.ts';
+import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
+import { commandCheck, commandPreparation, commandReview } from '../../foundation/catalog/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
+import { imageUses } from '../../images/registry/extension-points.ts';
 import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { StacksApi } from './api.ts';
+import { binOperation, undeleteOperation } from './bin-operations.ts';
 import { checkNotDeploying, checkNotEdited } from './check-edits.ts';
 import { checkReleaseCommandNotSkipped } from './check-release-command.ts';
 import { stackCommands } from './commands.ts';
@@ -20,16 +23,19 @@ import { isCurrent } from './core/stacks.ts';
 import { performDeploy, planDeploy } from './deploy-stack.ts';
 import type { DeploysModuleDeps, StacksDeps } from './deps.ts';
 import { knownValuesOf } from './known-values.ts';
-import { diffRevision, diffStacks, listOverrides } from './overrides.ts';
-import { dependenciesOf, presentStack } from './present.ts';
+import { diffDeploy, diffStacks, listOverrides } from './overrides.ts';
+import { dependenciesOf, presentDeploys, presentStack } from './present.ts';
 import { chunkRecords, settingsRecords } from './records.ts';
 import { needsConfirmation, performRemoval, planRemoval, retryRemoval } from './remove-stack.ts';
+import { retainedImages } from './retained-images.ts';
+import { reviewCommand, reviewedCommands } from './review-command.ts';
 import { stackRoutes } from './routes.ts';
 import { exportSource, settingsCommand } from './source/load-stack.ts';
 import { sourceRoutes } from './source/routes.ts';
 import { readableChanges } from './source/stored-source.ts';
 import { defineStackCleanup } from './stack-controllers.ts';
 import { StackPlanner } from './stack-planner.ts';
+import { watchDeploys } from './watch-deploys.ts';
 
 export const deploysModule = {
   records: [chunkRecords, settingsRecords],
@@ -38,12 +44,16 @@ export const deploysModule = {
   adds: {
     releaseNotSkipped: commandCheck('app.deploy'),
     stackNotEdited: commandCheck('stack.deploy'),
+    traps: commandReview(...reviewedCommands),
     stackNotDeploying: commandPreparation,
     stackHasNoSavedSettings: stackEmptyCheck,
+    retainedImages: imageUses,
     deploy: operationKind('stack-deploy'),
     rollback: operationKind('stack-rollback'),
     fork: operationKind('stack-fork'),
     remove: operationKind('stack-remove'),
+    bin: operationKind('stack-bin'),
+    undelete: operationKind('stack-undelete'),
   },
 };
 
@@ -52,16 +62,22 @@ export function createDeploysModule(base: DeploysModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const planner = new StackPlanner(deps);
   defineStackCleanup(deps);
+  watchDeploys(deps, planner);
   const api: StacksApi = {
     stacks: {
-      list: () => deps.records.list(stackRecords.prefix()).map(({ value }) => presentStack(deps, value)),
+      list: (isInBin = false) =>
+        deps.records
+          .list(stackRecords.prefix())
+          .flatMap(({ value }) => ((value.stop?.bin !== undefined) === isInBin ? presentStack(deps, value) : [])),
       get(name) {
         const stored = deps.catalog.get(stackRecords.key(name));
         const others = othersOf(deps.records, name);
         const acceptedNeeds = [...(readableChanges(deps, name)?.acceptedNeeds ?? [])];
-        const details = { others, ...(acceptedNeeds.length > 0 && { acceptedNeeds }) };
+        const deploys = presentDeploys(deps.records, name);
+        const details = { others, deploys, ...(acceptedNeeds.length > 0 && { acceptedNeeds }) };
         return stored && { item: { ...presentStack(deps, stored.value), ...details }, revision: stored.revision };
       },
+      idOf: (name) => stackIdOf(deps.records, name),
       plan: (...args) => planner.plan(...args),
       deployCommand: (...args) => planner.deployCommand(...args),
       source: (...args) => exportSource(deps, ...args),
@@ -69,7 +85,7 @@ export function createDeploysModule(base: DeploysModuleDeps) {
       knownValues: (name) => knownValuesOf(deps, name),
       overrides: (name) => listOverrides(deps, name),
       compare: (...args) => diffStacks(deps, ...args),
-      diffRevision: (...args) => diffRevision(deps, ...args),
+      diffDeploy: (...args) => diffDeploy(deps, ...args),
       planRollback: (...args) => planner.planRollback(...args),
       rollbackCommand: (...args) => planner.rollbackCommand(...args),
     },
@@ -79,15 +95,19 @@ export function createDeploysModule(base: DeploysModuleDeps) {
   const adds: Implementations<typeof deploysModule.adds> = {
     releaseNotSkipped: (command) => checkReleaseCommandNotSkipped(deps, command),
     stackNotEdited: (command) => checkNotEdited(deps, command),
+    traps: (command, actor) => reviewCommand(deps, command, actor),
     stackNotDeploying: async (command, context) => checkNotDeploying(deps, command, context),
     stackHasNoSavedSettings: (stack) => {
       if (deps.records.get(settingsRecords.key(stack)) !== undefined)
         throw new ShoalError('conflict', msg('sources.stack-not-empty', { stack }));
     },
+    retainedImages: retainedImages(deps),
     deploy: defineStackOperation(deps, planner, 'stack-deploy'),
     rollback: defineStackOperation(deps, planner, 'stack-rollback'),
     fork: defineStackOperation(deps, planner, 'stack-fork'),
     remove: defineStackOperation(deps, planner, 'stack-remove'),
+    bin: binOperation(deps),
+    undelete: undeleteOperation(deps),
   };
   return { services: { dependenciesOfApp }, api, adds };
 }

@@ -28,8 +28,9 @@ export function knownValuesOf(deps: StacksDeps, stack: string): Values {
     const found = records.get(databaseRecords.key(database.stack, database.name));
     return found ? secretsOf(database.stack, found.passwordSecret) : [];
   });
+  const { set = {}, keptVariables = [] } = savedSettings(deps, stack).settings;
   const variables = [latestChanges(deps, stack), currentChanges(deps, stack)]
-    .flatMap((changes) => changes?.source?.variables ?? [])
+    .flatMap((changes) => changes?.source?.variables ?? keptVariables)
     .flatMap(
       ({ name, value = '', fileValue = '' }): Values => [
         [name, value],
@@ -40,7 +41,7 @@ export function knownValuesOf(deps: StacksDeps, stack: string): Values {
     .list(versionRecords.prefix(stack))
     .flatMap(({ value }) => fromAllContainers(value.spec, ({ env = {} }) => Object.entries(env)))
     .filter(([name]) => SECRET_NAME.test(name));
-  const saved = Object.entries(savedSettings(deps, stack).settings.set ?? {});
+  const saved = Object.entries(set);
   // A log has one entry for each line. The name of the stack is no secret, although a variable often repeats it.
   const names = new Map(
     [...inSpecs, ...saved, ...variables, ...passwords, ...secretsOf(stack)].flatMap(([name, value]) =>

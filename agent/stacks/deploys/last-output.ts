@@ -13,10 +13,7 @@ type Logs = AsyncIterable<readonly LogEntry[]>;
 /** Returns the error of a failed job, with its last output. */
 export async function jobFailure({ deps, signal }: StackStep, job: Run): Promise<ShoalError> {
   const reason = job.detail === undefined ? verbatim(job.state) : fromDetail({ ...job, detail: job.detail });
-  const output = await readOutput(
-    () => deps.platform.runLogs(job, LOG_OPTIONS, signal),
-    () => true,
-  );
+  const output = await readOutput(() => deps.platform.runLogs(job, LOG_OPTIONS, signal));
   return new ShoalError('container-exited', joined(reason, output));
 }
 
@@ -39,13 +36,20 @@ export async function withLastOutput(
 const joined = (reason: Message, output: string): Message =>
   output === '' ? reason : msg('common.lines', { lines: [reason, msg('stacks.last-output', { output })] });
 
+/** Returns the end of a text. It starts with a whole word, because the rest of a secret could not be masked. */
+export const lastLines = (text: string): string =>
+  text.length > OUTPUT_LENGTH ? text.slice(-OUTPUT_LENGTH).replace(/^\S+/, '') : text;
+
 /** Returns the end of the selected lines, or an empty string if the logs cannot be read. */
-async function readOutput(open: () => Logs | Promise<Logs>, isWanted: (entry: LogEntry) => boolean): Promise<string> {
+export async function readOutput(
+  open: () => Logs | Promise<Logs>,
+  isWanted = (_entry: LogEntry) => true,
+): Promise<string> {
   let output = '';
   const read = async () => {
     for await (const entries of await open())
       for (const entry of entries)
-        if ('text' in entry && isWanted(entry)) output = `${output}\n${entry.text}`.slice(-OUTPUT_LENGTH);
+        if ('text' in entry && isWanted(entry)) output = lastLines(`${output}\n${entry.text}`);
   };
   await failureOf(read());
   return output.trim();

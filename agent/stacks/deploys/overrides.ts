@@ -1,14 +1,15 @@
 import { EMPTY_SOURCE, type StackSource } from '../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
 import type { FieldChange, StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import type { DeployState } from '../../../protocol/schemas/workloads/stack.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { localContext } from '../../workloads/apps/local-decisions.ts';
 import { declaredDocumentOf } from './core/change-set.ts';
+import { storedDeploysOf } from './core/history.ts';
 import { findOverrides, type History } from './core/overrides/find-overrides.ts';
-import { compareFiles, compareRevisions, type Revision } from './core/review/compare-revisions.ts';
+import type { SecretCodec } from './core/plan-objects.ts';
+import { compareDeploys, compareFiles, type DeclaredStack } from './core/review/compare-deploys.ts';
 import { compareStacks } from './core/review/compare-stacks.ts';
 import { describeChange } from './core/review/describe-changes.ts';
 import { createMask, joinMasks, type Mask } from './core/review/mask.ts';
@@ -19,13 +20,13 @@ import { chunkRecords } from './records.ts';
 import { keyedHash } from './resolve-document.ts';
 import { readableSource } from './source/stored-source.ts';
 import { latestChanges, readChanges } from './stored-changes.ts';
-import { existingStack } from './stored-revisions.ts';
+import { existingStack, retainedDeploy } from './stored-deploys.ts';
 
 type Past = { readonly history: History; readonly mask: Mask };
 
 const NO_HISTORY: History = { baselines: [], attempted: [], isUndone: true, isUnreadable: false };
 
-/** Reading a revision means decrypting it, and the console reloads a stack whenever a container changes. */
+/** Reading a change set means decrypting it, and the console reloads a stack whenever a container changes. */
 const cache = new WeakMap<DeployState, Past>();
 
 function maskOf({ files = [], variables = [], composeFiles = [] }: Partial<StackSource> = {}): Mask {
@@ -41,10 +42,9 @@ function maskOf({ files = [], variables = [], composeFiles = [] }: Partial<Stack
 /** @throws ShoalError not-ready */
 function readPast(deps: StacksDeps, name: string, stack: DeployState): Past {
   const { records } = deps;
-  const { operationId, revisions, isIncomplete = false } = stack;
+  const { operationId, retained, isIncomplete = false } = stack;
   const latest = latestChanges(deps, name);
-  const isStored =
-    operationId !== revisions.at(-1)?.operationId && records.list(chunkRecords.prefix(name, operationId)).length > 0;
+  const isStored = operationId !== retained.at(-1) && records.list(chunkRecords.prefix(name, operationId)).length > 0;
   const attempt = isStored ? readChanges(deps, name, operationId) : undefined;
   const mask = joinMasks(maskOf(latest?.source), maskOf(attempt?.source));
   // Without the record of a failed deploy, what it has left cannot be told from overrides.
@@ -73,9 +73,13 @@ function pastOf(deps: StacksDeps, name: string): Past {
   }
 }
 
+export const secretCodecOf = ({ secretValues }: StacksDeps, stack: string): SecretCodec => ({
+  encrypt: (name, value) => secretValues.encrypt(stack, name, Buffer.from(value, 'base64')),
+  decrypt: (name, encrypted) => secretValues.decrypt({ stack, name, encrypted }).toString('base64'),
+});
+
 /** Collects what is needed to find and show a stack's overrides. `source` is the one that is being deployed. */
 export function reviewInputOf(deps: StacksDeps, stack: string, source?: StackSource): ReviewInput {
-  const { secretValues } = deps;
   const scope = { stack, context: localContext(deps, { id: 'shoal', role: 'guest' }) };
   const { history, mask } = pastOf(deps, stack);
   return {
@@ -83,19 +87,22 @@ export function reviewInputOf(deps: StacksDeps, stack: string, source?: StackSou
     history,
     mask: source ? joinMasks(mask, maskOf(source)) : mask,
     keyedHash: (value) => keyedHash(deps, [stack, value]),
-    secrets: {
-      encrypt: (name, value) => secretValues.encrypt(stack, name, Buffer.from(value, 'base64')),
-      decrypt: (name, encrypted) => secretValues.decrypt({ stack, name, encrypted }).toString('base64'),
-    },
+    secrets: secretCodecOf(deps, stack),
   };
 }
 
 export function listOverrides(deps: StacksDeps, stack: string): FieldChange[] {
   const input = reviewInputOf(deps, stack);
-  return [...findOverrides(deps.records, input)].flatMap(([name, { overrides }]) =>
-    overrides.map((change) => describeChange(name, change, input.mask)).sort((a, b) => compareText(a.field, b.field)),
+  return [...findOverrides(deps.records, input)].flatMap(([name, { overrides, version }]) =>
+    [...overrides, ...(version ? [version] : [])]
+      .map((change) => describeChange(name, change, input.mask))
+      .sort((a, b) => compareText(a.field, b.field)),
   );
 }
+
+/** Lists the apps that a user has rolled back or upgraded by themselves. */
+export const versionOverridesOf = (deps: StacksDeps, stack: string): FieldChange[] =>
+  listOverrides(deps, stack).filter(({ field }) => field === 'version');
 
 /** @throws ShoalError not-found */
 export function diffStacks(deps: StacksDeps, from: string, to: string): FieldChange[] {
@@ -103,23 +110,21 @@ export function diffStacks(deps: StacksDeps, from: string, to: string): FieldCha
   return compareStacks(deps.records, reviewInputOf(deps, from), reviewInputOf(deps, to));
 }
 
-/** Compares a revision with the one before it. @throws ShoalError not-found, not-ready */
-export function diffRevision(deps: StacksDeps, stack: string, number: number): StackDiff {
-  const { revisions } = existingStack(deps, stack);
+/** Compares a deploy with the one that it replaced. @throws ShoalError not-found, not-ready */
+export function diffDeploy(deps: StacksDeps, stack: string, number: number): StackDiff {
+  existingStack(deps, stack);
   const scope = reviewInputOf(deps, stack);
-  const read = (revision: number): Revision => {
-    const { operationId } = revisions.find((each) => each.number === revision) ?? {};
-    if (operationId === undefined)
-      throw new ShoalError('not-found', msg('stacks.revision-not-stored', { stack, revision }));
-    const changes = readChanges(deps, stack, operationId);
+  const read = (each: number): DeclaredStack => {
+    const changes = readChanges(deps, stack, retainedDeploy(deps, stack, each).operationId);
     const { apps } = declaredDocumentOf(changes);
     return { apps, baselines: changes.baselines, source: changes.source };
   };
   const to = read(number);
-  const from = number === 1 ? { apps: [], baselines: [], source: EMPTY_SOURCE } : read(number - 1);
+  const { previous } = storedDeploysOf(deps.records, stack).find((each) => each.number === number) ?? {};
+  const from = previous === undefined ? { apps: [], baselines: [], source: EMPTY_SOURCE } : read(previous);
   const mask = [from, to].map(({ source }) => maskOf(source)).reduce(joinMasks, scope.mask);
   return {
-    changes: compareRevisions(from, to, mask),
+    changes: compareDeploys(from, to, mask),
     files: from.source && to.source ? compareFiles(from.source, to.source, readableSource(deps, stack)) : [],
   };
 }

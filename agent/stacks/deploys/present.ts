@@ -1,21 +1,26 @@
+import type { Digest } from '../../../protocol/digest.ts';
 import { countFinished } from '../../../protocol/ended-replicas.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { upstreamOf } from '../../../protocol/image-reference.ts';
 import { namedFirst } from '../../../protocol/main-url.ts';
+import type { Deploy } from '../../../protocol/schemas/stacks/deploy.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import type { DeployState, StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
-import { sleepStatusOf } from '../../../protocol/sleep.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
+import { manifestRecords } from '../../images/registry/records.ts';
 import { routeRecords } from '../../traffic/ingress/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { modeOf } from '../../workloads/apps/core/modes.ts';
 import { deployStateOf, withoutDeploys } from '../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
+import { presentBin } from './core/bin.ts';
 import { union } from './core/inventory.ts';
 import { otherAppsOf } from './core/others.ts';
-import { withGit } from './core/push-states.ts';
+import { deploysOf, withGit } from './core/push-states.ts';
 import { hasReleaseCommandJob, releaseCommandJobOf } from './core/release-command-jobs.ts';
+import { stackHealthOf } from './core/stack-health.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { latestStackApps } from './stored-changes.ts';
@@ -30,12 +35,45 @@ export function describeApp({ platform }: StacksDeps, view: CatalogView, stack: 
   return { name, mode: modeOf(app), image: readVersion(view, app, version)?.spec.image ?? '', replicas, urls };
 }
 
+const HOST_URLS_MAX = 8;
+
+/** Lists the ports that only the hosts of an app's replicas publish. Those of an app on the host's network are unknown. */
+function hostUrlsOf({ view }: StacksDeps, stack: string, app: string): string[] {
+  const running = view.containersOf(stack, app).filter((c) => c.phase === 'running' && isReachable(c));
+  const urls = running.flatMap(({ hostId, ports, networkMode }) => {
+    const name = view.nameOf(hostId);
+    const own = view.visitorAddressOf(hostId)?.replace(/.*:.*/, '[$&]') ?? name;
+    if (networkMode === 'host') return `tcp://${own} (${name})`;
+    return ports.map(({ protocol, address = own, host }) => `${protocol}://${address}:${host} (${name})`);
+  });
+  return urls.slice(0, HOST_URLS_MAX);
+}
+
+/** Returns the commit from which the image that an app runs was built, if the image says so. */
+function commitOf(view: CatalogView, stack: string, name: string): string | undefined {
+  const app = readApp(view, stack, name);
+  const version = app && readVersion(view, app, app.deployments[0]?.version ?? app.latestVersion);
+  const [repository = '', digest] = version?.resolvedImage?.split('@') ?? [];
+  if (digest === undefined || upstreamOf(repository) !== undefined) return undefined;
+  const read = (each: string) => view.get(manifestRecords.key(repository, each as Digest));
+  const manifests = [digest, ...(read(digest)?.manifests ?? []).map((child) => child.digest)].map(read);
+  return manifests.find((manifest) => /^[0-9a-f]{7,64}$/.test(manifest?.revision ?? ''))?.revision;
+}
+
+/** Returns the history of a stack as the API shows it. */
+export function presentDeploys(view: CatalogView, stack: string): Deploy[] {
+  const retained = deployStateOf(view, stack)?.retained ?? [];
+  return deploysOf(view, stack).map(({ connectionId: _, ...deploy }) =>
+    retained.some((id) => id === deploy.operationId) ? { ...deploy, isRetained: true } : deploy,
+  );
+}
+
 type Dependencies = ReadonlyMap<string, string[] | undefined>;
 
-/** Reading a revision means decrypting it, and the console reloads stacks whenever a container changes. */
+/** Reading a change set means decrypting it, and the console reloads stacks whenever a container changes. */
 const dependencyCache = new WeakMap<DeployState, Dependencies>();
 
-/** Returns the dependencies of each app, or none while this member cannot read the latest revision. */
+/** Returns the dependencies of each app, or none while this member cannot read the current deploy. */
 export function dependenciesOf(deps: StacksDeps, name: string): Dependencies {
   const stack = deployStateOf(deps.records, name);
   if (stack === undefined) return new Map();
@@ -53,55 +91,54 @@ export function dependenciesOf(deps: StacksDeps, name: string): Dependencies {
 
 export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
   const [{ deploys }, fields] = [record, withoutDeploys(record)];
-  const { records, view, platform } = deps;
+  const { records, platform } = deps;
   const stack = fields.name;
   const dependencies = dependenciesOf(deps, stack);
   const own = deploys?.inventory.apps ?? [];
   const apps = union(own, otherAppsOf(records, stack)).flatMap((app) => {
     const described = describeApp(deps, records, stack, app);
-    const ready = new Set(
-      view
-        .containersOf(stack, app)
-        .filter((c) => c.ready && isReachable(c))
-        .map(({ replica }) => replica),
-    ).size;
+    const stored = readApp(records, stack, app);
+    if (described === undefined || stored === undefined) return [];
+    const { health, readyReplicas: ready } = platform.appHealth(stored);
     const runState = platform
       .runs({ stack, app })
       .toSorted((a, b) => Date.parse(b.createdAt) - Date.parse(a.createdAt))[0]?.state;
-    const finished = countFinished(readApp(records, stack, app) ?? { deployments: [] });
-    const sleep = sleepStatusOf(readApp(records, stack, app) ?? {});
+    const finished = countFinished(stored);
     const dependsOn = dependencies.get(app);
-    return described === undefined
-      ? []
-      : {
-          ...described,
-          isFromSource: own.includes(app),
-          ready,
-          ...(finished > 0 && { finished }),
-          ...(sleep && { sleep }),
-          ...(runState && { runState }),
-          ...(hasReleaseCommandJob(records, stack, app) && { releaseCommandJob: releaseCommandJobOf(app) }),
-          ...(dependsOn && { dependsOn }),
-        };
+    const commit = commitOf(records, stack, app);
+    return {
+      ...described,
+      isFromSource: own.includes(app),
+      health,
+      ready,
+      ...(commit && { commit }),
+      ...(finished > 0 && { finished }),
+      ...(runState && { runState }),
+      ...(hasReleaseCommandJob(records, stack, app) && { releaseCommandJob: releaseCommandJobOf(app) }),
+      ...(dependsOn && { dependsOn }),
+    };
   });
   const running = runningOperationOf(records, stack);
-  const isDegraded =
-    platform.ingress.routes({ stack, isFailing: true }).some(({ app }) => apps.some(({ name }) => name === app)) ||
-    own.some((app) => apps.every(({ name }) => name !== app)) ||
-    apps.some(
-      ({ ready, finished = 0, replicas, runState, sleep, isFromSource }) =>
-        (!sleep && ready + finished < replicas) || (isFromSource && runState === 'failed'),
-    );
   const current = deploys?.isRemoved && running === undefined ? undefined : deploys;
   const isEmpty = records.list(appRecords.prefix(stack)).length === 0;
-  const idle = current?.isIncomplete ? 'failed' : isDegraded ? 'degraded' : isEmpty ? 'empty' : 'running';
+  const history = presentDeploys(records, stack);
+  const last = history.find(({ undoneBy }) => undoneBy === history[0]?.number) ?? history[0];
+  const deploy = history.find(({ operationId = '' }) => operationId === current?.retained.at(-1));
+  const hasFailed = current?.isIncomplete || deploy?.state === 'failed';
+  const idle = hasFailed ? 'failed' : isEmpty ? 'empty' : 'deployed';
+  const bin = presentBin(records, record);
+  const settled = bin ? 'in-bin' : record.stop || running ? 'deploying' : idle;
   return withGit(records, {
     ...fields,
-    revisions: current?.revisions ?? [],
+    ...(bin && { bin }),
+    ...(deploy && { deploy }),
     ...(current && { operationId: current.operationId }),
     ...(current?.expiresAt && { expiresAt: current.expiresAt }),
-    status: running === undefined ? idle : running.kind === 'stack-remove' ? 'removing' : 'deploying',
-    apps,
+    ...(last && { lastDeploy: last.state }),
+    health: stackHealthOf(apps),
+    status: running?.kind === 'stack-remove' ? 'removing' : settled,
+    // Only the URLs of routes count for its health.
+    apps: apps.map((app) => ({ ...app, urls: [...app.urls, ...hostUrlsOf(deps, stack, app.name)] })),
     hasSource: current?.sourceDigest !== undefined,
   });
 }

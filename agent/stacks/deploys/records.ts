@@ -2,10 +2,12 @@ import Type from 'typebox';
 import { StackSettingsRecord } from '../../../protocol/schemas/stacks/stack.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
+export const ContentChunk = Type.Object({ text: Type.String(), count: Type.Integer({ minimum: 1 }) });
+
 /** The encrypted change set of an operation, in `count` pieces that each fit in a record. */
 export const chunkRecords = defineRecordKind({
   name: 'stackchunks',
-  schema: Type.Object({ text: Type.String(), count: Type.Integer({ minimum: 1 }) }),
+  schema: ContentChunk,
   isPerStack: true,
   path: (stack: string, operationId: string, index: number) =>
     `${stack}/${operationId}/${String(index).padStart(3, '0')}`,

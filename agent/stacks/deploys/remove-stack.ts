@@ -3,17 +3,20 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
+import { overlay } from '../../foundation/catalog/core/overlay.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { volumeRecords } from '../../storage/volumes/records.ts';
 import { storedLinksOf } from '../../traffic/network/core/database-links.ts';
 import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
 import { deployStateOf, previewParentOf } from '../../workloads/apps/core/stacks.ts';
+import { leaveBin } from './core/bin.ts';
 import type { PinnedDocument } from './core/change-set.ts';
 import { inventoryOf, networksNamedAfter, union, volumesOf } from './core/inventory.ts';
 import type { StackRun } from './core/operation-types.ts';
 import { asStackRun } from './core/operation-types.ts';
-import { finishWrites } from './core/stacks.ts';
+import { EPOCH, finishWrites } from './core/stacks.ts';
 import {
   APPS_WITH_OWN_STEP,
   blamingApp,
@@ -24,9 +27,9 @@ import {
   objectDeletionsOf,
 } from './delete-parts.ts';
 import type { StacksDeps } from './deps.ts';
-import { oldSeedDeletionsOf } from './directories.ts';
-import { forkSteps } from './extension-points.ts';
-import { expiredSnapshotDeletionsOf } from './snapshots/release-command-snapshot.ts';
+import { oldSeedDeletionsOf, orphanSeedDeletionsOf } from './directories.ts';
+import { forkSteps, stackBackups, stackBuilds } from './extension-points.ts';
+import { keptVariableWrites } from './source/stored-source.ts';
 import { onStack, type StackStep } from './stack-step.ts';
 import { readChanges } from './stored-changes.ts';
 
@@ -53,8 +56,11 @@ export async function performRemoval(deps: StacksDeps, op: Op<StackInput>): Prom
     return inTurn(removeApps, () =>
       op.step('delete-fork', onStack(deps, deps.extensions.one(forkSteps).remove), NO_TIMEOUT),
     );
+  const builds = deps.extensions.one(stackBuilds);
   await inTurn(
     removeApps,
+    () =>
+      others && cleanUp(deps, op, () => [...builds.cancellations(stack), ...builds.deletions(stack)], 'delete-builds'),
     () => others && cleanUp(deps, op, () => linkDeletionsOf(deps, stack), 'delete-links'),
     () => others && deleteDatabases(deps, op, others.databases),
     () =>
@@ -65,11 +71,11 @@ export async function performRemoval(deps: StacksDeps, op: Op<StackInput>): Prom
   );
 }
 
-/** A stack whose latest revision cannot be read is removed too. */
+/** A stack whose current deploy cannot be read is removed too. */
 function latestDocumentOf(deps: StacksDeps, stack: string): PinnedDocument | undefined {
-  const latest = deployStateOf(deps.records, stack)?.revisions.at(-1);
+  const latest = deployStateOf(deps.records, stack)?.retained.at(-1);
   try {
-    return latest && readChanges(deps, stack, latest.operationId).document;
+    return latest && readChanges(deps, stack, latest).document;
   } catch (error) {
     if (error instanceof ShoalError) return undefined;
     throw error;
@@ -96,7 +102,7 @@ function deleteDatabases(deps: StacksDeps, op: Op<StackInput>, names: readonly s
   );
 }
 
-/** Deletes secrets, networks, volumes and snapshots. @throws ShoalError if a volume stays */
+/** Deletes secrets, networks and volumes. Volumes that stay keep the passwords that they may need. @throws ShoalError if a volume stays */
 async function deleteObjects(step: StackStep, document: PinnedDocument | undefined): Promise<void> {
   const { deps, stack } = step;
   const { records } = deps;
@@ -104,16 +110,30 @@ async function deleteObjects(step: StackStep, document: PinnedDocument | undefin
   const isExternal = (network: string) =>
     document?.networks?.some(({ name, external }) => external && name === network);
   const keep = { networks: [], secrets: [] };
-  for (const secret of others?.secrets ?? []) await step.deleteIfUnused({ kind: 'secret.delete', stack, secret });
   for (const network of others ? networksNamedAfter(records, stack) : [])
     if (!isExternal(network)) await step.deleteIfUnused({ kind: 'network.delete', network });
   await deleteUnused(step, objectDeletionsOf(deps, stack, keep));
   const own = volumesOf(records, stack, inventoryOf(records, stack)).flatMap(({ name, createdAt }) =>
     volumesSince !== undefined && createdAt >= volumesSince ? name : [],
   );
-  await inTurn(...union(others?.volumes ?? [], own).map((volume) => () => deleteVolume(step, volume)), () =>
-    deleteUnused(step, expiredSnapshotDeletionsOf(records, step.operation)),
+  await inTurn(
+    ...union(others?.volumes ?? [], own).map((volume) => () => deleteVolume(step, volume)),
+    () => deletePasswords(step),
+    () => deleteUnused(step, orphanSeedDeletionsOf(deps, stack)),
   );
+}
+
+/** Deletes the stack's variables and the secrets that its source did not create, unless data stays that may need them. */
+async function deletePasswords(step: StackStep): Promise<void> {
+  const { deps, stack } = step;
+  const { volumesSince, removesOthers } = step.operation.input;
+  const inventory = inventoryOf(deps.records, stack);
+  const hasPaths = volumesSince !== EPOCH && Object.keys(inventory.pins).length > 0;
+  const hasOwnData = hasPaths || volumesOf(deps.records, stack, inventory).length > 0;
+  await step.scope.write(() => keptVariableWrites(deps, stack, hasOwnData));
+  if (hasPaths || (volumesSince !== EPOCH && deps.records.list(volumeRecords.prefix(stack)).length > 0)) return;
+  for (const secret of removesOthers?.secrets ?? [])
+    await step.deleteIfUnused({ kind: 'secret.delete', stack, secret });
 }
 
 async function deleteVolume(step: StackStep, volume: string): Promise<void> {
@@ -134,7 +154,9 @@ function endRemoval(deps: StacksDeps, op: Op<StackInput>): Write[] {
   const paths = input.volumesSince === undefined ? Object.keys(inventoryOf(records, stack).pins) : [];
   const reason = left ?? (paths.length > 0 && msg('stacks.keeps-pins', { stack, paths }));
   if (reason) op.note(msg('stacks.still-exists', { reason }));
-  return finishWrites(records, operation, { isEmpty: left === undefined });
+  else for (const note of deps.extensions.one(stackBackups).removalNotes(stack)) op.note(note);
+  const view = overlay(records, leaveBin(records, stack, deps.clock.nowMs()));
+  return finishWrites(view, operation, { isEmpty: left === undefined });
 }
 
 /** Checks whether a removal deletes data, or what the stack's source did not create. Its user must confirm that each time. */

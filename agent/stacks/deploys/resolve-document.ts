@@ -11,7 +11,6 @@ import type { ImageUser } from '../../workloads/apps/api.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
-import { reviewBuiltImage } from './built-images.ts';
 import type { PinnedApp, PinnedDocument } from './core/change-set.ts';
 import { errorsOf } from './core/draft.ts';
 import { adaptToFork } from './core/fork-document.ts';
@@ -101,18 +100,12 @@ export async function resolveDocument(
     if (request.withImages) return request.withImages(withSecretsLabel(deps, stack, declared, document));
     const deployed = deployedVersion(deps, stack, declared.name);
     const pinned = applyPins(declared, pins, deployed);
-    const built = pinned ? undefined : reviewBuiltImage(deps, stack, declared, deployed);
-    if (built) notices.push(built.notice);
-    const app = pinned?.app ?? built?.kept ?? declared;
+    const app = pinned?.app ?? declared;
     if (fromAllContainers(app.spec, ({ image }) => [image]).some((image) => unbuilt.includes(image)))
       return { ...withSecretsLabel(deps, stack, app, document), images: {} };
-    // By digest, because a rebuild that was not deployed may have moved the tag.
-    const main = built?.kept && deployed?.resolvedImage ? { image: deployed.resolvedImage } : {};
     const kept = pinned ? deployed : request.pull || app.pull ? undefined : versionToKeep(deployed);
     const images = await limiter
-      .run(() =>
-        resolveSpec(deps.platform, { spec: pinned?.lookup ?? app.spec, ...main }, { actor, stack, signal }, kept),
-      )
+      .run(() => resolveSpec(deps.platform, { spec: pinned?.lookup ?? app.spec }, { actor, stack, signal }, kept))
       .catch((error: unknown) => {
         if (!(error instanceof ShoalError)) throw error;
         notices.push(...errorsOf(error.codedMessage, error.fieldErrors, app));

@@ -24,7 +24,7 @@ const KEEPABLE_NEED = /^(domain|image|network|port|priority|stack)=/;
 
 const REQUEST_FIELDS = ['compose', 'pull', 'rollback', 'autoPorts', 'healthyDeadlineMs', 'acceptedRisks'];
 const SOURCE_FIELDS =
-  'files entries root composeFiles envFiles variables profiles routes images directories ifRevision'.split(' ');
+  'files entries root composeFiles envFiles variables profiles routes images directories ifDeploy'.split(' ');
 
 /** Refuses the options that remove or overwrite something, and sources other than Compose files. @throws ShoalError forbidden */
 export function checkRestrictedRequest(actor: Actor, request: PlanRequest): void {

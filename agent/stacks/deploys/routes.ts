@@ -5,13 +5,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Name } from '../../../protocol/schemas/foundation/common.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
-import {
-  OthersChoice,
-  Stack,
-  StackPlan,
-  StackRequest,
-  StackRollbackRequest,
-} from '../../../protocol/schemas/stacks/stack.ts';
+import { Stack, StackPlan, StackRequest, StackRollbackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import { StackDiff } from '../../../protocol/schemas/stacks/stack-review.ts';
 import { StackChange } from '../../../protocol/schemas/workloads/stack.ts';
 import { actorOf, run, sendItem } from '../../foundation/http/command.ts';
@@ -35,9 +29,12 @@ export const stackRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platfo
   api.list('/v1/stacks', {
     id: 'listStacks',
     needs: ['read', 'stack'],
+    query: { bin: flag('List the stacks that are in the bin, instead of the others.') },
     item: Stack,
     handle: (request) =>
-      platform.stacks.list().filter(({ name }) => request.may('read', { type: 'stack', stack: name })),
+      platform.stacks
+        .list(request.query.bin === 'true')
+        .filter(({ name }) => request.may('read', { type: 'stack', stack: name })),
     keyOf: ({ name }) => name,
   });
 
@@ -73,8 +70,8 @@ export const stackRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platfo
   api.get(`${path}/diff`, {
     id: 'diffStacks',
     needs: ['config.read', 'stack'],
-    summary: 'Compare two stacks, or a revision with the previous one',
-    description: 'Give either `to` or `revision`. Secrets are masked.',
+    summary: 'Compare two stacks, or a deploy with the one before it',
+    description: 'Give either `to` or `deploy`. Secrets are masked.',
     params,
     query: {
       to: Type.Optional(
@@ -83,7 +80,7 @@ export const stackRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platfo
           description: 'Compares what both run, including overrides. It needs `config.read` on both.',
         }),
       ),
-      revision: Type.Optional(
+      deploy: Type.Optional(
         Type.String({
           pattern: '^[1-9]\\d{0,9}$',
           description: 'Compares the sources, without overrides and without the values of variables.',
@@ -92,10 +89,10 @@ export const stackRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platfo
     },
     returns: StackDiff,
     handle(request) {
-      const [{ stack }, { to, revision }] = [request.params, request.query];
-      if ((to === undefined) === (revision === undefined))
+      const [{ stack }, { to, deploy }] = [request.params, request.query];
+      if ((to === undefined) === (deploy === undefined))
         throw new ShoalError('invalid-request', msg('stacks.diff-needs-one'));
-      if (to === undefined) return platform.stacks.diffRevision(stack, Number(revision));
+      if (to === undefined) return platform.stacks.diffDeploy(stack, Number(deploy));
       request.authorize('config.read', { type: 'stack', stack: to });
       return { changes: platform.stacks.compare(stack, to), files: [] };
     },
@@ -141,7 +138,7 @@ export const stackRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platfo
     needs: ['stack.deploy', 'stack'],
     summary: 'Roll back a stack',
     description:
-      'Deploys an earlier revision again, with its images and secrets, and removes the apps that were added since.',
+      'Repeats an earlier deploy with its images, and removes the apps that were added since. Data, passwords and secrets stay as they are.',
     params,
     body: StackRollbackRequest,
     example: { to: 2 },
@@ -172,16 +169,23 @@ export const stackRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platfo
     id: 'deleteStack',
     needs: ['stack.delete', 'stack'],
     description:
-      "Removes a stack's apps, networks and secrets. The stack itself stays while anything is left in it, such as volumes.",
+      'Stops a stack and moves it to the bin for 7 days. Previews, forks and empty stacks are deleted at once. A deleted stack stays listed while anything is left in it, such as volumes.',
     params,
-    query: { volumes: flag('Also delete its volumes.'), others: Type.Optional(OthersChoice) },
+    query: {
+      volumes: flag('Also delete its volumes when the stack is deleted.'),
+      purge: flag('Delete it at once, whether it is in the bin or not.'),
+      sourceOnly: flag('Delete at once what its source has created, and keep the rest.'),
+    },
     returns: { 202: Operation },
-    handle: (request, reply) =>
-      runOperation(platform, request, reply, {
+    handle(request, reply) {
+      const { volumes, purge, sourceOnly } = request.query;
+      return runOperation(platform, request, reply, {
         kind: 'stack.delete',
         ...request.params,
-        volumes: request.query.volumes === 'true',
-        ...(request.query.others && { others: request.query.others }),
-      }),
+        volumes: volumes === 'true',
+        others: sourceOnly === 'true' ? 'keep' : 'remove',
+        ...(purge !== 'true' && sourceOnly !== 'true' && { toBin: true }),
+      });
+    },
   });
 });

@@ -12,15 +12,11 @@ import type { ChangeSet, ReleaseCommandChanges } from './core/change-set.ts';
 import { isServing } from './core/dependencies.ts';
 import { appsOf, hasFailure, progressOf } from './core/progress.ts';
 import { RELEASE_COMMAND_LABEL } from './core/release-command-jobs.ts';
+import { backupBefore, cancelBackups, runningRestoresOf } from './data-operations.ts';
 import { stopRuns } from './deploy-app.ts';
 import type { StacksDeps } from './deps.ts';
+import { stackBackups } from './extension-points.ts';
 import { jobFailure } from './last-output.ts';
-import {
-  cancelDataOperations,
-  runningRestoresOf,
-  snapshotBeforeReleaseCommand,
-  withSnapshotNote,
-} from './snapshots/release-command-snapshot.ts';
 import { onStack, type StackStep } from './stack-step.ts';
 
 /** Returns the step that runs a release command. */
@@ -45,7 +41,9 @@ async function runReleaseCommand(
   const { stack, app, spec } = releaseCommand.deploy;
   if (!scope.hasBegun) {
     await awaitTurn(step, changes, releaseCommand);
-    if (!hasFailure(step.operation)) await snapshotBeforeReleaseCommand(step, changes, releaseCommand);
+    // The command starts only after `begin`, so a new steward never backs up what it has written.
+    if (releaseCommand.backup && !hasFailure(step.operation))
+      await deps.extensions.one(stackBackups).take(step, changes, releaseCommand.backup);
     if (hasFailure(step.operation)) {
       scope.summary = { message: msg('stacks.not-started'), isSkipped: true };
       return;
@@ -56,7 +54,9 @@ async function runReleaseCommand(
   const started = ownRun(step, app);
   if (started === undefined) await step.send('job', { ...releaseCommand.deploy, spec: { ...spec, labels } });
   else if (started.operationId !== undefined) scope.addChild(started.operationId);
-  const detail = withSnapshotNote(step, releaseCommand, msg('release-commands.logs', { job: `${stack}/${app}` }));
+  const logs = msg('release-commands.logs', { job: `${stack}/${app}` });
+  const id = backupBefore(deps, step.operation, releaseCommand.app);
+  const detail = id ? msg('release-commands.after-backup', { id, logs }) : logs;
   scope.progress({ status: detail });
   const isOver = () => {
     const job = ownRun(step, app);
@@ -69,12 +69,12 @@ async function runReleaseCommand(
   scope.summary = { message: detail };
 }
 
-/** Stops the release command of a deploy that has failed or was cancelled, or the snapshot before it. */
+/** Stops the release command of a deploy that has failed or was cancelled, or the backup before it. */
 export async function stopReleaseCommands(
   step: StackStep,
   releaseCommands: readonly ReleaseCommandChanges[],
 ): Promise<void> {
-  await cancelDataOperations(step);
+  await cancelBackups(step);
   for (const { app } of releaseCommands.map(({ deploy }) => deploy))
     await failureOf(stopRuns(step, app, ({ id }) => id === ownRun(step, app)?.id));
 }

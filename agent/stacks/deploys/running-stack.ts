@@ -3,28 +3,56 @@ import { extrasOf, mapExtras } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StackApp } from '../../../protocol/schemas/stacks/stack-document.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
+import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { ExtraSpec, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import { routeRecords } from '../../traffic/ingress/records.ts';
 import { readChunks } from '../../workloads/apps/core/file-chunks.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
+import type { PinnedDocument } from './core/change-set.ts';
 import { declaredDocumentOf, type PinnedApp } from './core/change-set.ts';
+import { currentDeployOf } from './core/history.ts';
+import { inventoryOf } from './core/inventory.ts';
 import { findOverrides } from './core/overrides/find-overrides.ts';
 import { mergeApp } from './core/overrides/merge-app.ts';
+import type { Recreation } from './core/plan-apps.ts';
+import { asPinnedApp, recreation } from './core/plan-apps.ts';
 import { restorationOf } from './core/route-changes.ts';
 import type { StacksDeps } from './deps.ts';
 import { reviewInputOf } from './overrides.ts';
 import { sourceOf } from './source/stored-source.ts';
 import { readChanges } from './stored-changes.ts';
-import { existingStack, withImagesOf } from './stored-revisions.ts';
+import { existingStack, withImagesOf } from './stored-deploys.ts';
 
 /** Reads a file of an app from any catalog, in base64. @throws ShoalError not-ready */
-export function readAppFile(
-  { records }: Pick<StacksDeps, 'records'>,
-  stack: string,
-  app: string,
-  sha256: string,
-): string {
+function readAppFile({ records }: Pick<StacksDeps, 'records'>, stack: string, app: string, sha256: string): string {
   const chunks = readChunks({ stack, app, sha256 }, (key) => records.get(key));
   if (chunks === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
   return Buffer.concat(chunks.map(({ value }) => Buffer.from(value.contentBase64, 'base64'))).toString('base64');
+}
+
+/** Returns the commands that deploy an app as any catalog has it. */
+export const recreationIn = (records: CatalogView, stack: string, name: string): Recreation[] =>
+  recreation(records, stack, name, (app, sha256) => readAppFile({ records }, stack, app, sha256));
+
+/** Lists the apps of a stack, without its databases and the temporary servers of their imports and upgrades. */
+export const ordinaryAppsOf = (records: CatalogView, stack: string): App[] =>
+  records
+    .list(appRecords.prefix(stack))
+    .flatMap(({ value }) => (readDatabase(records, stack, value.name.replace(/-(old|new)-\w{8}$/, '')) ? [] : value));
+
+/** Describes the apps of a stack that has no source as a document. */
+function documentOfApps(records: CatalogView, stack: string): PinnedDocument {
+  const apps = ordinaryAppsOf(records, stack).flatMap(({ name }) => recreationIn(records, stack, name).slice(0, 1));
+  const routesOf = (app: string) =>
+    records.list(routeRecords.prefix(stack, app)).map(({ value }) => asStackRoute(value));
+  return { apps: apps.map((deploy) => ({ ...asPinnedApp(deploy), routes: routesOf(deploy.app) })) };
+}
+
+function asStackRoute(record: RouteRecord) {
+  const { kind: _kind, stack: _stack, app: _app, ...route } = restorationOf(record);
+  return route;
 }
 
 /** Gives an app the mounts that a plan has chosen for it. Which volume holds a nested path depends on the stack's history. */
@@ -50,15 +78,18 @@ function withMountsOf({ localMounts: _, ...app }: StackApp, planned: StackApp): 
 }
 
 /**
- * Reads a stack's latest revision, and what has changed since. `deps.records` may be another catalog than the current one.
+ * Reads the deploy that a stack runs, and what has changed since. `deps.records` may be another catalog than the current one.
  *
  * @throws ShoalError not-found, not-ready
  */
 export function readRunningStack(deps: StacksDeps, stack: string) {
-  const revision = existingStack(deps, stack).revisions.at(-1);
-  if (revision === undefined) throw new ShoalError('not-found', msg('stacks.no-revision', { stack }));
-  const changes = readChanges(deps, stack, revision.operationId);
-  const document = declaredDocumentOf(changes);
+  const { records } = deps;
+  const deploy = currentDeployOf(records, stack);
+  const hasOwnApps = inventoryOf(records, stack).apps.length === 0 && records.list(appRecords.prefix(stack)).length > 0;
+  if (!hasOwnApps) existingStack(deps, stack);
+  if (deploy === undefined && !hasOwnApps) throw new ShoalError('not-found', msg('stacks.no-good-deploy', { stack }));
+  const changes = deploy && readChanges(deps, stack, deploy.operationId);
+  const document = changes ? declaredDocumentOf(changes) : documentOfApps(records, stack);
   const input = {
     ...reviewInputOf(deps, stack),
     readFile: (app: string, sha256: string) => readAppFile(deps, stack, app, sha256),
@@ -66,9 +97,9 @@ export function readRunningStack(deps: StacksDeps, stack: string) {
   const drifts = findOverrides(deps.records, input);
   const storedOf = ({ name }: StackApp) => document.apps.find((each) => each.name === name);
   return {
-    revision: revision.number,
+    deploy: deploy?.number,
     source: sourceOf(changes),
-    acceptedNeeds: changes.acceptedNeeds ?? [],
+    acceptedNeeds: changes?.acceptedNeeds ?? [],
     /** As the source had it, without overrides. */
     document,
     /** Returns an app that was loaded again, with the mounts that it runs with. */
@@ -84,12 +115,7 @@ export function readRunningStack(deps: StacksDeps, stack: string) {
       // The route of a published port 80 would be a second way in, without the policies of the named one.
       const isOfPort = ({ default: isDefault, host }: RouteRecord) =>
         isDefault && !host && live?.some((each) => each.host);
-      const routes = live
-        ?.filter((record) => !isOfPort(record))
-        .map((record) => {
-          const { kind: _kind, stack: _stack, app: _app, ...route } = restorationOf(record);
-          return route;
-        });
+      const routes = live?.filter((record) => !isOfPort(record)).map(asStackRoute);
       return { ...merged, ...(routes && { routes }) };
     },
   };

@@ -1,3 +1,4 @@
+import { limits } from '../../../protocol/limits.ts';
 import { isStackOperation } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { historyOf } from '../../foundation/catalog/core/record-kind.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
@@ -5,19 +6,20 @@ import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Result, Watch } from '../../foundation/lib/controllers/controller.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
+import { stopOf } from '../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
-import { settleConflict } from './core/conflicts.ts';
-import { timeToLiveMs } from './core/stacks.ts';
+import { settleConflict, settleStop } from './core/conflicts.ts';
+import { runningOperationOf, timeInBinMs, timeToLiveMs } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { chunkRecords } from './records.ts';
 
 const RETRY_MS = 1_000;
 
-/** Settles conflicts over the records of stacks, and removes those whose time to live has passed. The key is the name of a stack. */
+/** Settles conflicts over the records of stacks, and removes those whose time to live, or time in the bin, has passed. The key is the name of a stack. */
 export function defineStackCleanup(deps: StacksDeps): void {
   const { controllers, runningOperations, catalog } = deps;
-  const temporary = new RecordIndex(catalog, stackRecords.prefix(), ({ name, deploys }) =>
-    deploys?.expiresAt ? [name] : [],
+  const temporary = new RecordIndex(catalog, stackRecords.prefix(), ({ name, deploys, stop }) =>
+    deploys?.expiresAt || stop ? [name] : [],
   );
   const busy = () => runningOperations.list(isStackOperation).map(({ stack }) => stack);
   const stacks = watchRecords(catalog, [stackRecords], (key) => [key.slice(stackRecords.prefix().length)]);
@@ -46,24 +48,38 @@ export function defineStackCleanup(deps: StacksDeps): void {
 export const hasHalf = ({ view }: Pick<StacksDeps, 'view'>): boolean =>
   view.aliveIds().length * 2 >= view.memberIds().length;
 
-/** A minority would see apps fail, and undo what the majority has deployed. It performs only what began after it lost contact. */
-export const mayPerform = (deps: Pick<StacksDeps, 'view'>, { createdAt }: { readonly createdAt: string }): boolean =>
-  hasHalf(deps) ||
-  deps.view.members().every(({ status, sinceMs }) => status !== 'dead' || sinceMs <= Date.parse(createdAt));
+/** A user may have undeleted the stack through a member that is cut off. So the bin waits for all members, for up to another 7 days. */
+function mayEmptyBin({ view, mesh }: StacksDeps, overdueMs: number): boolean {
+  const [alive, members] = [view.aliveIds().length, view.memberIds().length];
+  return mesh.hasEveryRecord() && (alive >= members || (overdueMs >= limits.stackBinMs && 2 * alive > members));
+}
 
 /** Settles conflicts over the stack's record, and removes the stack once it has expired. */
 async function cleanUp(deps: StacksDeps, stack: string, signal: AbortSignal): Promise<Result> {
   const { records, runner, steward, clock } = deps;
   const key = stackRecords.key(stack);
-  const settling = () =>
-    settleConflict(records, stack, (chunk) => deps.catalog.record(chunk)?.deleted === true, clock.nowMs());
+  const settling = () => {
+    const writes = settleConflict(
+      records,
+      stack,
+      (chunk) => deps.catalog.record(chunk)?.deleted === true,
+      clock.nowMs(),
+    );
+    return writes.length > 0 ? writes : settleStop(records, stack, clock.nowMs());
+  };
   if (settling().length > 0) {
     await steward.change(key, settling);
     return { requeueAfterMs: 0 };
   }
   const deployState = deployStateOf(records, stack);
-  if (deployState?.expiresAt === undefined) return;
-  const leftMs = timeToLiveMs(records, deployState, (start) => nowSinceMs(clock, start));
-  if (leftMs > 0 || !hasHalf(deps)) return { requeueAfterMs: Math.max(leftMs, RETRY_MS) };
+  const stop = stopOf(records, stack);
+  const nowMs = (start: string) => nowSinceMs(clock, start);
+  const leftMs = Math.min(
+    deployState?.expiresAt ? timeToLiveMs(records, deployState, nowMs) : Infinity,
+    stop?.bin ? timeInBinMs(stop.bin, nowMs) : Infinity,
+  );
+  if (leftMs === Infinity || runningOperationOf(records, stack)?.kind === 'stack-remove') return;
+  const mayExpire = stop ? stop.bin && mayEmptyBin(deps, -leftMs) : hasHalf(deps);
+  if (leftMs > 0 || !mayExpire) return { requeueAfterMs: Math.max(leftMs, RETRY_MS) };
   await runner.run({ kind: 'stack.delete', stack, isExpiry: true }, { actor: { id: 'shoal', role: 'admin' }, signal });
 }

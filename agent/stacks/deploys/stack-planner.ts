@@ -5,14 +5,18 @@ import { isJob } from '../../../protocol/run-state.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { StackPlan, StackRequest } from '../../../protocol/schemas/stacks/stack.ts';
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackRisk } from '../../../protocol/schemas/stacks/stack-review.ts';
 import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
 import { encryptPlugin } from '../../storage/volumes/plugin-options.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
+import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
 import type { PinnedApp, PinnedDocument } from './core/change-set.ts';
 import { Draft, notice } from './core/draft.ts';
+import { currentDeployOf, originOf, storedDeploysOf } from './core/history.ts';
+import { type BuiltPin, containerImagesOf, pinBuiltImages } from './core/image-pins.ts';
 import { inventoryOf } from './core/inventory.ts';
 import type { StackRun } from './core/operation-types.ts';
 import type { CopyInput } from './core/plan-apps.ts';
@@ -22,21 +26,22 @@ import { actingFor } from './core/stack-actor.ts';
 import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { compareDirectories, importSeeds } from './directories.ts';
+import { stackBackups } from './extension-points.ts';
 import { gitStackRecords } from './git-records.ts';
 import { reviewInputOf } from './overrides.ts';
 import { describeApp } from './present.ts';
-import { keyedHash, resolveDocument } from './resolve-document.ts';
+import { deployedVersion, keyedHash, resolveDocument } from './resolve-document.ts';
 import { checkRestrictedRequest, refuseRestrictedPlan } from './restricted-deploys.ts';
 import { checkNeeds, type NeedsInput } from './source/foreign-source.ts';
 import type { LoadedRequest, PlanRequest } from './source/plan-request.ts';
 import { readableSource, summaryOf, withoutFiles } from './source/stored-source.ts';
 import { encodeChanges, latestStackApps } from './stored-changes.ts';
-import { attemptToRetry, revisionToReset, revisionToRestore } from './stored-revisions.ts';
+import { attemptToRetry, deployToReset, deployToRestore } from './stored-deploys.ts';
 
 const ERRORS_LISTED_MAX = 20;
 
 /** `isRollback` says that the document is a stored one, as it also is in a reset. */
-type Options = StackRequest & CopyInput & { readonly isRollback?: boolean };
+type Options = StackRequest & CopyInput & Pick<Deploy, 'cause' | 'rollbackTo'> & { readonly isRollback?: boolean };
 type Deploy = CommandOf<'stack.deploy'>;
 type Drafted = PlannedStack & { readonly draft: Draft };
 
@@ -104,7 +109,20 @@ export class StackPlanner {
     context: PlanContext,
     options: Pick<StackRequest, 'healthyDeadlineMs' | 'acceptedRisks'> = {},
   ): Promise<Deploy> {
-    return this.#command(this.#resolveRollback(stack, to, options), context);
+    return this.#command(await this.#resolveRollback(stack, to, options), context);
+  }
+
+  /** Plans the return to the last good deploy. No user sees the plan, and a visitor may have caused the crash, so it opens no route. */
+  async automaticRollbackCommand(stack: string, context: PlanContext): Promise<Deploy> {
+    const resolved = await this.#resolveRollback(stack, undefined, { cause: 'automatic-rollback', rollback: false });
+    const { plan, command } = await this.#prepare(resolved, context);
+    const { risks = [], deploy = 0 }: StackPlan = plan;
+    const blocking = risks.find(({ kind }) => kind === 'access-loosened' || kind === 'overrides-unknown');
+    if (blocking)
+      throw new ShoalError('conflict', msg('stacks.rollback-needs-user', { stack, risk: fromDetail(blocking) }));
+    // Earlier automatic rollbacks are not listed for long, so it names the deploy that they have repeated.
+    const rollbackTo = originOf(storedDeploysOf(this.#deps.records, stack), deploy);
+    return { ...(await command(risks.map(({ id }) => id))), rollbackTo };
   }
 
   /** Plans a failed deploy or rollback again. @throws ShoalError conflict, invalid-request */
@@ -113,20 +131,23 @@ export class StackPlanner {
   }
 
   async planRollback(stack: string, to: number | undefined, context: PlanContext): Promise<StackPlan> {
-    return (await this.#prepare(this.#resolveRollback(stack, to), context)).plan;
+    return (await this.#prepare(await this.#resolveRollback(stack, to), context)).plan;
   }
 
-  #resolveRollback(stack: string, to: number | undefined, given?: Options): Resolved {
-    // The ports of that revision may have been assigned.
-    const options = { ...given, prune: true, autoPorts: true, isRollback: true };
-    return { ...this.#stateOf(stack), ...revisionToRestore(this.#deps, stack, to), options };
+  async #resolveRollback(stack: string, to: number | undefined, given?: Options): Promise<Resolved> {
+    const state = this.#stateOf(stack);
+    const restored = await deployToRestore(this.#deps, stack, to);
+    const rollback = { cause: 'rollback', rollbackTo: restored.facts.deploy, isRollback: true } as const;
+    // The ports of that deploy may have been assigned.
+    return { ...state, ...restored, options: { ...rollback, ...given, prune: true, autoPorts: true } };
   }
 
+  /** @throws ShoalError in-bin */
   #stateOf(stack: string) {
+    if (isInBin(this.#deps.records, stack)) throw new ShoalError('in-bin', msg('stopped-stacks.in-bin', { stack }));
     const deployState = deployStateOf(this.#deps.records, stack);
     const isBusy = runningOperationOf(this.#deps.records, stack) !== undefined;
-    const revision = deployState?.revisions.at(-1)?.number;
-    return { stack, isBusy, canAsk: true, basedOn: deployState?.operationId, revision };
+    return { stack, isBusy, canAsk: true, basedOn: deployState?.operationId };
   }
 
   async #resolve(stack: string, request: PlanRequest, context: PlanContext): Promise<Resolved> {
@@ -134,21 +155,29 @@ export class StackPlanner {
     checkRestrictedRequest(context.actor, request);
     const { document: given, compose, promote, tree, template, itemsOf: _, ...options } = request;
     if (options.reset && !(given ?? compose ?? promote ?? tree ?? template))
-      return { ...this.#stateOf(stack), ...revisionToReset(deps, stack), options: { ...options, isRollback: true } };
+      return {
+        ...this.#stateOf(stack),
+        ...deployToReset(deps, stack, options.reset),
+        options: { ...options, isRollback: true, cause: 'settings' },
+      };
     if ((given === undefined) === ((compose ?? promote ?? tree ?? template) === undefined))
       throw new ShoalError('invalid-request', msg('stacks.one-source'));
     const hasOwnFiles = given ?? promote ?? template ?? compose?.files ?? compose?.entries ?? compose?.removeFiles;
     if (hasOwnFiles && deps.records.get(gitStackRecords.key(stack)))
       throw new ShoalError('conflict', msg('pushes.local-files', { stack }));
     const state = this.#stateOf(stack);
-    if (compose?.ifRevision !== undefined && compose.ifRevision !== state.revision)
-      throw new ShoalError('conflict', msg('sources.newer-revision', { stack, revision: compose.ifRevision }));
+    if (compose?.ifDeploy !== undefined && compose.ifDeploy !== currentDeployOf(deps.records, stack)?.number)
+      throw new ShoalError('conflict', msg('sources.newer-deploy', { stack, number: compose.ifDeploy }));
     // The loader is imported on demand, because most agents never need it.
-    const loaded: LoadedRequest = given
+    const read: LoadedRequest = given
       ? { document: given, notices: [], source: withoutFiles(readableSource(deps, stack)) }
       : await (await import('./source/load-request.ts')).loadRequest(deps, stack, request, context);
+    const loaded = promote ? read : withBuiltPins(deps, stack, read, request.built);
     const { document, notices } = await resolveDocument(deps, stack, { ...options, ...loaded }, context);
-    return { ...state, ...loaded, document, notices, options };
+    const isEdit =
+      !hasOwnFiles && loaded.facts?.sourceChanges?.some((name) => /^(variables|routes|profiles)\./.test(name));
+    const cause = promote ? 'promotion' : isEdit ? 'settings' : 'user';
+    return { ...state, ...loaded, document, notices, options: { ...options, cause } };
   }
 
   async #command(
@@ -164,8 +193,9 @@ export class StackPlanner {
     const { source } = resolved;
     const summary = source && summaryOf(this.#deps, source, resolved.settingsId);
     const command = {
-      ...({ kind: 'stack.deploy', stack, isRollback: request.isRollback === true && !request.reset } as const),
-      digest: keyedHash(this.#deps, [document, { ...request, acceptedRisks: undefined }, summary]),
+      ...({ kind: 'stack.deploy', stack, cause: request.cause ?? 'user' } as const),
+      ...(request.rollbackTo && { rollbackTo: request.rollbackTo, notices: [...notices] }),
+      digest: keyedHash(this.#deps, [document, { ...request, acceptedRisks: undefined, cause: undefined }, summary]),
       ...(basedOn && { basedOn }),
       ...(summary && { source: summary }),
       ...(request.ttlMs !== undefined && { ttlMs: request.ttlMs }),
@@ -179,12 +209,12 @@ export class StackPlanner {
       planned = await this.draft(resolved, seeded, context);
     }
     if (planned.draft.notices.some(isError)) throw invalid(planned.draft.notices);
-    checkAccepted(planned, request, confirmed);
+    checkAccepted(planned.review.risks, request, confirmed);
     const { changes, steps, inventory, seeds } = planned;
     if (seeds.length > 0) throw invalid(seedErrors(document, seeds));
     // The user has seen a plan that copies these directories, so the deploy must not succeed without them.
     const [skipped] = (request.isRollback ? [] : (document.volumes ?? [])).filter(
-      ({ name, seed, source }) => seed?.snapshot && source?.listing && planned.outdated.has(name),
+      ({ name, seed, source }) => seed?.id && source?.listing && planned.outdated.has(name),
     );
     if (skipped?.source) throw new ShoalError('conflict', msg('stacks.directory-raced', { path: skipped.source.path }));
     const { prune, autoPorts, reset, rollback, healthyDeadlineMs, ttlMs, acceptedRisks } = request;
@@ -236,6 +266,8 @@ export class StackPlanner {
         return Buffer.from(content).toString('base64');
       },
     });
+    for (const note of this.#deps.extensions.one(stackBackups).planNotes(draft.view, stack, planned.changes))
+      draft.report('note', note);
     if (restriction) refuseRestrictedPlan(this.#deps, draft, stack, planned, actor);
     // Otherwise a route that not all members support would fail the deploy only after its app has been replaced.
     for (const [put] of planned.changes.apps.flatMap(({ routes }) => routes)) {
@@ -247,9 +279,32 @@ export class StackPlanner {
   }
 }
 
+/** Adds the pins of build definitions to a request. They come before those of an earlier promotion. */
+function withBuiltPins(deps: StacksDeps, stack: string, loaded: LoadedRequest, built?: BuiltPin): LoadedRequest {
+  const { document, source, pins: others = [] } = loaded;
+  if (document === undefined) return loaded;
+  const running = document.apps.flatMap(({ name }) => {
+    const version = deployedVersion(deps, stack, name);
+    return version ? containerImagesOf(name, version) : [];
+  });
+  const before = readableSource(deps, stack).builtApps;
+  const { apps, pins, builtApps, notices } = pinBuiltImages(document.apps, running, before, built);
+  return {
+    ...loaded,
+    document: { ...document, apps },
+    source: { ...source, builtApps },
+    pins: [...pins, ...others],
+    notices: [...loaded.notices, ...notices],
+  };
+}
+
 /** @throws ShoalError conflict if the deploy has a risk that the confirmed plan did not. A new need is never accepted by default. */
-function checkAccepted({ review }: PlannedStack, { acceptedRisks }: Options, confirmed: readonly string[] = []): void {
-  const others = review.risks
+export function checkAccepted(
+  risks: readonly StackRisk[],
+  { acceptedRisks }: Pick<Options, 'acceptedRisks'>,
+  confirmed: readonly string[] = [],
+): void {
+  const others = risks
     .filter(({ id, kind }) => !confirmed.includes(id) && !(acceptedRisks?.includes(id) ?? kind !== 'access-needed'))
     .slice(0, ERRORS_LISTED_MAX);
   if (others.length === 0) return;

@@ -44,9 +44,10 @@ export class StackStep {
     const part = isCopying(this.operation) ? undefined : databasePartOf(deps.records, stack, command);
     if (part && command.kind.endsWith('.delete')) return undefined;
     if (part) throw new ShoalError('conflict', msg('links.name-of-database', { ...part, stack }));
-    // The operation itself decides whether a release command runs.
-    const hasReleaseCommand = command.kind === 'app.deploy' && inventoryOf(deps.records, stack).releaseCommands?.length;
-    const sent = hasReleaseCommand ? { ...command, skipReleaseCommand: true } : command;
+    // The operation itself decides whether a release command runs, and the stack what a crash leads to.
+    const skips = inventoryOf(deps.records, stack).releaseCommands?.length ? { skipReleaseCommand: true } : {};
+    const sent =
+      command.kind === 'app.deploy' ? { ...command, ...skips, stackOperationId: this.operation.id } : command;
     try {
       return await this.scope.send(sent, { ...options, key });
     } catch (error) {

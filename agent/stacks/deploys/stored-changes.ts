@@ -35,7 +35,7 @@ function deserialize(text: string): ChangeSet {
 const purposeOf = ({ records }: Reader, stack: string): string => `stack ${stackIdOf(records, stack)}`;
 
 /** Compresses and encrypts a change set, which contains secrets. @throws ShoalError too-large */
-export function encodeChanges(deps: StacksDeps, stack: string, changes: ChangeSet): string {
+export function encodeChanges(deps: Reader, stack: string, changes: ChangeSet): string {
   const content = deps.cipher.encrypt(gzipSync(serialize(changes)).toString('base64'), purposeOf(deps, stack));
   if (content.length > limits.apiSpecBodyBytes) throw new ShoalError('too-large', msg('stacks.too-large'));
   return content;
@@ -52,13 +52,13 @@ export function readChanges(deps: Reader, stack: string, operationId: string): C
   return decodeChanges(deps, stack, chunks.map(({ text }) => text).join(''));
 }
 
-/** Returns the change set of a stack's latest revision, if it has one. @throws ShoalError not-ready */
+/** Returns the change set of the deploy that a stack runs, if it has one. @throws ShoalError not-ready */
 export function latestChanges(deps: Reader, stack: string): ChangeSet | undefined {
   const deployState = deployStateOf(deps.records, stack);
-  const revision = deployState?.isRemoved ? undefined : deployState?.revisions.at(-1);
-  return revision && readChanges(deps, stack, revision.operationId);
+  const operationId = deployState?.isRemoved ? undefined : deployState?.retained.at(-1);
+  return operationId && readChanges(deps, stack, operationId);
 }
 
-/** Returns the apps of a stack's latest revision, or none if it has no source. @throws ShoalError not-ready */
+/** Returns the apps of the deploy that a stack runs, or none if it has no source. @throws ShoalError not-ready */
 export const latestStackApps = (deps: Reader, stack: string): readonly PinnedApp[] =>
   latestChanges(deps, stack)?.document.apps ?? [];

@@ -21,7 +21,6 @@ import { seedDeletionsOf } from './directories.ts';
 import { forkSteps } from './extension-points.ts';
 import { describeLeftovers, isOfKeptSecret, keptApps } from './leftovers.ts';
 import { stopReleaseCommands } from './run-release-command.ts';
-import { cancelDataOperations } from './snapshots/release-command-snapshot.ts';
 import { onStack, type StackStep } from './stack-step.ts';
 
 const REVERTING_STEPS: readonly StepName[] = ['revert-settings', 'revert-apps', 'revert-routes'];
@@ -48,7 +47,6 @@ export function addUndoSteps(deps: StacksDeps, op: Op<StackInput>, changes: Chan
     undo('revert-settings', (step) =>
       performEach(step, undoFirst, (command) => isOfKeptSecret(changes, keptBy(step), command)),
     );
-  if (op.input.copiesData) undo('cancel-copy', cancelDataOperations);
   if (releaseCommands.length > 0) undo('stop-release-commands', (step) => stopReleaseCommands(step, releaseCommands));
 }
 

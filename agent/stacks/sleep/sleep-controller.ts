@@ -14,6 +14,7 @@ import { type Controller, type Result, watch } from '../../foundation/lib/contro
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { portsToWake, routesOfApp } from '../../traffic/ingress/core/awaited-ports.ts';
 import type { IngressServices } from '../../traffic/ingress/index.ts';
+import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { afterAsking, nextStep, type Observed, type Step, WAKE_MS } from './core/next-step.ts';
 import { desiredReplicas, keyOf, needOf, obstacleOf, sleepAfterMsOf, type Unit, usesSleep } from './core/units.ts';
@@ -70,6 +71,7 @@ export class SleepController {
   async #reconcile(key: string): Promise<Result> {
     const { catalog, apps, routeTable, askProxies } = this.#deps;
     const [stack = '', name = ''] = key.split('/');
+    if (isStackStopped(catalogViewOf(catalog), stack)) return void this.#memories.delete(key);
     const stored = catalog.get(appRecords.key(stack, name));
     const unit = apps.unitsIn(stack).find((each) => each.apps.some((app) => app.name === name));
     if (stored === undefined || unit === undefined || !usesSleep(stored.value)) {

@@ -4,6 +4,7 @@ import { isStaleStandby } from '../../../protocol/standby-age.ts';
 import { formatDuration } from '../../../protocol/units.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
+import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { checkTarget } from '../volumes/choose-host.ts';
 import { readVolume, runningOperationOf } from '../volumes/core/copies.ts';
 import type { StandbysContext } from './context.ts';
@@ -21,6 +22,9 @@ const vetoes: Partial<Record<Opinion, Message>> = {
   'shut-down': msg('standbys.why-shut-down'),
   upgrading: msg('standbys.why-upgrading'),
 };
+
+/** For these reasons, users are not advised to fail over by hand either. */
+const MAY_BE_SERVING = ['standbys.why-responds', 'standbys.why-unprobed', 'standbys.why-upgrading'];
 
 /** Promotes the standbys on this host when a majority agrees that their volumes' host is lost, or says why it does not. */
 export class AutoFailover {
@@ -60,6 +64,7 @@ export class AutoFailover {
     const candidate = this.#candidate(key);
     if (candidate === undefined) return void this.#reported.delete(key);
     const { set, standby } = candidate;
+    if (isStackStopped(this.#context.records, set.stack)) return BLOCKED_CHECK;
     const reason = await this.#attempt(set, standby, signal).catch((error: unknown) =>
       error instanceof ShoalError && !signal.aborted ? error.codedMessage : Promise.reject(error),
     );
@@ -69,7 +74,10 @@ export class AutoFailover {
     this.#reported.set(key, reported.set(reason.code, dueMs));
     // When a partition heals, the tunnel responds a moment before the agent does.
     if (Number.isFinite(dueMs) && clock.monotonicMs() < dueMs) return CHECK;
-    const message = msg('standbys.blocked', { volume: key, host: set.sources[0].hostName, reason });
+    const params = { volume: key, host: set.sources[0].hostName, reason };
+    const message = MAY_BE_SERVING.includes(reason.code)
+      ? msg('standbys.blocked-while-serving', params)
+      : msg('standbys.blocked', { ...params, takenAt: standby.takenAt });
     if (Number.isFinite(dueMs)) {
       reported.set(reason.code, Number.POSITIVE_INFINITY);
       events.record({ kind: 'volume.failover-blocked', message, stack: set.stack, host: hostId });

@@ -1,7 +1,10 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import { msg, optionalMessage, toDetail } from '../../../protocol/messages/message.ts';
 import type { StandbyStatus } from '../../../protocol/schemas/storage/volume.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
+import type { Finding } from '../../foundation/hosts/extension-points.ts';
+import { timedProblemCheck } from '../../foundation/hosts/extension-points.ts';
+import { causeAmong } from '../../foundation/hosts/problems.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
@@ -9,7 +12,6 @@ import { operationKind } from '../../foundation/operations/extension-points.ts';
 import { readVolume } from '../volumes/core/copies.ts';
 import { canStartOnCopy, volumeDetails } from '../volumes/extension-points.ts';
 import { copyRecords } from '../volumes/records.ts';
-import type { StandbysApi } from './api.ts';
 import { AutoFailover } from './auto-failover.ts';
 import { standbyCommands } from './commands.ts';
 import { createContext, type StandbysContext, type StandbysModuleDeps } from './context.ts';
@@ -26,6 +28,7 @@ import { Witness } from './witness.ts';
 export const standbysModule = {
   commands: standbyCommands,
   adds: {
+    timedProblemCheck,
     failoverIsPossible: commandCheck('volume.failover'),
     oldHostIsUp: commandCheck('volume-copy.convert'),
     failOver: operationKind('volume-failover'),
@@ -50,22 +53,20 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
     if (set.isAutomatic || !leases.isUnconfirmed(set)) return status;
     return { ...status, ...toDetail(msg('standbys.unconfirmed', { volume: keyOf(set), host }), 1_024) };
   };
-  const api: StandbysApi = {
-    standbys: {
-      problems: () =>
-        allSets().flatMap((set) => {
-          const { state, detail, hostName } = describe(set, set.names[0]);
-          const isCurrent = state === 'current';
-          if (detail === undefined || (isCurrent && set.sources[0].standbyProblem !== undefined)) return [];
-          const hostIds = [
-            set.hostId,
-            ...view.hosts().flatMap(({ name, hostId }) => (name === hostName ? hostId : [])),
-          ];
-          return { stack: set.stack, volume: set.names[0], hostIds, isCurrent, detail };
-        }),
-    },
+  /** One volume stands for each set. */
+  const problemsOf = (set: StandbySet): Finding[] => {
+    const status = describe(set, set.names[0]);
+    const [message, isCurrent] = [optionalMessage(status), status.state === 'current'];
+    if (message === undefined) return [];
+    const standbyHost = view.hosts().find(({ name }) => name === status.hostName);
+    const { hostId, isPlanned } = causeAmong(view, [set.hostId, standbyHost?.hostId]);
+    // A failed update is tried again before the standby is stale.
+    const isRetried = isCurrent && set.sources[0].standbyProblem !== undefined;
+    const kind = isCurrent ? 'standby.degraded' : 'standby.stale';
+    return [{ kind, subject: keyOf(set), stack: set.stack, message, hostId, isPlanned: isPlanned || isRetried }];
   };
   const adds: Implementations<typeof standbysModule.adds> = {
+    timedProblemCheck: () => allSets().flatMap(problemsOf),
     failoverIsPossible: (command) => {
       if (readVolume(records, command.stack, command.volume) === undefined) return;
       const plan = planFailover(records, command, stateOf);
@@ -84,7 +85,7 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
       return set === undefined ? {} : { standby: describe(set, name) };
     },
   };
-  return { api, metrics: [ageMetric(context)], init: () => leases.init(), adds };
+  return { metrics: [ageMetric(context)], init: () => leases.init(), adds };
 }
 
 /** Both hosts of a set report its age, so that the series outlives the loss of either. */

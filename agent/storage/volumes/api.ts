@@ -12,7 +12,8 @@ export interface VolumesApi {
      * Returns the host that should get a volume's data. The volume need not exist.
      *
      * @param wanted the name or id of a host. Default: the volume's host if it is alive, otherwise a host that can run its apps
-     * @param options `canBeSlow` accepts a live host that has not bid yet, for an operation that waits for the bid itself
+     * @param options `canBeSlow` accepts a live host that has not bid yet, for an operation that waits for the bid itself.
+     * `chosen` has the hosts that the caller has picked for other volumes, by `stack/name`
      * @throws ShoalError not-found, host-unreachable, or unplaceable if its apps cannot run there
      */
     chooseHost(
@@ -20,7 +21,7 @@ export interface VolumesApi {
       name: string,
       wanted: string | undefined,
       signal: AbortSignal,
-      options?: { readonly canBeSlow?: boolean },
+      options?: { readonly canBeSlow?: boolean; readonly chosen?: ReadonlyMap<string, HostId> },
     ): Promise<HostId>;
     /** Encrypts the driver options of a new volume. @throws ShoalError too-large */
     encryptPlugin(stack: string, name: string, plugin: PluginRequest): StoredPlugin;

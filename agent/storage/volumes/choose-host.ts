@@ -10,6 +10,7 @@ import { currentCopy } from './core/copies.ts';
 import { whyStranded } from './core/locations.ts';
 import { isContainerOf, linkedVolumes, usesOfAll } from './core/mounts.ts';
 import { mayHold } from './core/worker-volumes.ts';
+import { type ChosenHosts, currentCostsOf } from './related-hosts.ts';
 
 /** How long a user's request waits for the bid of a slow host. */
 const REQUEST_BID_WAIT_MS = 5_000;
@@ -77,27 +78,36 @@ const freeBytes = ({ record }: HostView): number =>
   record ? record.capacity.allocatableBytes - record.capacity.promisedBytes : 0;
 
 /**
- * Ranks all hosts for a volume: those that hold it or its linked volumes, then by fewest replicas of its apps, then by free memory.
+ * Ranks all hosts for a volume: those that hold it or its linked volumes, then by the apps related to its own, then by fewest
+ * replicas of its apps, then by free memory.
  *
  * @param isNamed includes the workers that must not get the volume by default, for a user who names one
  */
 export function rankHosts(
-  { view, records, stateOf }: VolumesContext,
+  context: VolumesContext,
   stack: string,
   name: string,
   isNamed = false,
+  chosen?: ChosenHosts,
 ): HostId[] {
-  const holders = linkedVolumes(records, stack, name).flatMap(
-    (linked) => currentCopy(records, stack, linked)?.hostId ?? [],
-  );
+  const { view, records, stateOf } = context;
+  const names = linkedVolumes(records, stack, name);
+  const holders = names.flatMap((linked) => currentCopy(records, stack, linked)?.hostId ?? []);
   const replicas = usesOfAll(records, stack, [name]).flatMap(({ app }) => view.containersOf(stack, app.name));
   const countOn = ({ hostId }: HostView) => replicas.filter((replica) => replica.hostId === hostId).length;
+  const apps = new Set(usesOfAll(records, stack, names).map(({ app }) => app));
+  const costs = [...apps].map((app) => currentCostsOf(context, app, chosen));
+  const costOf = ({ hostId }: HostView) => costs.reduce((sum, of) => sum + of(hostId), 0);
   const others = view
     .hosts()
     .filter(({ hostId }) => mayUseHost(records, ownerOf(records, 'stack', stack), hostId))
     .filter(({ hostId }) => isNamed || mayHold(records, hostId, stack, name, false))
     .toSorted(
-      (a, b) => Number(a.cordoned) - Number(b.cordoned) || countOn(a) - countOn(b) || freeBytes(b) - freeBytes(a),
+      (a, b) =>
+        Number(a.cordoned) - Number(b.cordoned) ||
+        costOf(a) - costOf(b) ||
+        countOn(a) - countOn(b) ||
+        freeBytes(b) - freeBytes(a),
     );
   const isDown = (hostId: HostId) => Number(stateOf(hostId) !== 'up');
   return [...new Set([...holders, ...others.map(({ hostId }) => hostId)])].sort((a, b) => isDown(a) - isDown(b));
@@ -124,9 +134,9 @@ export async function chooseHost(
   name: string,
   wanted: string | undefined,
   signal: AbortSignal,
-  { canBeSlow = false } = {},
+  { canBeSlow = false, chosen }: { readonly canBeSlow?: boolean; readonly chosen?: ChosenHosts } = {},
 ): Promise<HostId> {
-  const candidates = rankHosts(context, stack, name, wanted !== undefined).filter((hostId) =>
+  const candidates = rankHosts(context, stack, name, wanted !== undefined, chosen).filter((hostId) =>
     [undefined, hostId, context.view.nameOf(hostId)].includes(wanted),
   );
   const [best] = candidates;

@@ -43,7 +43,7 @@ export const volumeCommands = [
       on: 'stack',
       tag: 'volumes',
       description:
-        'Deletes a volume and its data. It fails with 409 while an app uses the volume. Snapshots, and data on an NFS server or behind a plugin, are kept.',
+        'Deletes a volume and its data. It fails with 409 while an app uses the volume. Backups, and data on an NFS server or behind a plugin, are kept.',
     },
     decide: deleteVolume,
     event: eventOf('volume.deleted', 'volumes.event-deleted'),

@@ -14,7 +14,7 @@ export interface DataHost {
   readonly name: string;
   readonly localCopies: Pick<
     LocalCopies,
-    'describe' | 'create' | 'stage' | 'exists' | 'observe' | 'current' | 'whileStopped' | 'whileStoppedUntilReady'
+    'describe' | 'create' | 'stage' | 'exists' | 'observe' | 'current' | 'whileStopped'
   >;
   readonly volumeFiles: Pick<VolumeFiles, 'measure' | 'inspect' | 'archive' | 'extract' | 'update'>;
   readonly pointInTime: Pick<PointInTime, 'take' | 'readInPlace'>;
@@ -23,7 +23,7 @@ export interface DataHost {
   /** Checks whether a Docker volume is on the host's own disk. Returns undefined if there is none. */
   isPlain(dockerName: string, signal: AbortSignal): Promise<boolean | undefined>;
   replicasOn(copies: readonly VolumeCopy[], signal: AbortSignal): Promise<ContainerState[]>;
-  /** Runs a snapshot's command in a container that mounts a volume. Returns false if none runs. @throws ShoalError if it fails */
+  /** Runs a backup's command in a container that mounts a volume. Returns false if none runs. @throws ShoalError if it fails */
   runCommand(dockerName: string, command: readonly string[], signal: AbortSignal): Promise<boolean>;
   /** Checks that nothing writes to these copies, or will until their move has ended, even if this member is lost. */
   confirmHandover(copies: readonly VolumeCopy[], signal: AbortSignal): Promise<void>;

@@ -6,7 +6,7 @@ export const canStartOnCopy = definePoint<(copy: VolumeCopy) => boolean>({
   description: 'Makes a container wait until it may start on a copy of a volume',
 });
 
-export const volumeDetails = definePoint<(stack: string, name: string) => Pick<Volume, 'standby' | 'lastSnapshotAt'>>({
+export const volumeDetails = definePoint<(stack: string, name: string) => Pick<Volume, 'standby' | 'lastBackupAt'>>({
   name: 'volumes.volumeDetails',
   description: 'Adds fields to a volume in the API',
 });

@@ -5,8 +5,9 @@ import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
 import { volumePlugins } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import { commandCheck, commandHandler, extraWrites } from '../../foundation/catalog/extension-points.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
-import { operationKind } from '../../foundation/operations/extension-points.ts';
+import { operationKind, operationWarnings } from '../../foundation/operations/extension-points.ts';
 import type { HooksOf } from '../../foundation/resources/serve-resource.ts';
 import { serveResource } from '../../foundation/resources/serve-resource.ts';
 import type { VolumePlacement } from '../../workloads/apps/core/deploy/version-volumes.ts';
@@ -30,6 +31,7 @@ import { hasLocalData, pluginsOf } from './core/mounts.ts';
 import type { OnVolumes, VolumeOperationType } from './core/operations.ts';
 import { isVolumeWork } from './core/operations.ts';
 import { refuseLocal, refuseUsed } from './core/plugins.ts';
+import { relationsOf } from './core/related-apps.ts';
 import { checkSharing, writerCommands } from './core/sharing.ts';
 import { createVolumeOnHost, resetVolumeOnHost } from './create-volume.ts';
 import { localDataHost } from './data-host.ts';
@@ -44,7 +46,9 @@ import { resolveNfsServer } from './nfs-volumes.ts';
 import { encryptPlugin } from './plugin-options.ts';
 import { PluginVolumes } from './plugin-volumes.ts';
 import type { PointInTime } from './point-in-time.ts';
+import { findVolumeProblems } from './problems.ts';
 import { copyRecords, databaseRecords, deletionRecords, volumeRecords } from './records.ts';
+import { findAppsApart, preferenceOf, warningsOfMove } from './related-hosts.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
 import { UnrecordedCopies } from './unrecorded-copies.ts';
@@ -78,6 +82,8 @@ export const volumesModule = {
   resources: [serveResource(volumePlugins, pluginHooks)],
   routes: [volumeRoutes],
   adds: {
+    problemCheck,
+    tiedApps: problemCheck,
     createVolume: commandHandler('volume.create'),
     sharingIsExplicit: commandCheck(...writerCommands),
     copyCanMove: commandCheck('volume.move'),
@@ -87,6 +93,7 @@ export const volumesModule = {
     move: operationKind('volume-move'),
     containerVolumes,
     stackHasNoVolumes: stackEmptyCheck,
+    operationWarnings,
   },
 };
 
@@ -129,7 +136,8 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     Object.assign({}, volume, ...deps.extensions.all(volumeDetails).map((read) => read(volume.stack, volume.name)));
   const api: VolumesApi = {
     volumes: {
-      list: (stack) => listVolumes(records, stateOf, pluginProblemOf, stack).map(withDetails),
+      list: (stack) =>
+        listVolumes(records, stateOf, (id) => deps.view.faultOf(id), pluginProblemOf, stack).map(withDetails),
       chooseHost: (...args) => chooseHost(context, ...args),
       encryptPlugin: (...args) => encryptPlugin(context, ...args),
       pluginHosts: (driver) => plugins.hostsOf(driver),
@@ -137,6 +145,8 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     },
   };
   const adds: Implementations<typeof volumesModule.adds> = {
+    problemCheck: (state) => findVolumeProblems(state, api.volumes.list()),
+    tiedApps: () => findAppsApart(context),
     createVolume: async (command, sender) => {
       if (command.nfs !== undefined && sender.actor.role !== 'admin')
         await resolveNfsServer(context, command.stack, command.nfs);
@@ -161,6 +171,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     reset: resetVolumeOnHost(context, tasks),
     move: moveVolumes(context, tasks, source),
     containerVolumes: localVolumes,
+    operationWarnings: (operation) => warningsOfMove(context, operation),
   };
   return {
     services: {
@@ -171,7 +182,12 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
         sequence: VolumeSequence<Input>,
       ) => defineVolumeOperation(context, type, sequence),
       /** Gives access to the volumes of this host, and of the workers for which it performs operations. */
-      dataHosts: { of: hostOf, performsFor: context.performsFor, watches: context.performerWatches },
+      dataHosts: {
+        of: hostOf,
+        performerOf: context.performerOf,
+        performsFor: context.performsFor,
+        watches: context.performerWatches,
+      },
       volumeHosts: { rank: rankHosts.bind(undefined, context), whyUnfit: whyCannotStart.bind(undefined, context) },
       volumeHost: { write: context.write, waitUntil: context.waitUntil, stateOf },
       pointInTime,
@@ -205,6 +221,11 @@ function placementOf(context: VolumesContext): VolumePlacement {
     ofVersion: (app, cluster, version) => versionVolumes(records, app, cluster, version, stateOf),
     pluginsOf: (app, version) => pluginsOf(records, app, version),
     whyHeldBack: (...args) => whyHeldBack(records, ...args),
+    preferenceOf: (...args) => preferenceOf(context, ...args),
+    relatedAppsOf(stack) {
+      const { peerGroups, ties } = relationsOf(records, stack);
+      return [...peerGroups.flat(), ...ties.flatMap(({ app, needed }) => [app, needed])];
+    },
     ofDrain: (drain) => drainPlanOf(context, drain),
     movesOf(drain) {
       const latest = new Map(movesOfDrain(drain.id).map((move) => [`${move.stack}/${move.input.volumes[0]}`, move]));

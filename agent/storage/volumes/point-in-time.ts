@@ -49,7 +49,7 @@ export interface TakeOptions {
 }
 
 /**
- * The mechanism behind snapshots, backups, forks and standbys. It works on volumes whose current copies are on this host.
+ * The mechanism behind backups, forks and standbys. It works on volumes whose current copies are on this host.
  * A pause ends after 10 s even if the agent dies. It does not change routing and fails no health check.
  *
  * Errors are ShoalErrors: `conflict` if a copy is elsewhere or missing, `disk-full` if the copy would not fit, and `timeout` if the pause was too short.

@@ -39,7 +39,7 @@ export const pluginRecords = resourceRecords(volumePlugins);
 /** The volumes of a stack share one steward, because volumes that a replica mounts together are placed and moved together. */
 export const stewardKeyOf = (stack: string): string => volumeRecords.prefix(stack);
 
-/** The databases that own volumes. Deploys and snapshots respect these records; the `databases` module writes them. */
+/** The databases that own volumes. Deploys and backups respect these records; the `databases` module writes them. */
 export const databaseRecords = defineRecordKind({
   name: 'databases',
   schema: DatabaseRecord,

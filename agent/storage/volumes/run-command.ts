@@ -8,7 +8,7 @@ const EXEC_MINUTES = 30;
 /** How much of a failed command's standard error is reported. */
 const ERROR_TAIL_BYTES = 512;
 
-/** Runs a snapshot's command in a container. @throws ShoalError unless it succeeds */
+/** Runs a backup's command in a container. @throws ShoalError unless it succeeds */
 export async function runCommand(
   { engine, clock }: VolumesContext,
   container: VolumeUser,
@@ -23,10 +23,10 @@ export async function runCommand(
   if (typeof result === 'boolean') {
     await exec.kill();
     signal.throwIfAborted();
-    throw new ShoalError('timeout', msg('snapshots.exec-timeout', { minutes: EXEC_MINUTES }));
+    throw new ShoalError('timeout', msg('volumes.exec-timeout', { minutes: EXEC_MINUTES }));
   }
   if (result.exitCode !== 0)
-    throw new ShoalError('conflict', msg('snapshots.exec-failed', { container: container.name, ...result }));
+    throw new ShoalError('conflict', msg('volumes.exec-failed', { container: container.name, ...result }));
 }
 
 /** Discards standard output, which may be a dump of the data. */

@@ -6,6 +6,7 @@ import { hashSeed, itemsOfTexts, unpackSeed } from '../../../protocol/seed-archi
 import type { FakeEngine } from '../../foundation/docker/engine-fake.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { pause } from '../../foundation/lib/pause.ts';
+import { packTar, unpackTar } from '../../foundation/lib/tar.ts';
 import type {
   Channel,
   PauseWatchdog,
@@ -20,7 +21,7 @@ import type {
 
 type Files = ReadonlyMap<string, string>;
 
-/** Works on the volumes of a fake engine. Each character of a file counts as one byte, and its own archives are JSON. */
+/** Works on the volumes of a fake engine. Each character of a file counts as one byte. It also extracts JSON. */
 export class FakeVolumeFiles implements VolumeFiles {
   /** The size of the largest volume that this host can receive, extract or clone. */
   freeBytes = Number.POSITIVE_INFINITY;
@@ -183,15 +184,14 @@ export class FakeVolumeFiles implements VolumeFiles {
   }
 
   async *archive(volume: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
-    yield Buffer.from(JSON.stringify([...this.#files(volume, signal)]));
+    yield* tarOfFiles(this.#files(volume, signal));
   }
 
   async extract(volume: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
     const chunks: Uint8Array[] = [];
     for await (const chunk of archive) chunks.push(chunk);
-    const text = Buffer.concat(chunks).toString();
-    if (text.startsWith('./')) return this.update(volume, { removed: [], emptied: [] }, chunks, signal);
-    this.#replace(this.#files(volume, signal), parseArchive(text));
+    const files = await filesOfArchive(Buffer.concat(chunks));
+    this.#replace(this.#files(volume, signal), files);
   }
 
   async update(
@@ -233,9 +233,25 @@ export class FakeVolumeFiles implements VolumeFiles {
   }
 }
 
-function parseArchive(text: string): Files {
+/** Packs texts, by relative path, as GNU tar packs a volume. */
+export const tarOfFiles = (files: Files, root = '.'): AsyncIterable<Uint8Array> =>
+  packTar(
+    itemsOfTexts(Object.fromEntries(files)).map(({ entry: { path, kind: type, sizeBytes: size }, body }) => ({
+      header: { name: path === '.' ? `${root}/` : `${root}/${path}`, type, size, mtime: new Date(0) },
+      body,
+    })),
+  );
+
+/** Returns the texts in a tar archive, or in the JSON of a map's entries. */
+export async function filesOfArchive(archive: Buffer): Promise<Files> {
   try {
-    return new Map(JSON.parse(text));
+    if (archive.toString('utf8', 0, 1) === '[') return new Map(JSON.parse(archive.toString()));
+    if (archive.length === 0) throw new Error('empty archive');
+    const files = new Map<string, string>();
+    for await (const { header, body } of unpackTar([archive]))
+      if (header.type === 'file')
+        files.set(header.name.replace(/^\.\//, ''), Buffer.concat(await Array.fromAsync(body)).toString());
+    return files;
   } catch {
     throw failure('invalid-request', 'This does not look like a tar archive');
   }

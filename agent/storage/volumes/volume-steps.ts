@@ -12,6 +12,7 @@ import type { OperationKind } from '../../foundation/operations/operation-kind.t
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { isAppStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import type { VolumesContext } from './context.ts';
 import { unusedVolumeWrites } from './core/cleanup-writes.ts';
 import { hasTakenEffect } from './core/copies.ts';
@@ -115,7 +116,8 @@ async function runTask<Input extends OnVolumes>(
 /** Lists the uses of an operation's volumes by apps that keep replicas running. */
 export const activeUsesOf = ({ records }: VolumesContext, { stack, input }: VolumeOperation) =>
   usesOfAll(records, stack, input.volumes).filter(
-    ({ app, replicas }) => replicas > 0 && !isAsleep(app) && app.state === 'active',
+    ({ app, replicas }) =>
+      replicas > 0 && !isAsleep(app) && app.state === 'active' && !isAppStopped(records, stack, app.name),
   );
 
 /** Returns why the apps of an operation's volumes will not become healthy on a host. */

@@ -68,9 +68,7 @@ export interface TaskContext<Input extends OnVolumes = OnVolumes> {
   report(progress: TaskProgress): void;
   /** Returns the Docker name of the current copy. @throws ShoalError conflict if it is not on that host or is missing */
   currentCopy(): Promise<string>;
-  /** Stops the containers that mount the volume, runs `work`, and starts them again whatever happens. On success, waits until they are ready. */
-  whileStopped<T>(work: () => Promise<T>): Promise<T>;
-  /** Like `whileStopped`, but readers and jobs keep running, and it does not wait for the writers to be ready again. */
+  /** Stops the replicas that write to the volume, runs `work`, and starts them again whatever happens. */
   whileWritersStopped<T>(work: () => Promise<T>): Promise<T>;
   /**
    * Creates an empty copy on that host and lets `fill` write to it. If that succeeds, the copy becomes current, and the volume's
@@ -94,13 +92,12 @@ export function createTaskContext<Input extends OnVolumes>(
     ...base,
     volume,
     currentCopy: async () => (await current()).dockerName,
-    whileStopped: async (work) => copies.whileStoppedUntilReady([await current()], signal, work),
     whileWritersStopped: async (work) => copies.whileStopped([await current()], signal, work, 'writers'),
     replaceCopy: async (fill, dataSince) => {
       const copy = await copies.stage(stack, volume, id, signal);
       await fill(copy.dockerName);
       signal.throwIfAborted();
-      const replaced = kind === 'volume-restore' ? currentCopy(records, stack, volume) : undefined;
+      const replaced = kind === 'volume-seed' ? currentCopy(records, stack, volume) : undefined;
       await write([
         activation(records, dataSince ? { ...copy, dataSince } : copy),
         ...(replaced ? [expiry(replaced, clock.nowMs() + KEEP_REPLACED_MS)] : []),

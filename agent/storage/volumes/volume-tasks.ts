@@ -145,7 +145,7 @@ export class VolumeTasks {
     const [name = ''] = volumes;
     if (currentCopy(records, stack, name)?.hostId !== hostId && !mayHold(records, hostId, stack, name, true))
       throw new ShoalError('conflict', msg('worker-data.not-allowed', { host: hostName, volume: `${stack}/${name}` }));
-    if (kind !== 'volume-restore' && kind !== 'volume-reset') return;
+    if (kind !== 'volume-seed' && kind !== 'volume-reset') return;
     const reason = whyStranded(records, { stack, name }, { hostId, hostName }, stateOf);
     if (reason !== undefined) throw new ShoalError('conflict', reason);
   }

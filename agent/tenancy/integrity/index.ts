@@ -3,6 +3,7 @@ import { msg } from '../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { keepDeleted } from '../../foundation/catalog/core/deleted-records.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import { clusterRecords } from '../../foundation/hosts/records.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { manifestRecords } from '../../images/registry/records.ts';
@@ -22,7 +23,7 @@ export const integrityModule = {
       keepDeleted(kind, 1_000),
     ),
   ],
-  adds: { versionNotInUse: commandCheck('version.delete') },
+  adds: { problemCheck, versionNotInUse: commandCheck('version.delete') },
 };
 
 /** Creates the controllers that restore stacks and what apps refer to, and that prune versions. */
@@ -33,6 +34,14 @@ export function createIntegrityModule(deps: RepairsDeps) {
   restoreStacks(deps, records);
   const api: IntegrityApi = { danglingReferences: () => danglingReferences(records, clock.nowMs()) };
   const adds: Implementations<typeof integrityModule.adds> = {
+    problemCheck: () =>
+      api.danglingReferences().map(({ stack, app, kind, name }) => ({
+        kind: 'app.missing-reference',
+        key: `${kind}/${name}`,
+        stack,
+        app,
+        message: msg('problems.missing-reference', { app: `${stack}/${app}`, kind, name }),
+      })),
     versionNotInUse: ({ stack, app, version }) => {
       if (runningVersions(deps, stack, app).includes(version))
         throw new ShoalError('conflict', msg('integrity.version-in-use', { app: `${stack}/${app}`, version }));

@@ -1,5 +1,6 @@
 import { msg } from '../../../protocol/messages/message.ts';
 import { deletedOf, keyBeforeDeletion } from '../../foundation/catalog/core/deleted-records.ts';
+import { firstNameOf } from '../../foundation/catalog/core/stack-id.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import type { Watch } from '../../foundation/lib/controllers/controller.ts';
@@ -11,11 +12,14 @@ import { type RepairsDeps, SETTLE_MS } from './define-repairs.ts';
 
 /**
  * Restores each deleted stack that is not empty. The steward that deleted it did not know of a record that another member wrote at the
- * same time, such as a snapshot. The key is the name of a stack.
+ * same time, such as a volume. The key is the name of a stack.
  */
 export function restoreStacks(deps: RepairsDeps, records: RepairView): void {
   const { controllers, catalog, steward, events, extensions } = deps;
-  const deleted = new RecordIndex(catalog, deletedOf(stackRecords.prefix()), ({ name }) => [name]);
+  // What is left of a renamed stack appears under its first name once another stack has been renamed to its last.
+  const deleted = new RecordIndex(catalog, deletedOf(stackRecords.prefix()), ({ id, name }) => [
+    ...new Set([name, firstNameOf(id)]),
+  ]);
   const affectedBy = (key: string): string[] => {
     // The keys of a stack's records have its name after their kind.
     const [, stack = ''] = (keyBeforeDeletion(key) ?? key).split('/');

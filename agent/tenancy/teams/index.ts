@@ -1,3 +1,4 @@
+import { msg } from '../../../protocol/messages/message.ts';
 import { teamResourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 import { canAcquire } from '../../foundation/access/extension-points.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
@@ -8,25 +9,28 @@ import { resourceRecords } from '../../foundation/catalog/core/resource-records.
 import { commandCheck, commandPreparation, extraWrites } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import type { EventsServices } from '../../foundation/events/index.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { isOrphanItem } from '../../foundation/resources/core/items.ts';
 import { mayBuildUnconfined } from '../../stacks/builds/extension-points.ts';
 import { stackNeeds } from '../../stacks/deploys/extension-points.ts';
+import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { containerConfinement, ownHostRule } from '../../workloads/runtime/extension-points.ts';
 import type { TeamsApi } from './api.ts';
 import { teamCommands } from './commands.ts';
-import { acquiredBy, settleOwnership } from './core/acquire-name.ts';
+import { acquiredBy, disconnectRepositories, settleOwnership } from './core/acquire-name.ts';
 import { confinementOf } from './core/confinement.ts';
 import { grantUses } from './core/grant-uses.ts';
 import { grantedClusters } from './core/grants.ts';
 import { isolationGuard } from './core/isolation-guard.ts';
 import { listTeams } from './core/list-teams.ts';
-import { recordUsedNames } from './core/names.ts';
+import { detachFromDeleted, recordUsedNames } from './core/names.ts';
 import { needsOwnHost } from './core/own-hosts.ts';
 import { needsOfStack } from './core/stack-needs.ts';
 import { pendingInvitations } from './core/team-invitations.ts';
+import { planTransfer } from './core/transfer-stack.ts';
 import { checkAdoption, checkHostIsVacant } from './host-checks.ts';
 import { NameOwnership } from './name-ownership.ts';
 import {
@@ -51,6 +55,7 @@ export const teamsModule = {
     acquireName: commandPreparation,
     hostIsVacant: commandCheck('cluster.add-host', 'cluster.remove-host'),
     recordUsedNames: extraWrites,
+    detachNames: extraWrites,
     canAcquire,
     containerConfinement,
     ownHostRule,
@@ -64,6 +69,7 @@ const ORPHAN_DELAY_MS = 5_000;
 
 type TeamsModuleDeps = CatalogServices &
   AccessServices &
+  EventsServices &
   HostsServices & { readonly commandTable: CommandTable; readonly clock: Clock };
 
 /** Creates the services that give names to teams and hosts to private clusters. */
@@ -85,7 +91,16 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
     reconcile: (key) =>
       deps.steward.change(TEAMS_STEWARD_KEY, () => {
         const ownership = ownerRecords.owns(key) ? records.get(key) : undefined;
-        return ownership === undefined ? [] : settleOwnership(records, ownership);
+        const writes = ownership === undefined ? [] : settleOwnership(records, ownership);
+        if (ownership?.kind !== 'stack' || writes.length === 0) return writes;
+        const { name: stack } = ownership;
+        const disconnected = disconnectRepositories(records, stack);
+        const event = {
+          kind: 'git.disconnected',
+          stack,
+          message: msg('transfers.event-disconnected', { stack }),
+        } as const;
+        return disconnected.length === 0 ? writes : [...writes, ...disconnected, deps.events.writeOf(event)];
       }),
   });
   const ownedRecords = teamResourceKinds.map((kind) => resourceRecords(kind));
@@ -103,6 +118,8 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
       ),
   });
   const api: TeamsApi = {
+    hasStack: (name) => readStack(records, name) !== undefined,
+    planTransfer: (transfer, actor) => planTransfer(records, transfer, { actor, nowMs: clock.nowMs() }),
     teams: (isSelected) => listTeams(records, isSelected),
     teamInvitations: (team) => pendingInvitations(records, clock.nowMs(), team),
     grantUses: (revoked) =>
@@ -117,6 +134,7 @@ export function createTeamsModule(deps: TeamsModuleDeps) {
     },
     hostIsVacant: (command) => checkHostIsVacant({ records, view }, command),
     recordUsedNames: (writes) => recordUsedNames(records, writes, clock.nowMs()),
+    detachNames: (writes) => detachFromDeleted(records, writes),
     canAcquire: (actor, action, resource) => {
       const named = acquiredBy(action, resource);
       return named !== undefined && ownership.teamFor(actor, named) !== undefined;

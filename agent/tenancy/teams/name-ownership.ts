@@ -1,12 +1,13 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { AcquirableKind } from '../../../protocol/team-values.ts';
+import { ownerOf } from '../../foundation/access/core/access.ts';
 import type { CommandContext } from '../../foundation/catalog/api.ts';
 import type { CommandRunner } from '../../foundation/catalog/command-runner.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import { candidateTeamsOf, type NamedThing } from './core/acquire-name.ts';
-import { isFree } from './core/names.ts';
+import { isFree, stackNamedBy } from './core/names.ts';
 
 /** Gives a free name to the team of the first user who creates something under it. */
 export class NameOwnership {
@@ -34,7 +35,10 @@ export class NameOwnership {
 
   /** Acquires a name if the actor can. Check access afterwards. @throws ShoalError conflict if another team was faster, quota-exceeded */
   async acquire(kind: AcquirableKind, name: string, { actor, signal }: CommandContext): Promise<void> {
-    const team = this.teamFor(actor, { kind, name });
+    // The first image that a mesh admin pushes for a team's stack must not keep that stack's builds out of its namespace.
+    const stack = kind === 'namespace' && actor.role === 'admin' ? stackNamedBy(this.#records, kind, name) : undefined;
+    const chosenTeam = stack && ownerOf(this.#records, 'stack', stack);
+    const team = this.teamFor(chosenTeam ? { ...actor, chosenTeam } : actor, { kind, name });
     if (team !== undefined)
       await this.#runner.submit({ kind: 'owner.claim', type: kind, name, team }, { actor, signal });
   }

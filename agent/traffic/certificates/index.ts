@@ -5,11 +5,12 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
+import { timedProblemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
-import type { WithExtensions } from '../../foundation/lib/extensions.ts';
+import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import type { MetricDefinition } from '../../foundation/lib/module.ts';
 import { gauge } from '../../foundation/lib/module.ts';
@@ -28,6 +29,7 @@ import { challengeDnsZones } from './extension-points.ts';
 import { HostCertificates } from './host-certificates.ts';
 import { MeshCa } from './mesh-ca.ts';
 import { encryptKey, generateKey, parseCertificate } from './pem.ts';
+import { findExpiring } from './problems.ts';
 import {
   AUTHORITY_STEWARD_KEY,
   acmeAccountRecord,
@@ -49,6 +51,7 @@ export const certificatesModule = {
   records: [authorityRecords, issuedRecords, uploadRecords, orderRecords, acmeAccountRecord],
   commands: certificateCommands,
   routes: [certificateRoutes, issuerRoutes],
+  adds: { timedProblemCheck },
 };
 
 /** What the certificates module needs from outside. */
@@ -179,7 +182,11 @@ export function createCertificatesModule(deps: CertificatesModuleDeps) {
       named: () => consoleNames().map((name) => served.externalFor(name))[0],
     });
 
+  const adds: Implementations<typeof certificatesModule.adds> = {
+    timedProblemCheck: (state) => findExpiring(state, listCertificates(inventory())),
+  };
   return {
+    adds,
     services: { certificates, hostCertificates, meshCa, challengeDnsZonesChanged: () => dnsZonesChanged.emit() },
     api: createApi(deps, inventory, meshCa),
     metrics: [expiryGauge(() => listCertificates(inventory()))],

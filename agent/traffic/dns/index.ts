@@ -1,8 +1,11 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import { fromDetail, msg } from '../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
+import { causeAmong } from '../../foundation/hosts/problems.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { challengeDnsZones } from '../certificates/extension-points.ts';
 import type { CertificatesServices } from '../certificates/index.ts';
@@ -34,7 +37,7 @@ export const dnsModule = {
   resources: [dnsZoneResource],
   records: [dnsChallengeRecords, dnsCheckRecords, dnsSyncRecords],
   routes: [dnsRoutes],
-  adds: { publicDnsSource, challengeDnsZones },
+  adds: { problemCheck, publicDnsSource, challengeDnsZones },
 };
 
 /** What the DNS module needs from outside. */
@@ -79,6 +82,13 @@ export function createDnsModule(deps: DnsModuleDeps) {
     checkRouteDomain: createDomainChecker({ ...deps, catalog, hosts }),
   };
   const adds: Implementations<typeof dnsModule.adds> = {
+    problemCheck: ({ view }) =>
+      api.dnsZones.failures().map(({ zone, kind, problem, hostIds }) => ({
+        kind,
+        subject: zone,
+        message: msg('dns.zone-problem', { zone, problem: fromDetail(problem) }),
+        ...causeAmong(view, hostIds),
+      })),
     publicDnsSource: servedZones,
     challengeDnsZones: challenges,
   };

@@ -6,6 +6,7 @@ import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
@@ -13,6 +14,8 @@ import { Emitter } from '../../foundation/lib/emitter.ts';
 import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import { operationWarnings } from '../../foundation/operations/extension-points.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
+import type { AppHealthApi } from '../../workloads/apps/api.ts';
+import { createAppCheck } from '../../workloads/apps/problems.ts';
 import type { PortKey } from '../../workloads/placement/core/ports.ts';
 import { containerReadiness, hostReport, reservedPorts } from '../../workloads/runtime/extension-points.ts';
 import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
@@ -23,6 +26,7 @@ import type { IngressApi } from './api.ts';
 import { ingressCommands, ingressResource } from './commands.ts';
 import { awaitedPortsOf, isWaking } from './core/awaited-ports.ts';
 import { servedNames } from './core/desired-proxy.ts';
+import { isDownForPortChange } from './core/is-down-for-port-change.ts';
 import { reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
 import type { ProxyState, ProxyStats } from './core/proxy-state.ts';
 import { occupiedPortsOf } from './core/route-table.ts';
@@ -32,9 +36,11 @@ import { createIngressReader } from './ingress-reader.ts';
 import { routeMetrics } from './metrics.ts';
 import { createPasswordHasher, type PasswordHasher } from './password-hasher.ts';
 import { createPortQueries } from './port-queries.ts';
+import { findProxyProblems, findRouteProblems } from './problems.ts';
 import type { HttpProxy } from './proxy.ts';
 import { ProxyController } from './proxy-controller.ts';
 import { ProxyHealth } from './proxy-health.ts';
+import { readAppHealth } from './read-app-health.ts';
 import { routeRecords } from './records.ts';
 import { maintainRoutes } from './route-maintenance.ts';
 import { createRouteProbes } from './route-probes.ts';
@@ -48,6 +54,8 @@ export const ingressModule = {
   commands: ingressCommands,
   routes: [ingressRoutes],
   adds: {
+    appCheck: problemCheck,
+    problemCheck,
     putRoute: commandHandler('route.put'),
     operationWarnings,
     proxy: networkExtension,
@@ -122,7 +130,8 @@ export function createIngressModule(base: IngressModuleDeps) {
   const hashPasswords: PasswordHasher = (stack, routes) =>
     hashFor(stackIdOf(catalogViewOf(base.catalog), stack), routes);
 
-  const api: IngressApi = {
+  const api: IngressApi & AppHealthApi = {
+    appHealth: (app) => readAppHealth(base, catalogViewOf(catalog), app),
     ingress: createIngressReader({
       ...deps,
       catalog: catalogViewOf(catalog),
@@ -134,6 +143,9 @@ export function createIngressModule(base: IngressModuleDeps) {
   };
   const routePorts = (): readonly PortKey[] => occupiedPortsOf(table());
   const adds: Implementations<typeof ingressModule.adds> = {
+    // The state of an app depends on its routes, which the apps module cannot see.
+    appCheck: createAppCheck(catalog, api),
+    problemCheck: (state) => [...findProxyProblems(state, table()), ...findRouteProblems(api.ingress.routes({}))],
     putRoute: async (command, context) => {
       const [hashed = command] = await hashPasswords(command.stack, [command]);
       // The catalog stores a fast hash of the original request, against which a password could be guessed.
@@ -147,6 +159,7 @@ export function createIngressModule(base: IngressModuleDeps) {
     routePorts,
     containerReadiness: {
       awaitedPorts: (container) => awaitedPortsOf(catalogViewOf(catalog), container),
+      isDownForPortChange: (...args) => isDownForPortChange(catalogViewOf(catalog), ...args),
       isWaking: (container) => isWaking(catalogViewOf(catalog), container),
     },
     proxyReport: () => health.report,

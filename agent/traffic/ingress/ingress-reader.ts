@@ -9,6 +9,7 @@ import type { SecretCipher } from '../../foundation/catalog/secret-cipher.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { canonicalJson } from '../../foundation/lib/core/canonical-json.ts';
+import { isListed } from '../../workloads/apps/core/stopped-stacks.ts';
 import type { CertificateSource } from '../certificates/certificate-source.ts';
 import { wildcardOf } from '../certificates/core/names.ts';
 import { inRole } from '../network/core/network-state.ts';
@@ -141,6 +142,7 @@ export function createIngressReader({
       const { problemOf } = routeFindings(reportsOf(view.members()));
       const found = table()
         .all.filter((route) => (stack ?? route.stack) === route.stack && (app ?? route.app) === route.app)
+        .filter((route) => isListed(catalog, stack, route))
         .filter((route) => !isFailing || problemOf(route) !== undefined || followsUndeclaredRole(route));
       return found.length === 0 ? [] : found.map(describer());
     },

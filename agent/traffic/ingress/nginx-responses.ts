@@ -10,6 +10,7 @@ const RouteStats = Type.Object({
   errors: Count,
   failures: Type.Optional(Type.Record(Type.String(), Count)),
   fallbacks: Count,
+  abandoned: Type.Optional(Count),
   latencySumMs: Count,
   latencyBuckets: Type.Array(Count),
 });

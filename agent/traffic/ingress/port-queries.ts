@@ -59,7 +59,8 @@ export function createPortQueries({ calls, network, listeningPorts }: PortQuerie
     return routes.map((route) => {
       const { targetPort } = route;
       const listening = found.get(appKeyOf(route));
-      if (listening === undefined || !usesTcpPort(route) || listening.ports.includes(targetPort)) return route;
+      if (listening === undefined || listening.isStarting) return route;
+      if (!usesTcpPort(route) || listening.ports.includes(targetPort)) return route;
       const message = msg('health.port-closed', {
         route: formatRoute(route),
         app: appKeyOf(route),

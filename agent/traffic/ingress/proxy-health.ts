@@ -8,7 +8,7 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import { fairShare } from '../../foundation/lib/core/fair-share.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
-import { describeFailure, type ErrorHistory, intervalOf, nextHistory } from './core/failing-routes.ts';
+import { countFailed, describeFailure, type ErrorHistory, intervalOf, nextHistory } from './core/failing-routes.ts';
 import { describeSkipped } from './core/proxy-reports.ts';
 import type { ProxyStats } from './core/proxy-state.ts';
 import { appKeyOf, type RouteTable } from './core/route-table.ts';
@@ -109,7 +109,7 @@ export class ProxyHealth {
     this.#tracked = new Map();
     for (const route of table().served) {
       const [then, now, old] = [earlier.get(route.id), current.get(route.id), known.get(route.id)];
-      if (old === undefined && (now?.errors ?? 0) <= (then?.errors ?? 0)) continue;
+      if (old === undefined && countFailed(now) <= countFailed(then)) continue;
       const versions = new Set(
         network
           .apps()

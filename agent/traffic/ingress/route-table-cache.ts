@@ -1,6 +1,7 @@
 import { ownerRecords } from '../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { Emitter } from '../../foundation/lib/emitter.ts';
+import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { type RouteTable, readServedTable } from './core/route-table.ts';
 import { ingressSettingsRecord, routeRecords, routesOfAppKey } from './records.ts';
@@ -10,13 +11,17 @@ export function routeTableCache(catalog: Catalog) {
   const tableChanged = new Emitter();
   let cached: RouteTable | undefined;
   let ids = new Set<string>();
+  const hasCrossedBin = (stack: string) =>
+    isInBin(catalogViewOf(catalog), stack) !== (cached?.binned.has(stack) ?? false);
   const affectsTable = (key: string): boolean =>
     appRecords.owns(key)
       ? catalog
           .list(routesOfAppKey(key))
           .some(({ value: { id, appUid } }) => ids.has(id) !== (catalog.get(key)?.value.uid === appUid))
       : [routeRecords, ingressSettingsRecord, ownerRecords].some((kind) => kind.owns(key)) ||
-        (stackRecords.owns(key) && cached?.all.some(({ isOfFork }) => isOfFork) === true);
+        (stackRecords.owns(key) &&
+          (hasCrossedBin(key.slice(stackRecords.prefix().length)) ||
+            cached?.all.some(({ isOfFork }) => isOfFork) === true));
   catalog.onChange((keys) => {
     if (!keys.some(affectsTable)) return;
     cached = undefined;

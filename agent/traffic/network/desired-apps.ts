@@ -290,7 +290,7 @@ export class DesiredApps {
     }
     const containers = found.toSorted(byId);
     const locality = this.#localityFor(key, containers);
-    const networkApp = app && spec && networkAppOf(app, spec, containers, this.hosts, locality);
+    const networkApp = app && spec && networkAppOf(app, spec, containers, this.hosts, locality, before.app);
     this.#current.add(key);
     this.#staleHosts.delete(key);
     if (!isDeepStrictEqual(containers, before.containers) || !isDeepStrictEqual(networkApp, before.app))

@@ -4,6 +4,7 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
 import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { EventsServices } from '../../foundation/events/index.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { HostsServices } from '../../foundation/hosts/index.ts';
 import { subnetRecords } from '../../foundation/hosts/records.ts';
 import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
@@ -29,6 +30,7 @@ import type { NetworkHandle } from './network-extension.ts';
 import { NetworkHealth } from './network-health.ts';
 import { NetworkHosts } from './network-hosts.ts';
 import { PortBinder } from './port-binder.ts';
+import { findNetworkProblems } from './problems.ts';
 import { appAddressRecords, exceptionRecords, lanLeaseRecords, networkRecords } from './records.ts';
 import { networkRoutes } from './routes.ts';
 import { SubnetAllocator } from './subnet-allocator.ts';
@@ -40,10 +42,12 @@ export const networkModule = {
   commands: networkCommands,
   routes: [networkRoutes],
   adds: {
+    problemCheck,
     attachmentsValid: commandCheck(...specCommands),
     containerNetwork,
     networkReport: hostReport('network'),
     pathReport: hostReport('paths'),
+    witnessReport: hostReport('witnessed'),
   },
 };
 
@@ -116,10 +120,12 @@ export function createNetworkModule(deps: NetworkModuleDeps) {
     extraChecks: () => deps.extensions.all(networkCheck),
   });
   const adds: Implementations<typeof networkModule.adds> = {
+    problemCheck: (state) => findNetworkProblems(state, network),
     attachmentsValid: (command) => checkAttachments(command, catalogView),
     containerNetwork: isOn ? local : undefined,
     networkReport: () => (isOn ? health.report : { hasOwnFault: true }),
     pathReport: () => nat.settings?.report,
+    witnessReport: () => hosts.witnessed,
   };
   return {
     services: {

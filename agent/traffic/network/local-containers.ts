@@ -9,9 +9,9 @@ import { compareText } from '../../foundation/lib/core/order.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { ContainerNetwork, NetworkSetup } from '../../workloads/runtime/container-network.ts';
-import type { ContainerAddresses, ContainerIdentity } from '../../workloads/runtime/core/container.ts';
+import { type ContainerAddresses, type ContainerIdentity, runsOnce } from '../../workloads/runtime/core/container.ts';
 import { capacityOf, nextContainerAddress } from './core/address-plan.ts';
-import type { AttachedContainer } from './core/desired-state.ts';
+import { type AttachedContainer, attachmentsOf, qualifiedName } from './core/desired-state.ts';
 import { REPLICA_TTL_S } from './core/name-resolver.ts';
 import { keyOf } from './core/network-model.ts';
 import { BRIDGE, type DnsClient, DOCKER_NETWORK } from './core/network-state.ts';
@@ -25,12 +25,23 @@ import type { Withdrawals } from './withdrawals.ts';
 /** How long a create or start waits for the network service, which may be restarting. */
 const NETWORK_WAIT_MS = 30_000;
 
-const STACK_POLL_MS = 50;
+/** How long a start waits for the names of its app. A container whose version is no longer deployed may never get them. */
+const NAMES_WAIT_MS = 5_000;
+
+const DEFAULT_POLL_MS = 50;
+/** How long the last replica of a version still gets the requests that got 404 from another. LEAVING_S in balancer.lua is the same. */
+const LEAVING_MS = 1_000;
 
 const NOT_STARTED = { phase: 'creating', wanted: 'running', ready: false } as const;
 
 const findIn = (applied: Applied | undefined, identity: ContainerIdentity) =>
   applied?.apps.get(keyOf(identity))?.containers.find(({ id }) => id === identity.containerId);
+
+/** Checks whether the names of a container's app resolve on all networks of that container. */
+function hasNames(applied: Applied, { stack, app, spec }: ContainerIdentity): boolean {
+  const networks = applied.apps.get(keyOf({ stack, app }))?.app?.networks.map(({ name }) => name) ?? [];
+  return attachmentsOf(spec).every(({ name }) => networks.includes(qualifiedName(stack, name)));
+}
 
 const exhausted = (subnet: string): Message =>
   msg('network.container-addresses-exhausted', { subnet, count: capacityOf(subnet) });
@@ -41,7 +52,10 @@ const hasDnsSettings = ({ dns, dnsSearch, dnsOptions }: ContainerIdentity['spec'
 export interface LocalContainersDeps {
   readonly catalog: Pick<Catalog, 'get'>;
   readonly engine: Pick<Engine, 'ensureNetwork'>;
-  readonly controller: Pick<NetworkController, 'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'apps'>;
+  readonly controller: Pick<
+    NetworkController,
+    'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'apps' | 'mayHaveRoute'
+  >;
   readonly desired: Pick<DesiredApps, 'leaseChanged'>;
   readonly lan: Pick<LanContainers, 'attach' | 'adopt' | 'release' | 'connect' | 'addRoute'>;
   readonly ports: Pick<PortBinder, 'add' | 'remove' | 'guardStart'>;
@@ -151,7 +165,10 @@ export class LocalContainers implements ContainerNetwork {
     const { address, lanAddress } = this.addressesOf(containerId);
     if (address !== undefined && lanAddress !== undefined)
       await this.#deps.lan.connect(identity, engineId, { address, lanAddress }, signal);
-    if (this.#leases.has(containerId)) await this.#waitFor((applied) => findIn(applied, identity) !== undefined);
+    if (!this.#leases.has(containerId)) return;
+    await this.#waitFor((applied) => findIn(applied, identity) !== undefined);
+    // An award can arrive before the records of its deploy, and many programs look up their own name at once.
+    if (!runsOnce({ identity })) await this.#deps.controller.waitFor((now) => hasNames(now, identity), NAMES_WAIT_MS);
   }
 
   guardStart(identity: ContainerIdentity, start: () => Promise<void>): Promise<void> {
@@ -177,7 +194,16 @@ export class LocalContainers implements ContainerNetwork {
       await new Promise<void>((resolve) => clock.after(REPLICA_TTL_S * 1_000, resolve));
     }
     // Containers in host mode share one address, so their requests cannot be counted separately.
-    await withdrawals.withdraw({ container, drainMs: hasOthers && !container.isHostMode ? graceMs : 0 });
+    const withdrawal = { container, drainMs: hasOthers && !container.isHostMode ? graceMs : 0 };
+    await withdrawals.withdraw(withdrawal);
+    const { mixedVersions, endpoints = [] } = controller.apps().get(keyOf(identity)) ?? {};
+    const isLastOfVersion =
+      mixedVersions?.leaving.some(({ containerId }) => containerId === container.id) &&
+      endpoints.every(({ version }) => version !== container.version);
+    if (!isLastOfVersion || !controller.mayHaveRoute(keyOf(identity))) return;
+    // Browsers have yet to ask for the assets of the pages that it has just served.
+    await new Promise<void>((resolve) => clock.after(LEAVING_MS, resolve));
+    await withdrawals.withdraw(withdrawal);
   }
 
   release(containerId: ContainerId): void {
@@ -209,7 +235,7 @@ export class LocalContainers implements ContainerNetwork {
     while (catalog.get(stackRecords.key(stack)) === undefined) {
       if (signal.aborted || clock.monotonicMs() >= deadlineMs)
         throw new ShoalError('create-failed', msg('catalog.not-synced'));
-      await pause(clock, STACK_POLL_MS, signal);
+      await pause(clock, DEFAULT_POLL_MS, signal);
     }
   }
 

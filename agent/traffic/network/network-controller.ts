@@ -185,6 +185,12 @@ export class NetworkController implements NetworkHandle {
     });
   }
 
+  /** Checks whether a route may lead to an app. A worker cannot know. */
+  mayHaveRoute(appKey: string): boolean {
+    const canSend = (hostId: HostId) => this.#extensions.some((extension) => extension.canSend(hostId, appKey));
+    return this.#isWorker || this.#deps.view.liveHostIds().some(canSend);
+  }
+
   apps(): ReadonlyMap<string, NetworkApp> {
     return this.#deps.desired.apps;
   }

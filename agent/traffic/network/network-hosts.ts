@@ -1,4 +1,5 @@
 import type { HostId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
 import type { SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
 import type { HostChanges } from '../../foundation/hosts/host-changes.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
@@ -15,7 +16,9 @@ const STARTING_CHECK_MS = 500;
 export interface NetworkHostsDeps {
   readonly dataplane: Dataplane;
   readonly subnets: SubnetAllocator;
-  readonly view: Pick<MeshView, 'host' | 'zoneOf' | 'directAddressOf' | 'isWorker'>;
+  readonly view: Pick<MeshView, 'host' | 'zoneOf' | 'directAddressOf' | 'isWorker' | 'witnessIds'>;
+  readonly hostId: HostId;
+  readonly hostRecordChanged: () => void;
   readonly hostChanges: HostChanges;
   readonly controllers: Controllers;
   readonly isTunnelDown: (hostId: HostId) => boolean;
@@ -28,6 +31,7 @@ export class NetworkHosts {
   readonly #prober: PeerProber;
   #hosts: ReadonlyMap<HostId, NetworkHost> = new Map();
   #isStale = true;
+  #witnessed: HostId[] = [];
 
   constructor(deps: NetworkHostsDeps) {
     this.#deps = deps;
@@ -52,9 +56,23 @@ export class NetworkHosts {
         if (!hasTunnel()) return { requeueAfterMs: STARTING_CHECK_MS };
         const silent = [...subnets.winners().values()].filter(({ hostId }) => this.#isSilent(hostId));
         if (await this.#prober.probe(silent, signal)) this.invalidate();
+        this.#publish(silent.map(({ hostId }) => hostId).filter((hostId) => this.#prober.hasResponded(hostId)));
         return { requeueAfterMs: silent.length > 0 ? PROBE_EVERY_MS : undefined };
       },
     });
+  }
+
+  /** The hosts that respond although their agent is down, for the host record. */
+  get witnessed(): HostId[] {
+    return this.#witnessed;
+  }
+
+  #publish(responding: readonly HostId[]): void {
+    const { view, hostId, hostRecordChanged } = this.#deps;
+    const witnessed = view.witnessIds().includes(hostId) ? responding.toSorted().slice(0, limits.members) : [];
+    if (witnessed.join() === this.#witnessed.join()) return;
+    this.#witnessed = witnessed;
+    hostRecordChanged();
   }
 
   invalidate(): void {

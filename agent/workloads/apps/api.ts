@@ -1,5 +1,6 @@
 import type { Digest } from '../../../protocol/digest.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { AppHealth } from '../../../protocol/schemas/foundation/health.ts';
 import type { Move } from '../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../protocol/schemas/workloads/app.ts';
 import type { CapacityRequest, CapacityResponse } from '../../../protocol/schemas/workloads/capacity.ts';
@@ -61,5 +62,13 @@ export interface ImageResolution {
   resolve(image: string, user: ImageUser): Promise<ResolvedImage | undefined>;
 }
 
+/** Says whether an app serves. The `ingress` module provides it, because that also depends on what visitors get. */
+export interface AppHealthApi {
+  appHealth(app: App): AppHealth;
+}
+
 /** What the routes of this module need. */
-export type AppsPlatform = AppsApi & HostsApi & OperationsPlatform & { readonly images: ImageResolution };
+export type AppsPlatform = AppsApi &
+  AppHealthApi &
+  HostsApi &
+  OperationsPlatform & { readonly images: ImageResolution };

@@ -16,21 +16,14 @@ import type { Auctioneer } from '../placement/auctioneer.ts';
 import { plannedAuction } from '../placement/core/planned-auction.ts';
 import type { PlanContext } from './api.ts';
 import { observeRoster, type RosterView } from './controller/observe-roster.ts';
-import {
-  canStopOldFirst,
-  isAllOrNothing,
-  planStep,
-  STOPS_FOR_FILES,
-  STOPS_FOR_VOLUMES,
-  stoppedBy,
-  stopsForFiles,
-} from './controller/plan-step.ts';
+import { canStopOldFirst, isAllOrNothing, planStep, stoppedBy } from './controller/plan-step.ts';
 import { displacingReplicas } from './core/deploy/displacing.ts';
 import type { Pins, PlaceAction, Plan, RemoveAction } from './core/deploy/plan.ts';
-import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
+import type { VersionVolumes, WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { type Roster, withSkipped } from './core/global/roster.ts';
 import { rolloutPolicyOf } from './core/modes.ts';
 import { runningOperation } from './core/operations.ts';
+import { dataStopReason } from './core/rollout/data-stop-reason.ts';
 import { outlineRollout } from './core/rollout/outline.ts';
 import { resolvePolicy, stopFirstReason } from './core/rollout/policy.ts';
 import { isRolling, mayStopFirst, stopFirst, whyStopFirst } from './core/rollout/rollout.ts';
@@ -50,7 +43,7 @@ interface DeploymentState {
   readonly operation: AppOperationRecord | undefined;
   readonly containers: readonly PlacedContainer[];
   readonly policy: ReturnType<typeof resolvePolicy>;
-  readonly hasExclusiveVolumes: boolean;
+  readonly volumes: VersionVolumes;
   readonly roster?: Roster & Pins;
 }
 
@@ -177,7 +170,7 @@ export class DeploymentPlanner {
       app,
       deployment,
       version,
-      hasExclusiveVolumes: this.#deps.volumePlacement().ofVersion(app, cluster, version).isExclusive,
+      volumes: this.#deps.volumePlacement().ofVersion(app, cluster, version),
       operation: isRunning ? operation : undefined,
       containers: view.containersOf(stack, name).filter((c) => c.appUid === app.uid && c.cluster === cluster),
       policy: deployment.rollout ?? resolvePolicy(rolloutPolicyOf(app), deployment.replicas),
@@ -258,13 +251,12 @@ function rolloutOf(
   plan: Plan,
   auctions: readonly PlannedAuction[],
 ): { readonly planned: PlannedRollout; readonly canProceed: boolean } | undefined {
-  const { deployment, hasExclusiveVolumes, containers } = state;
+  const { deployment, volumes, containers } = state;
   if (!isRolling(deployment)) return undefined;
   const unplaced = auctions.filter(({ wanted, placed }) => placed.length < wanted.length);
   const ownHosts = new Set(containers.map(({ hostId }) => hostId));
   const refusals = unplaced.flatMap((auction) => auction.refusals);
-  const forFiles = stopsForFiles(state, { mustLeave: () => false }) ? STOPS_FOR_FILES : undefined;
-  const always = stopFirstReason(deployment.rollout) ?? (hasExclusiveVolumes ? STOPS_FOR_VOLUMES : forFiles);
+  const always = stopFirstReason(deployment.rollout) ?? dataStopReason(state, volumes);
   const blocking = whyStopFirst(refusals, ownHosts);
   const reason = always ?? blocking;
   const rollout = reason === undefined ? deployment.rollout : stopFirst(deployment, reason).rollout;

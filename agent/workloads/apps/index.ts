@@ -31,6 +31,7 @@ import { appOfKey, definePerApp } from './controller/define-per-app.ts';
 import { OperationWriter } from './controller/operation-writer.ts';
 import type { WithVolumePlacement } from './core/deploy/version-volumes.ts';
 import { isPausedByRestore } from './core/restore-pause.ts';
+import { isListed, stoppedStackGuard } from './core/stopped-stacks.ts';
 import { diffVersions } from './core/version-diff.ts';
 import { CronScheduler } from './cron/cron-scheduler.ts';
 import { TickVotes } from './cron/tick-votes.ts';
@@ -63,6 +64,7 @@ import { submitWithStack } from './submit-with-stack.ts';
 export const appsModule = {
   records: [stackRecords, appRecords, versionRecords, fileRecords, runRecords, lastTickRecords, stuckRecords],
   commands: appCommands,
+  commandGuards: [stoppedStackGuard],
   resources: [serveResource(stackDefaults, { topics: ['apps'] })],
   routes: [appRoutes, versionRoutes, fileRoutes, deploymentRoutes, rolloutRoutes, selectionRoutes, drainRoutes],
   adds: {
@@ -175,7 +177,11 @@ export type AppsServices = ReturnType<typeof createAppsModule>['services'];
 function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: DeploymentPlanner): AppsApi {
   const { catalog, runner } = deps;
   return {
-    apps: (stack) => catalog.list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack)).map(revisioned),
+    apps: (stack) =>
+      catalog
+        .list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack))
+        .filter(({ value }) => isListed(catalogViewOf(catalog), stack, value))
+        .map(revisioned),
     app(stack, name) {
       const stored = catalog.get(appRecords.key(stack, name));
       return stored && revisioned(stored);
@@ -189,7 +195,8 @@ function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: Deplo
     async plan(command, context) {
       runner.authorize(command, context.actor);
       runner.validate(command);
-      return planner.plan(command, context);
+      const warnings = runner.review(command, context.actor);
+      return { ...(await planner.plan(command, context)), ...(warnings.length > 0 && { warnings }) };
     },
     capacity: (request) => capacityOf(deps, request),
     rebalancePlan: (maxMoves) => rebalancePlan(deps, maxMoves),

@@ -1,6 +1,6 @@
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { isActive } from '../../../protocol/run-state.ts';
-import { AdoptionRecord, RestoreRecord } from '../../../protocol/schemas/data/backup.ts';
+import { AdoptionRecord, RestoreRecord } from '../../../protocol/schemas/data/backups/mesh-restore.ts';
 import { Quota } from '../../../protocol/schemas/tenancy/quota.ts';
 import { App } from '../../../protocol/schemas/workloads/app.ts';
 import { LastTick } from '../../../protocol/schemas/workloads/cron.ts';

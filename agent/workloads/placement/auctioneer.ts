@@ -23,15 +23,15 @@ import type {
   MachineReply,
   Placement,
 } from './core/auction-types.ts';
-import { chooseCandidates, refusal } from './core/filter.ts';
+import { chooseCandidates, type HostLimits, refusal } from './core/filter.ts';
 import { RESERVATION_MS } from './core/ledger.ts';
 import { mergeOutcomes } from './core/merge-outcomes.ts';
 import { nearZones } from './core/near-zones.ts';
-import { lacksRoom, outrankedAmong, withPreemption } from './core/preemption.ts';
+import { lacksRoom, outrankedAmong, withSecondAuction } from './core/preemption.ts';
 import { requirementOf } from './core/requirement.ts';
 import { healthyDeadlineOf, resolvedSpec } from './core/resolved-spec.ts';
 import { shortfallOf } from './core/shortfall.ts';
-import type { Ask, Award, Bid, Requirement } from './core/types.ts';
+import type { Ask, Award, Bid, HostPreference, Requirement } from './core/types.ts';
 import { isLackOfRoom } from './core/victims.ts';
 
 const TICK_MS = 50;
@@ -79,6 +79,7 @@ export interface AuctioneerDeps {
   readonly teamOf?: (stack: string) => string | undefined;
   readonly volumePlacement?: () => {
     pluginsOf(app: App, version: Version): readonly string[];
+    preferenceOf(app: App, deployment: Deployment, version: Version): HostPreference;
     whyHeldBack(app: App, cluster: string, version: Version, hostName: string): Message | undefined;
   };
   readonly clock: Clock;
@@ -181,7 +182,7 @@ export class Auctioneer {
       ...requirementOf(request.app, request.deployment, request.version, request.selector, plugins),
       ...(request.volumeHost && { hasVolumesHere: true }),
     };
-    if (request.hosts === undefined) return this.#runOrPreempt(request, requirement, bidders, signal);
+    if (request.hosts === undefined) return this.#runPreferred(request, requirement, bidders, signal);
     const limiter = new Limiter(PINNED_AT_ONCE);
     const hostNames = new Map(this.#deps.view.hosts().map(({ hostId, name }) => [hostId, name]));
     const outcomes = request.hosts.map(async (hostId, index) => {
@@ -192,6 +193,25 @@ export class Auctioneer {
       return limiter.run(() => this.#runOrPreempt(one, requirement, bidders, signal));
     });
     return mergeOutcomes(await Promise.all(outcomes));
+  }
+
+  /** Offers the replicas to each choice of preferred hosts in turn, and what is left to all hosts. */
+  async #runPreferred(
+    request: PlacementRequest,
+    requirement: Requirement,
+    bidders: Bidders,
+    signal?: AbortSignal,
+  ): Promise<AuctionOutcome> {
+    const { app, deployment, version, volumeHost } = request;
+    const preference = volumeHost ? undefined : this.#deps.volumePlacement?.().preferenceOf(app, deployment, version);
+    for (const preferred of preference?.choices ?? []) {
+      const outcome = await this.#run(this.#open({ ...request, preferred }, requirement), bidders, signal);
+      if (outcome.kind !== 'unplaceable' || preference?.mustStopFirst(outcome.refusals)) return outcome;
+      if (outcome.missing.length === request.replicas.length) continue;
+      const rest = await this.#runOrPreempt({ ...request, replicas: outcome.missing }, requirement, bidders, signal);
+      return withSecondAuction(outcome, rest, outcome.missing);
+    }
+    return this.#runOrPreempt(request, requirement, bidders, signal);
   }
 
   /** Holds a second auction if the first finds no room, and some host runs a replica of a lower rank. */
@@ -215,11 +235,11 @@ export class Auctioneer {
     );
     if (withVictims.size === 0) return first;
     const second = this.#open({ ...request, replicas }, requirement, { rank, withVictims });
-    return withPreemption(first, await this.#run(second, bidders, signal), replicas);
+    return withSecondAuction(first, await this.#run(second, bidders, signal), replicas);
   }
 
   #open(
-    request: Omit<PlacementRequest, 'app' | 'deployment' | 'version'>,
+    request: Omit<PlacementRequest, 'app' | 'deployment' | 'version'> & Pick<HostLimits, 'preferred'>,
     requirement: Requirement,
     preemption?: { readonly rank: Rank; readonly withVictims: ReadonlySet<HostId> },
   ): Auction {
@@ -232,6 +252,7 @@ export class Auctioneer {
       volumeHost: request.volumeHost,
       avoid: request.avoid ?? [],
       failedOn: request.failedOn,
+      preferred: request.preferred,
       nearMatches: near?.matches,
       withVictims: preemption?.withVictims,
     };
@@ -243,7 +264,7 @@ export class Auctioneer {
       .containersOf(requirement.stack, requirement.app)
       .filter(({ id }) => !leavingIds.has(id))
       .map(({ hostId: at }) => hosts.find((host) => host.id === at));
-    const countBy = (of: (host: Host | undefined) => string): ReadonlyMap<string, number> => {
+    const countBy = (of: (host: Omit<Host, 'health'> | undefined) => string): ReadonlyMap<string, number> => {
       const counts = new Map<string, number>();
       for (const host of placed) counts.set(of(host), (counts.get(of(host)) ?? 0) + 1);
       return counts;

@@ -37,6 +37,7 @@ export function extendedOptions({ extensions }: WithExtensions) {
     containerLogs: () => extensions.one(containerLogs),
     confinementOf: (...args) => extensions.one(containerConfinement)(...args),
     awaitedPorts: (container) => readiness().awaitedPorts(container),
+    isDownForPortChange: (...args) => readiness().isDownForPortChange(...args),
     isWaking: (container) => readiness().isWaking(container),
     async beforeRemove(...args) {
       await Promise.all(extensions.all(beforeContainerRemoval).map((hook) => hook(...args)));
@@ -45,6 +46,7 @@ export function extendedOptions({ extensions }: WithExtensions) {
     volumeQuotaBytesOf: (team) => extensions.one(volumeQuota)(team),
     networkReport: () => extensions.one(hostReport('network'))(),
     pathReport: () => extensions.one(hostReport('paths'))(),
+    witnessReport: () => extensions.one(hostReport('witnessed'))(),
     proxyReport: () => extensions.one(hostReport('proxy'))(),
     alertReport: () => extensions.one(hostReport('alerts'))(),
   } satisfies Partial<HostAgentOptions>;

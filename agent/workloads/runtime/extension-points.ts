@@ -52,7 +52,7 @@ export const containerConfinement = definePoint<NonNullable<HostAgentOptions['co
   isExclusive: true,
 });
 
-export const containerReadiness = definePoint<Provided<'awaitedPorts' | 'isWaking'>>({
+export const containerReadiness = definePoint<Provided<'awaitedPorts' | 'isDownForPortChange' | 'isWaking'>>({
   name: 'runtime.containerReadiness',
   description: 'Names the ports on which a container must listen before it is ready',
   isExclusive: true,
@@ -81,7 +81,9 @@ export const volumeQuota = definePoint<NonNullable<HostAgentOptions['volumeQuota
 });
 
 /** Call `hostRecordChanged` when the result has changed. */
-export const hostReport = <Key extends 'network' | 'paths' | 'proxy' | 'alerts'>(...keys: readonly Key[]) =>
+export const hostReport = <Key extends 'network' | 'paths' | 'witnessed' | 'proxy' | 'alerts'>(
+  ...keys: readonly Key[]
+) =>
   definePoint<() => HostRecord[Key]>({
     name: 'runtime.hostReport',
     description: "Fills one field of this host's record",

@@ -208,6 +208,7 @@ export class HostAgent implements HostService {
       changed,
       prober: options.prober,
       awaitedPorts: (container) => options.awaitedPorts?.(container),
+      isDownForPortChange: options.isDownForPortChange,
       isWaking: options.isWaking,
       fail: (containerId, reason) => this.#supervisor.apply(containerId, { type: 'fail', reason }),
     });
@@ -433,6 +434,7 @@ export class HostAgent implements HostService {
       inventory: this.#inventoryPoller.inventory,
       proxy: this.#options.proxyReport?.(),
       network: this.#options.networkReport?.(),
+      witnessed: this.#options.witnessReport?.(),
       paths: this.#options.pathReport?.(),
       alerts: this.#options.alertReport?.(),
       volumePlugins: this.#options.containerVolumes?.()?.pluginReport(),

@@ -103,11 +103,13 @@ export interface HostAgentOptions {
   readonly stackIdOf?: (stack: string) => string;
   readonly siblingsOf?: RoleWatcherDeps['siblingsOf'];
   readonly awaitedPorts?: PortWaiterDeps['awaitedPorts'];
+  readonly isDownForPortChange?: PortWaiterDeps['isDownForPortChange'];
   readonly isWaking?: PortWaiterDeps['isWaking'];
   /** Returns what is wrong with this host's proxy, for the host record. */
   readonly proxyReport?: () => ProxyReport | undefined;
   readonly alertReport?: () => AlertReport | undefined;
   readonly networkReport?: () => NetworkReport | undefined;
+  readonly witnessReport?: () => HostId[] | undefined;
   readonly pathReport?: () => PathReport | undefined;
   /** Stores configuration files for Docker to mount. `contentOf` fetches their contents. */
   readonly mountFiles: MountFiles;

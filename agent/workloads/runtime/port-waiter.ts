@@ -20,6 +20,8 @@ const LATER_EVERY_MS = 500;
 /** The list of a container's ports is read again after this time. */
 const LISTING_TTL_MS = 1_000;
 const LISTINGS_AT_ONCE = 8;
+/** How long a container may listen only on other ports, if its deploy has changed a port and stopped the old replica. */
+const ELSEWHERE_MS = 60_000;
 
 export interface PortWaiterDeps {
   readonly engine: Pick<Engine, 'inspect'>;
@@ -27,6 +29,9 @@ export interface PortWaiterDeps {
   readonly clock: Clock;
   /** Returns the ports that a deploy waits for, or undefined if the container's version is not the deployed one. */
   readonly awaitedPorts: (container: ContainerIdentity) => readonly number[] | undefined;
+  readonly isDownForPortChange?:
+    | ((container: ContainerIdentity, closed: number, open: number[]) => boolean)
+    | undefined;
   /** Checks whether requests are waiting for a container. Without a health check, it is then ready as soon as its ports are open. */
   readonly isWaking?: ((container: ContainerIdentity) => boolean) | undefined;
   readonly fail: (containerId: ContainerId, reason: Reason) => void;
@@ -39,6 +44,8 @@ interface Wait {
   readonly open: Set<number>;
   ports: readonly number[];
   isPolling: boolean;
+  /** Since when it has listened on other ports, on the monotonic clock. */
+  elsewhereSinceMs?: number | undefined;
   detail?: Message;
   isOverdue?: boolean;
   isReadyEarly?: boolean;
@@ -113,9 +120,15 @@ export class PortWaiter {
 
   /** Returns the ports on which a container listens, or undefined if it is not running or they cannot be read. */
   async listeningPorts(container: ManagedContainer): Promise<ListeningPorts | undefined> {
+    const run = runOf(container);
+    const found = run && (await this.#list(container.identity.containerId, run));
+    if (run === undefined || found === undefined || found.ports.length + found.loopbackPorts.length > 0) return found;
+    const isStarting = this.#deps.clock.nowMs() - run.startedAtMs < healthyDeadlineMs(container);
+    return isStarting ? { ...found, isStarting } : found;
+  }
+
+  #list(id: ContainerId, run: Running): Promise<ListeningPorts | undefined> {
     const { clock, prober } = this.#deps;
-    const [id, run] = [container.identity.containerId, runOf(container)];
-    if (run === undefined) return undefined;
     const known = this.#listings.get(id);
     if (known !== undefined && clock.monotonicMs() - known.atMs < LISTING_TTL_MS) return known.ports;
     const ports = this.#limiter.run(async () => {
@@ -155,27 +168,40 @@ export class PortWaiter {
       const address = inspected.container && probeAddressOf(container.identity.spec, inspected.container);
       if (address !== undefined && (await prober.accepts(address, port, signal))) {
         wait.open.add(port);
+        wait.elsewhereSinceMs = undefined;
         continue;
       }
-      // Until the container is otherwise ready, its health check explains the wait and enforces the deadline.
-      if (run.isReady && inspected.container) {
-        const listening = describeListening(port, await this.listeningPorts(container));
-        if (isCurrent()) this.#onClosed(container, wait, { port: String(port), listening });
+      const isEarly = clock.monotonicMs() - wait.sinceMs < EARLY.untilMs;
+      if ((run.isReady || !isEarly) && inspected.container) {
+        const listening = await this.listeningPorts(container);
+        if (isCurrent()) this.#onClosed(container, wait, port, listening);
       }
-      await pause(clock, clock.monotonicMs() - wait.sinceMs < EARLY.untilMs ? EARLY.everyMs : LATER_EVERY_MS, signal);
+      await pause(clock, isEarly ? EARLY.everyMs : LATER_EVERY_MS, signal);
     }
     wait.isPolling = false;
   }
 
-  #onClosed(container: ManagedContainer, wait: Wait, params: { port: string; listening: Message }): void {
-    const { clock, fail, changed } = this.#deps;
+  #onClosed(container: ManagedContainer, wait: Wait, port: number, listening: ListeningPorts | undefined): void {
+    const { clock, fail, changed, isDownForPortChange } = this.#deps;
+    const params = { port: String(port), listening: describeListening(port, listening) };
+    const [nowMs, open] = [clock.monotonicMs(), listening?.ports ?? []];
+    // Loopback ports do not count, because databases run a temporary server there while they migrate.
+    wait.elsewhereSinceMs = open.length > 0 && !open.includes(port) ? (wait.elsewhereSinceMs ?? nowMs) : undefined;
+    const elsewhereMs = nowMs - (wait.elsewhereSinceMs ?? nowMs);
+    if (elsewhereMs >= ELSEWHERE_MS && isDownForPortChange?.(container.identity, port, open)) {
+      const detail = msg('health.port-changed', { ...params, seconds: seconds(ELSEWHERE_MS) });
+      fail(container.identity.containerId, { code: 'container-unhealthy', detail });
+      return;
+    }
+    // Until the container is otherwise ready, its health check explains the wait and enforces the deadline.
+    if (runOf(container)?.isReady !== true) return;
     const deadlineMs = healthyDeadlineMs(container);
     const detail = msg('health.waiting-for-port', params);
     if (JSON.stringify(detail) !== JSON.stringify(wait.detail)) {
       wait.detail = detail;
       changed();
     }
-    if (clock.monotonicMs() - wait.sinceMs < deadlineMs || wait.isOverdue) return;
+    if (nowMs - wait.sinceMs < deadlineMs || wait.isOverdue) return;
     if (container.identity.spec.compose === true) {
       wait.isOverdue = true;
       changed();

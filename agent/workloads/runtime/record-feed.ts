@@ -45,6 +45,7 @@ export interface HostRecordInput {
   readonly proxy?: HostRecord['proxy'];
   readonly network?: HostRecord['network'];
   readonly paths?: HostRecord['paths'];
+  readonly witnessed?: HostRecord['witnessed'];
   readonly alerts?: HostRecord['alerts'];
   readonly volumePlugins?: HostRecord['volumePlugins'];
 }
@@ -81,6 +82,7 @@ export function buildRecord(input: HostRecordInput): HostRecord {
     ...(input.isShuttingDown && { isShuttingDown: true }),
     ...(input.network === undefined ? {} : { network: input.network }),
     ...(input.paths && { paths: input.paths }),
+    ...(input.witnessed?.[0] && { witnessed: input.witnessed }),
     ...(input.alerts === undefined ? {} : { alerts: input.alerts }),
     ...(input.volumePlugins?.length ? { volumePlugins: input.volumePlugins } : {}),
   };

@@ -1,5 +1,8 @@
+import type { Detail } from '../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { Secret } from '../../../protocol/schemas/workloads/secret.ts';
 import type { CatalogApi } from '../../foundation/catalog/api.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
 import type { AppsApi } from '../apps/api.ts';
 
 /** What routes use of the secrets module. It has no way to read a value. */
@@ -11,6 +14,8 @@ export interface SecretsApi {
     encrypt(stack: string, name: string, value: Buffer): string;
     /** Checks whether a secret has this value now. @throws ShoalError not-ready */
     hasValue(stack: string, name: string, value: Buffer): boolean;
+    /** Returns the warnings that the command would give. */
+    review(command: CommandOf<'secret.set'>, actor: Actor): Detail[];
   };
 }
 

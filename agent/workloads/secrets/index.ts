@@ -12,6 +12,7 @@ import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import type { Implementations, WithExtensions } from '../../foundation/lib/extensions.ts';
 import type { Log } from '../../foundation/lib/log.ts';
 import { specCommands, specOfCommand } from '../apps/core/command-spec.ts';
+import { isListed } from '../apps/core/stopped-stacks.ts';
 import { stackEmptyCheck } from '../apps/extension-points.ts';
 import { appRecords, runRecords, versionRecords } from '../apps/records.ts';
 import type { ContainerSecrets } from '../runtime/container-secrets.ts';
@@ -59,8 +60,9 @@ export function createSecretsModule(deps: SecretsModuleDeps) {
   const containerSecrets: ContainerSecrets = new LocalSecrets(values, deps.secretFiles);
   const api: SecretsApi = {
     secrets: {
-      list: (stack) => listSecrets(catalogView, stack),
+      list: (stack) => listSecrets(catalogView, stack).filter((secret) => isListed(catalogView, stack, secret)),
       encrypt: (stack, name, value) => values.encrypt(stack, name, value),
+      review: (command, actor) => deps.runner.review(command, actor),
       hasValue: (stack, name, value) => values.hasValue(stack, name, value),
     },
   };

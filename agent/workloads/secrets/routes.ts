@@ -36,17 +36,19 @@ export const secretRoutes = defineRoutes<SecretsPlatform>('secrets', (api, { pla
     async handle(request, reply) {
       const { stack, secret } = request.params;
       const value = sourceOf(request.body);
-      if (request.query.dryRun === 'true') {
-        const found = requireSecret(platform, stack, secret);
-        const isUnchanged =
-          typeof value === 'number' ? value === found.version : platform.secrets.hasValue(stack, secret, value);
-        return reply.code(200).send({ ...found, isUnchanged });
-      }
       const source =
         typeof value === 'number'
           ? { fromVersion: value }
           : { encrypted: platform.secrets.encrypt(stack, secret, value) };
-      const { body } = await run(platform, request, reply, { kind: 'secret.set', stack, secret, ...source });
+      const command = { kind: 'secret.set', stack, secret, ...source } as const;
+      if (request.query.dryRun === 'true') {
+        const found = requireSecret(platform, stack, secret);
+        const isUnchanged =
+          typeof value === 'number' ? value === found.version : platform.secrets.hasValue(stack, secret, value);
+        const warnings = platform.secrets.review(command, actorOf(request));
+        return reply.code(200).send({ ...found, isUnchanged, warnings });
+      }
+      const { body } = await run(platform, request, reply, command);
       const changed = body as Secret;
       const restarts = request.body.restart === true && (await restartApps(platform, changed, actorOf(request)));
       return reply.code(changed.version === 1 ? 201 : 200).send({ ...changed, ...(restarts && { restarts }) });

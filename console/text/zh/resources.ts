@@ -167,6 +167,23 @@ export const zhResources: Readonly<Record<string, Readonly<Record<string, string
     'Download from other hosts': '从其他主机下载',
     'Download from upstream registries': '从上游镜像仓库下载',
   },
+  'default-backups': {
+    'default backups': '默认备份',
+    'Backs up each stack with volumes daily and before a release command, unless it has its own schedule.':
+      '每天以及在发布命令之前备份每个带卷的堆栈，除非它有自己的计划。',
+    'Default backups are turned on, with the default disk budget.': '默认备份将开启，并使用默认磁盘预算。',
+    Enabled: '启用',
+    'Disk budget (%)': '磁盘预算（%）',
+    "The part of each host's image store (SHOAL_IMAGES_QUOTA) that default backups may use.":
+      '默认备份可占用每台主机镜像存储（SHOAL_IMAGES_QUOTA）的比例。',
+  },
+  'image-cleanup': {
+    'image clean-up': '镜像清理',
+    'Deletes the images that stacks have built for themselves, once no deploy, app version or build uses them. Images that users push are never deleted by this.':
+      '当堆栈为自己构建的镜像不再被任何部署、应用版本或构建使用时，将其删除。用户推送的镜像不会因此被删除。',
+    'The unused images of stacks are deleted again.': '之后将再次删除堆栈未使用的镜像。',
+    'Keep unused images': '保留未使用的镜像',
+  },
   'image-bucket': {
     'image bucket': '镜像存储桶',
     'Also stores pushed images in an S3 bucket. Hosts may then evict the images that no app version uses. If you change the bucket, its images are copied to the new one. Keep the old bucket and its key until "shoal image df" no longer lists it.':
@@ -437,8 +454,8 @@ export const zhResources: Readonly<Record<string, Readonly<Record<string, string
   },
   'notification-channel': {
     'notification channel': '通知渠道',
-    'Sends a message when a host is lost, an app is down, a deploy, build, job, snapshot or backup fails, or a certificate is about to expire.':
-      '在主机失联、应用不可用、部署、构建、任务、快照或备份失败，或证书即将过期时发送消息。',
+    'Sends a message when a host is lost, an app is down, a deploy, build, job or backup fails, or a certificate is about to expire.':
+      '在主机失联、应用不可用、部署、构建、任务或备份失败，或证书即将过期时发送消息。',
     'Shoal stops sending notifications to this channel.': 'Shoal 将不再向此渠道发送通知。',
     Format: '格式',
     'It follows from the recipients, the chat id or a well-known URL.': '可根据收件人、聊天 ID 或常见地址自动确定。',

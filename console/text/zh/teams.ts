@@ -70,6 +70,13 @@ export const zhTeams: Readonly<Record<keyof typeof enTeams, string>> = {
   stopUsesDescription:
     '如果不停止，它们会继续运行。停止会下线应用、暂停定时任务、删除路由并取消运行和构建。版本和数据卷会保留。',
   transfer: '转移',
+  share: '共享',
+  shareStack: '与团队共享 {stack}',
+  shareIntro: '当前所有者：{owner}。一个堆栈属于一个团队，该团队的成员都可以使用它。',
+  shareBlocked: '请先解决这些问题：',
+  meshAdmins: '网格管理员',
+  moves: '转移的内容',
+  movesAlways: '应用、密钥、卷、数据库、备份和历史记录',
   transferHint: '你必须同时是两个团队的管理员。',
   'use.app': '应用',
   'use.build': '构建',

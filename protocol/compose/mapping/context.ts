@@ -4,7 +4,7 @@ import type { Field } from './field.ts';
 
 export interface MapOptions {
   readonly stack: string;
-  /** Starts the names of the stack's networks, so that a rename keeps them. Default: its name. */
+  /** Starts the names of the stack's networks, aliases and images, so that a rename keeps them. Default: its name. */
   readonly stackId?: string | undefined;
   readonly files: ProjectFiles;
   /** The files that are only searched, and so need not be stored. Default: `files`. */
@@ -13,6 +13,7 @@ export interface MapOptions {
   readonly routes?: readonly string[] | undefined;
   /** Checks whether the stack has a secret. */
   readonly hasSecret?: (name: string) => boolean;
+  readonly linkedVariables?: readonly string[] | undefined;
 }
 
 /** What all steps of the mapping read. */

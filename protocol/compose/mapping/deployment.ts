@@ -130,29 +130,18 @@ function mapAlerts(field: Field): AlertThresholds | undefined {
 const mapSleepAfter = (field: Field): number | undefined =>
   field.value === false ? 0 : field.parse('10s, 15m, 168h or off', parseSleepAfter);
 
-const SNAPSHOTS_KEPT_DEFAULT = 3;
-
-/** Reads `true`, `false` or `{ keep: N }`. */
-function mapSnapshotsKept(field: Field): number | undefined {
-  if (!field.isMapping) return field.flag() ? SNAPSHOTS_KEPT_DEFAULT : undefined;
-  const keep = field.get('keep').number() ?? SNAPSHOTS_KEPT_DEFAULT;
-  const isValid = Number.isInteger(keep) && keep >= 1 && keep <= limits.releaseCommandSnapshots;
-  if (isValid && field.entries().every(({ key }) => key === 'keep')) return keep;
-  return field.error(msg('release-commands.snapshot-invalid', { max: limits.releaseCommandSnapshots }));
-}
-
 /** As in `healthcheck.test`, a string is a shell command. An empty one turns the command off, for example through a variable. */
 function mapReleaseCommand(extension: Field) {
   const [field, timeout] = [extension.get('releaseCommand'), extension.get('releaseCommandTimeout')];
-  const snapshot = extension.get('releaseCommandSnapshot');
-  for (const setting of [timeout, snapshot])
+  const backup = extension.get('releaseCommandBackup');
+  for (const setting of [timeout, backup])
     if (setting.isSet && !field.isSet) setting.ignore(msg('release-commands.timeout-alone'));
   const words = field.texts();
   if (words.join('').trim() === '') return undefined;
   const command = Array.isArray(field.value) ? words : ['/bin/sh', '-c', ...words];
   return {
     command,
-    ...compact({ timeoutMs: timeout.durationMs(), snapshotsKept: mapSnapshotsKept(snapshot) }),
+    ...compact({ timeoutMs: timeout.durationMs(), backup: backup.flag() }),
     at: field.at,
   };
 }

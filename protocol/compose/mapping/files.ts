@@ -1,6 +1,8 @@
 import { posix } from 'node:path';
 import { limits } from '../../limits.ts';
 import { msg } from '../../messages/message.ts';
+import { isSecretName } from '../../names.ts';
+import type { BuildSecret } from '../../schemas/stacks/build-context.ts';
 import type { StackDocument } from '../../schemas/stacks/stack-document.ts';
 import type { FileSpec } from '../../schemas/workloads/file.ts';
 import type { SecretRef } from '../../schemas/workloads/secret-ref.ts';
@@ -132,4 +134,27 @@ export function mapSecretsAndConfigs(context: Context, service: Field) {
     }
   }
   return { files, secrets, definitions };
+}
+
+/**
+ * Maps an item of `build.secrets`. Its `file` is an absolute path. A missing value is no error here, because a promotion or a
+ * change of variables loads the files without building. `checkBuilds` reports it.
+ */
+export function mapBuildSecret(context: Context, item: Field): BuildSecret | [] {
+  const source = item.get('source').text() ?? '';
+  const id = item.get('target').text() || source;
+  if (!isSecretName(id)) return item.error(msg('mapping.invalid-secret-id')) ?? [];
+  const definition = context.root.get('secrets', source);
+  const [variable, file] = [definition.get('environment').text(), definition.get('file').text()];
+  const secret = secretNameOf(customNameOf(context, definition) ?? source);
+  if (definition.get('external').flag()) return { id, secret };
+  if (file && context.files.stat(file) === undefined) return { id, file, secret };
+  const isUnset = variable && context.project.variable(variable, definition.at, 'secret') === undefined;
+  const valueBase64 = isUnset ? undefined : contentOf(context, definition, 'secret');
+  return {
+    id,
+    ...(variable && { variable }),
+    ...(file && { file }),
+    ...(valueBase64 !== undefined && { valueBase64 }),
+  };
 }

@@ -1,9 +1,13 @@
 import { isRepository, parseImageReference } from '../../image-reference.ts';
+import { limits } from '../../limits.ts';
+import { mayBeSecret } from '../../looks-secret.ts';
 import { msg } from '../../messages/message.ts';
-import { compact } from './compact.ts';
+import type { BuildSecret } from '../../schemas/stacks/build-context.ts';
+import { compact, uniqueBy } from './compact.ts';
 import type { Context } from './context.ts';
 import type { Field } from './field.ts';
-import { hashedName } from './names.ts';
+import { mapBuildSecret } from './files.ts';
+import { hashedName, projectNameOf } from './names.ts';
 
 /** An image that the client must build and push. */
 export interface Build {
@@ -15,6 +19,9 @@ export interface Build {
   readonly dockerfile?: string;
   readonly dockerfileInline?: string;
   readonly args: Readonly<Record<string, string>>;
+  /** The variables that `x-shoal.buildVariables` names, and that may be secret. */
+  readonly withheld?: readonly string[];
+  readonly secrets?: readonly BuildSecret[];
   readonly target?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly network?: string;
@@ -26,8 +33,10 @@ export interface Build {
   readonly shmSizeBytes?: number;
 }
 
-const repositoryOf = ({ stack }: Context, { key }: Field): string =>
-  isRepository(`${stack}/${key}`) ? `${stack}/${key}` : `${stack}/${hashedName(key)}`;
+function repositoryOf({ stack, stackId = stack }: Context, { key }: Field): string {
+  const namespace = projectNameOf(stackId);
+  return isRepository(`${namespace}/${key}`) ? `${namespace}/${key}` : `${namespace}/${hashedName(key)}`;
+}
 
 /** Returns the image of a service. It may be one that another service builds under the same name. */
 export function mapImage(context: Context, service: Field): string {
@@ -43,18 +52,37 @@ export function mapImage(context: Context, service: Field): string {
   return name;
 }
 
-const PATTERNS_MAX = 64;
+/** A shorter secret could be part of any value by chance. */
+const SECRET_LENGTH_MIN = 8;
 
-/** Returns the variables of a service that match a name, or a prefix with `*`. */
-function selectVariables(service: Field, field: Field): Record<string, string> {
+/** Returns the variables of a service that match a name, or a prefix with `*`. Those that may be secret are withheld. */
+function selectVariables({ root, linkedVariables = [] }: Context, service: Field, field: Field) {
   const patterns = field.texts();
-  if (patterns.length > PATTERNS_MAX || !patterns.every((pattern) => /^\w+\*?$/.test(pattern))) {
-    field.error(msg('detect.invalid-patterns', { max: PATTERNS_MAX }));
-    return {};
-  }
+  if (patterns.length > limits.buildArguments || !patterns.every((pattern) => /^\w+\*?$/.test(pattern)))
+    return field.error(msg('detect.invalid-patterns', { max: limits.buildArguments }));
+  const own = service.get('build', 'args').record();
   const isSelected = (name: string) =>
+    !Object.hasOwn(own, name) &&
     patterns.some((pattern) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern));
-  return Object.fromEntries(Object.entries(service.get('environment').record()).filter(([name]) => isSelected(name)));
+  const variables = Object.entries(service.get('environment').record());
+  const ofSecrets = root
+    .get('secrets')
+    .entries()
+    .flatMap((each) => each.get('environment').texts());
+  const known = [...linkedVariables, ...ofSecrets];
+  const isSecret = ([name, value]: [string, string]) => known.includes(name) || mayBeSecret({ name, value });
+  const secrets = variables.filter(isSecret).filter(([, value]) => value.length >= SECRET_LENGTH_MIN);
+  const selected = variables.filter(([name]) => isSelected(name));
+  if (selected.length > limits.buildArguments)
+    return field.error(msg('mapping.too-many', { max: limits.buildArguments }));
+  const passed = selected.filter((each) => !isSecret(each) && !secrets.some(([, value]) => each[1].includes(value)));
+  const others = selected.flatMap((each) => (passed.includes(each) ? [] : each[0]));
+  const withheld = [...new Set([...others, ...known.filter(isSelected)])].sort();
+  // Services with the same variables then share one notice.
+  const place = root.get('services');
+  if (passed.length > 0) place.note(msg('detect.variables-passed', { names: passed.map(([name]) => name) }));
+  if (withheld.length > 0) place.warn(msg('detect.variables-withheld', { names: withheld }));
+  return { passed: Object.fromEntries(passed), withheld };
 }
 
 /** Returns how to build the image of a service, if it has `build`. */
@@ -65,12 +93,19 @@ export function mapBuild(context: Context, service: Field): Build | undefined {
   if (!build.isSet) return undefined;
   const [platform = service.get('platform'), second] = build.get('platforms').items();
   second?.refuse(msg('mapping.why-build'));
+  const { passed, withheld } = (patterns.isSet && selectVariables(context, service, patterns)) || {};
+  const listed = build.get('secrets').items();
+  if (listed.length > limits.buildSecrets)
+    build.get('secrets').error(msg('mapping.too-many', { max: limits.buildSecrets }));
+  const secrets = listed.slice(0, limits.buildSecrets).flatMap((item) => mapBuildSecret(context, item));
   return {
     service: service.key,
     image: repositoryOf(context, service),
     context: build.get('context').text() ?? context.project.directory,
-    args: { ...(patterns.isSet && selectVariables(service, patterns)), ...build.get('args').record() },
+    args: { ...passed, ...build.get('args').record() },
     ...compact({
+      withheld,
+      secrets: uniqueBy(secrets, ({ id }) => id),
       dockerfile: build.get('dockerfile').text(),
       dockerfileInline: build.get('dockerfile_inline').text(),
       target: build.get('target').text(),

@@ -79,6 +79,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
     ]),
     'services.*.build': [
       supported('context dockerfile dockerfile_inline args target'),
+      supported('secrets', 'See [Build secrets](../guides/build-secrets.md)'),
       supported('labels network no_cache extra_hosts shm_size', 'The service is built with your local Docker'),
       supported(
         'pull cache_from',
@@ -87,9 +88,14 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       supported('platforms', 'One platform. The service is built with your local Docker'),
       ignored('cache_to tags provenance sbom', msg('mapping.why-build-output')),
       refused(
-        'additional_contexts entitlements isolation no_cache_filter privileged secrets ssh ulimits',
+        'additional_contexts entitlements isolation no_cache_filter privileged ssh ulimits',
         msg('mapping.why-build'),
       ),
+    ],
+    'services.*.build.secrets': [
+      supported('source'),
+      supported('target', 'The `id` in the Dockerfile'),
+      ignored('uid gid mode', msg('mapping.why-build-secret')),
     ],
     'services.*.configs': fileReference,
     'services.*.depends_on.*': [
@@ -171,7 +177,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
     ],
     'services.*.x-shoal': [
       supported(
-        'routes roles canary traffic autoscale sleepAfter alerts metrics schedule timeZone cluster releaseCommand releaseCommandTimeout releaseCommandSnapshot restartUnhealthy buildVariables logFiles devLog allowWorkers affinity zoneRouting priority checkAccessRules',
+        'routes roles canary traffic autoscale sleepAfter alerts metrics schedule timeZone cluster releaseCommand releaseCommandTimeout releaseCommandBackup restartUnhealthy buildVariables logFiles devLog allowWorkers affinity zoneRouting priority checkAccessRules',
       ),
     ],
     'networks.*': [

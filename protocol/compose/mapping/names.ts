@@ -14,6 +14,9 @@ export function hashedName(text: string): string {
 /** Returns the name of an app or a volume. */
 export const appNameOf = (name: string): string => (isAppName(name) ? name : hashedName(name));
 
+/** Returns the Compose project of a stack, which is also the namespace of its images. It is its first name, unless a renamed stack has that ID. */
+export const projectNameOf = (stackId: string): string => (isName(stackId) ? stackId : hashedName(stackId));
+
 export const secretNameOf = (name: string): string => (isSecretName(name) ? name : hashedName(name));
 
 export const sidecarNameOf = (name: string): string =>

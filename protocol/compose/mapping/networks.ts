@@ -5,7 +5,7 @@ import type { VersionSpec } from '../../schemas/workloads/version.ts';
 import { compact, uniqueBy } from './compact.ts';
 import { type App, type Context, customNameOf } from './context.ts';
 import type { Field } from './field.ts';
-import { appNameOf, networkNameOf } from './names.ts';
+import { appNameOf, networkNameOf, projectNameOf } from './names.ts';
 
 type Network = NonNullable<StackDocument['networks']>[number];
 
@@ -48,11 +48,11 @@ export function mapNetworks(
 }
 
 /** Returns the DNS names that a service has on all its networks. */
-export function aliasesOf({ stack, services }: Context, service: Field): string[] {
+export function aliasesOf({ stack, stackId = stack, services }: Context, service: Field): string[] {
   const links = services.flatMap((other) => other.get('links').texts()).map((link) => link.split(':'));
   return [
     service.key,
-    `${stack}_${service.key}`,
+    `${projectNameOf(stackId)}_${service.key}`,
     service.get('container_name').text() ?? '',
     service.get('hostname').text() ?? '',
     ...links.flatMap(([name, alias]) => (name === service.key ? (alias ?? []) : [])),

@@ -5,12 +5,12 @@ import type { StackDocument } from '../../schemas/stacks/stack-document.ts';
 import type { BuiltImage } from '../../schemas/stacks/stack-source.ts';
 import type { Build } from '../mapping/image.ts';
 
-/** Identifies the settings of a build that affect its image. It is the same in every checkout, and in every stack. */
+/** Identifies the settings of a build that affect its image. It is the same in every checkout and stack, and has no secret's value. */
 export function settingsHashOf(build: Build, root: string): string {
-  const { context, dockerfile, dockerfileInline, target, platform, args, labels = {} } = build;
+  const { context, dockerfile, dockerfileInline, target, platform, args, labels = {}, secrets = [] } = build;
   const place = context.startsWith('/') ? posix.relative(root, context) : context;
   const pairs = [args, labels].map((record) => Object.entries(record).sort());
-  const settings = [place, dockerfile, dockerfileInline, target, platform, pairs];
+  const settings = [place, dockerfile, dockerfileInline, target, platform, pairs, ...secrets.map(({ id }) => id)];
   return createHash('sha256').update(JSON.stringify(settings)).digest('hex');
 }
 

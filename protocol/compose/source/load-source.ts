@@ -5,6 +5,7 @@ import type { ComposeSource, SourceEntry } from '../../schemas/stacks/stack-sour
 import { loadProject } from '../load-project.ts';
 import { hasDefaultName } from '../loader/discover-project.ts';
 import { type Build, mapProject } from '../map-project.ts';
+import { projectNameOf } from '../mapping/names.ts';
 import { isRouteOf } from '../mapping/routes.ts';
 import { DEFAULT_ROOT, entriesOfTexts, filesOfEntries } from '../memory-files.ts';
 import { noticeOf } from '../notices.ts';
@@ -92,7 +93,7 @@ function readDirectories(files: ProjectFiles, { directory }: Project, { volumes 
 
 /** Loads a stored source with some of its parts replaced. The CLI and the agent both use it, so they read the same files. */
 export function loadSource(stored: StackSource, change: SourceChange, target: Target): LoadedSource {
-  const { stack } = target;
+  const { stack, stackId = stack } = target;
   const base = applySettings(stored, change);
   const isReplaced = replacesFiles(change);
   const root = posix.resolve((isReplaced ? change.root : base.root) ?? DEFAULT_ROOT);
@@ -109,7 +110,7 @@ export function loadSource(stored: StackSource, change: SourceChange, target: Ta
       files,
       workingDirectory: root,
       profiles: base.profiles,
-      name: stack,
+      name: projectNameOf(stackId),
       linkedVariables: target.linkedVariables,
     });
   const first = load(base.variables);

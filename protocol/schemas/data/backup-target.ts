@@ -3,8 +3,8 @@ import { field, secret } from '../../resources/fields.ts';
 import { resource, type TypeOf } from '../../resources/resource.ts';
 import { Timestamp } from '../foundation/common.ts';
 import { detailOf } from '../foundation/message.ts';
-import { BACKUP_DETAIL_MAX } from './backup-manifest.ts';
-import { ResticId } from './backup-source.ts';
+import { BACKUP_DETAIL_MAX } from './backups/backup.ts';
+import { ResticId } from './backups/stored-data.ts';
 
 const HOST = String.raw`(?:[A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])`;
 const USER = String.raw`[A-Za-z0-9_][\w.-]*`;

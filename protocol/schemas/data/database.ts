@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { AppName, ContainerIdSchema, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
+import { Health } from '../foundation/health.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { Platforms, ResolvedImageName } from '../images/image.ts';
 import { standbySettings } from '../storage/volume.ts';
@@ -53,19 +54,10 @@ export type DatabaseRecord = Type.Static<typeof DatabaseRecord>;
 export const Database = Type.Object(
   {
     ...DatabaseRecord.properties,
-    status: Type.Union(
-      [
-        Type.Literal('ready'),
-        Type.Literal('starting'),
-        Type.Literal('unavailable'),
-        Type.Literal('stopped'),
-        Type.Literal('busy'),
-        Type.Literal('removed'),
-      ],
-      {
-        description: '`busy`: the operation `operationId` is running. `removed`: only the data and the password exist.',
-      },
-    ),
+    health: Health,
+    status: Type.Enum(['active', 'busy', 'removed'], {
+      description: '`busy`: the operation `operationId` is running. `removed`: only the data and the password exist.',
+    }),
     operationId: Type.Optional(OperationIdSchema),
     host: Type.String({ description: 'The DNS name for the apps of its stack.' }),
     port: Type.Integer(),

@@ -6,7 +6,15 @@ export const WHATIF_DETAIL_LENGTH = 2_048;
 
 export const LossFinding = Type.Object(
   {
-    kind: Type.Enum(['app-stops', 'replicas-missing', 'dependency-stops', 'schedule-stops', 'name', 'volume']),
+    kind: Type.Enum([
+      'peers-together',
+      'app-stops',
+      'replicas-missing',
+      'dependency-stops',
+      'schedule-stops',
+      'name',
+      'volume',
+    ]),
     severity: Type.Enum(['critical', 'warning', 'info'], {
       description:
         '`critical`: an outage that may last until the host returns, replicas that may not fit, or data without another copy. ' +
@@ -23,7 +31,7 @@ export const LossFinding = Type.Object(
     replicas: Type.Optional(Type.Integer({ description: 'How many replicas could stay missing.' })),
     copy: Type.Optional(
       Type.Object(
-        { kind: Type.Enum(['standby', 'snapshot', 'backup']), takenAt: Timestamp },
+        { kind: Type.Enum(['standby', 'backup', 'off-site']), takenAt: Timestamp },
         { description: "The volume's newest copy that would survive." },
       ),
     ),

@@ -23,6 +23,7 @@ import {
   OperationIdSchema,
   Timestamp,
 } from './common.ts';
+import { Health, HostFault } from './health.ts';
 import { HostInventory } from './host-inventory.ts';
 import { codedDetail } from './message.ts';
 import { command, force, requestBody } from './request.ts';
@@ -189,6 +190,8 @@ export const HostBlobs = Type.Object({
   port: Type.Integer({ minimum: 1, maximum: 65_535 }),
   usedBytes: BlobUsage.properties.usedBytes,
   pinnedBytes: BlobUsage.properties.pinnedBytes,
+  /** The part of `pinnedBytes` that default backups use. */
+  budgetedBytes: Type.Optional(Bytes),
   quotaBytes: BlobUsage.properties.quotaBytes,
   diskFreeBytes: BlobUsage.properties.diskFreeBytes,
   /** Present during a drain: the pinned bytes that have not yet been replicated to other hosts. */
@@ -233,6 +236,8 @@ export const HostRecord = Type.Object(
     isShuttingDown: Type.Optional(Type.Boolean()),
     network: Type.Optional(NetworkReport),
     paths: Type.Optional(PathReport),
+    /** The hosts whose agent is down, and that respond to this member through the tunnel. Only witnesses report them. */
+    witnessed: Type.Optional(Type.Array(HostIdSchema, { maxItems: limits.members })),
     volumePlugins: Type.Optional(PluginReport),
     alerts: Type.Optional(AlertReport),
     /** The workers whose uplink this member is. */
@@ -262,6 +267,9 @@ export const Host = Type.Object(
   {
     id: HostIdSchema,
     name: Name,
+    health: Health,
+    fault: Type.Optional(HostFault),
+    /** The liveness of its agent. */
     status: Liveness,
     /** When this member saw the status change. */
     since: Timestamp,

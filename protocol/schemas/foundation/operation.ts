@@ -1,8 +1,5 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { type BackupOperationKind, backupOperationFields } from '../data/offsite-backup.ts';
-import { DataNotices, RestoreTargets, StackSnapshotRecord, snapshotOptions } from '../stacks/stack-snapshot.ts';
-import { StackSnapshotId } from '../storage/snapshot.ts';
 import { AwaitedPorts } from '../traffic/route-health.ts';
 import { Canary, CanaryTraffic, RolloutPolicy, RolloutView } from '../workloads/rollout.ts';
 import { RunId } from '../workloads/run.ts';
@@ -15,7 +12,6 @@ import {
   OperationIdSchema,
   Problem,
   Timestamp,
-  VolumeName,
 } from './common.ts';
 import { Role } from './credential.ts';
 import { CodedMessage, codedDetail, detailOf } from './message.ts';
@@ -169,8 +165,8 @@ const common = {
   cancelRequested: Type.Optional(Type.Boolean()),
   /** True from its point of no return. It then cannot be cancelled. */
   isCommitted: Type.Optional(Type.Boolean()),
-  /** What no other operation may use while this one runs, such as `volume data`. The names are relative to its stack. */
-  locks: Type.Optional(Type.Array(Type.String({ maxLength: 256 }), { maxItems: 256 })),
+  /** What no other operation may use while this one runs, such as `volume data`. That of another stack starts with `STACK/`. */
+  locks: Type.Optional(Type.Array(Type.String({ maxLength: 256 }), { maxItems: 1_024 })),
   problem: Type.Optional(Problem),
 };
 
@@ -224,6 +220,10 @@ export const AppOperationRecord = Type.Object({
   /** The number of containers that it removes, relative to the desired state when it was accepted. Absent means 0. */
   toRemove: Type.Optional(Type.Integer({ minimum: 0 })),
   awaitedPorts: Type.Optional(AwaitedPorts),
+  /** The deploy of a stack that it is part of. */
+  stackOperationId: Type.Optional(OperationIdSchema),
+  /** The host that the stack's plan chose, because of the app's peers or ties. It is asked first. */
+  plannedHostId: Type.Optional(HostIdSchema),
   /** How the request wanted it rolled out. A retry must not skip the canaries. */
   rolloutOptions: Type.Optional(
     Type.Partial(Type.Object({ rollout: RolloutPolicy, canary: Canary, traffic: CanaryTraffic, hold: Type.Boolean() })),
@@ -298,61 +298,7 @@ export const MoveOperationRecord = Type.Object({
 });
 export type MoveOperationRecord = Type.Static<typeof MoveOperationRecord>;
 
-const VolumePartKind = Type.Union([Type.Literal('snapshot-part'), Type.Literal('restore-part')]);
-
-/** One host's part of the snapshot or restore of a stack. That host performs it, and writes its progress to the record. */
-export const VolumePartRecord = Type.Object({
-  ...common,
-  kind: VolumePartKind,
-  stack: Name,
-  volumes: Type.Array(VolumeName, { minItems: 1, maxItems: limits.volumesPerMove }),
-  hostId: HostIdSchema,
-  /** The operation that names the snapshots and sources. */
-  parentId: OperationIdSchema,
-  /** A restore is `stopping` once its copies are filled, and `finalizing` while its apps are stopped. */
-  phase: Type.Enum(['pending', 'copying', 'stopping', 'finalizing', 'switched']),
-  bytes: Bytes,
-  /** An estimate, or 0 while unknown. */
-  totalBytes: Bytes,
-});
-export type VolumePartRecord = Type.Static<typeof VolumePartRecord>;
-
-const StackDataOperationKind = Type.Union([Type.Literal('snapshot-stack'), Type.Literal('restore-stack')]);
-
-/** An operation on the volumes of a stack as one. Hosts perform its `parts`, and the steward decides when all may go on. */
-export const StackDataOperationRecord = Type.Object({
-  ...common,
-  kind: StackDataOperationKind,
-  stack: Name,
-  /** The stack snapshot that is taken or restored. */
-  snapshot: Type.Optional(StackSnapshotId),
-  /** A restore is `copying` while the apps run. Once it is `starting`, all volumes are switched and it cannot fail. */
-  phase: Type.Union([Type.Literal('copying'), Type.Literal('stopping'), Type.Literal('starting')]),
-  /** One part for each host and stack. */
-  parts: Type.Array(Type.Object({ id: OperationIdSchema, hostId: HostIdSchema }), {
-    maxItems: limits.stackSnapshotVolumes,
-  }),
-  notices: DataNotices,
-  /** `snapshot-stack` only: the record to write, until it is written. */
-  draft: Type.Optional(StackSnapshotRecord),
-  ...snapshotOptions,
-  /** `restore-stack` only. */
-  targets: Type.Optional(RestoreTargets),
-});
-export type StackDataOperationRecord = Type.Static<typeof StackDataOperationRecord>;
-
-/** A backup to an off-site target, or a prune or check of that target. */
-export const BackupOperationRecord = Type.Object({ ...common, ...backupOperationFields });
-export type BackupOperationRecord = Type.Static<typeof BackupOperationRecord>;
-
-export const OperationRecord = Type.Union([
-  AppOperationRecord,
-  MoveOperationRecord,
-  VolumePartRecord,
-  SequentialRecord,
-  BackupOperationRecord,
-  StackDataOperationRecord,
-]);
+export const OperationRecord = Type.Union([AppOperationRecord, MoveOperationRecord, SequentialRecord]);
 export type OperationRecord = Type.Static<typeof OperationRecord>;
 
 type MoveKind = Type.Static<typeof MoveOperationKind>;
@@ -363,48 +309,16 @@ export const isMoveOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: MoveKind }> => moveKinds.has(operation.kind);
 
-type PartKind = Type.Static<typeof VolumePartKind>;
-
-/** Checks whether an operation is one host's part of the snapshot or restore of a stack. */
-export const isVolumePart = <T extends Pick<OperationRecord, 'kind'>>(
-  operation: T,
-): operation is Extract<T, { kind: PartKind }> =>
-  operation.kind === 'snapshot-part' || operation.kind === 'restore-part';
-
 /** Checks whether an operation is a function of named steps, and not the work of a controller. */
 export const isSequential = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: SequentialKind }> => sequentialKinds.some((kind) => kind === operation.kind);
 
-type StackDataKind = Type.Static<typeof StackDataOperationKind>;
-
-/** Checks whether an operation snapshots or restores a whole stack. */
-export const isStackDataOperation = <T extends Pick<OperationRecord, 'kind'>>(
-  operation: T,
-): operation is Extract<T, { kind: StackDataKind }> =>
-  operation.kind === 'snapshot-stack' || operation.kind === 'restore-stack';
-
-const backupKinds: ReadonlySet<string> = new Set<BackupOperationKind>(['backup-run', 'backup-prune', 'backup-check']);
-
-/** Checks whether an operation works on an off-site target. */
-export const isBackupOperation = <T extends Pick<OperationRecord, 'kind'>>(
-  operation: T,
-): operation is Extract<T, { kind: BackupOperationKind }> => backupKinds.has(operation.kind);
-
 /** Checks whether an operation changes one app. */
 export const isAppOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
-): operation is Exclude<
-  T,
-  {
-    kind: MoveKind | PartKind | StackDataKind | SequentialKind | BackupOperationKind;
-  }
-> =>
-  !isMoveOperation(operation) &&
-  !isVolumePart(operation) &&
-  !isSequential(operation) &&
-  !isBackupOperation(operation) &&
-  !isStackDataOperation(operation);
+): operation is Exclude<T, { kind: MoveKind | SequentialKind }> =>
+  !isMoveOperation(operation) && !isSequential(operation);
 
 /** The fields that the API adds to every operation record. */
 const apiFields = {
@@ -438,15 +352,6 @@ export const AppOperation = Type.Object(
 );
 export type AppOperation = Type.Static<typeof AppOperation>;
 
-const VolumePart = Type.Object(
-  {
-    ...VolumePartRecord.properties,
-    ...apiFields,
-    ...progressFields,
-  },
-  { $id: 'VolumePart' },
-);
-
 export const MoveOperation = Type.Object(
   { ...MoveOperationRecord.properties, ...apiFields, ...progressFields },
   { $id: 'MoveOperation' },
@@ -459,24 +364,9 @@ export const SequentialOperation = Type.Object(
 );
 export type SequentialOperation = Type.Static<typeof SequentialOperation>;
 
-export const StackDataOperation = Type.Object(
-  { ...StackDataOperationRecord.properties, ...apiFields, ...progressFields },
-  { $id: 'StackDataOperation' },
-);
-export type StackDataOperation = Type.Static<typeof StackDataOperation>;
-
-export const BackupOperation = Type.Object(
-  { ...BackupOperationRecord.properties, ...apiFields, ...progressFields },
-  { $id: 'BackupOperation' },
-);
-export type BackupOperation = Type.Static<typeof BackupOperation>;
-
-export const Operation = Type.Union(
-  [AppOperation, MoveOperation, VolumePart, SequentialOperation, BackupOperation, StackDataOperation],
-  {
-    $id: 'Operation',
-  },
-);
+export const Operation = Type.Union([AppOperation, MoveOperation, SequentialOperation], {
+  $id: 'Operation',
+});
 export type Operation = Type.Static<typeof Operation>;
 
 /** The kind of any operation. */

@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { maxThresholds } from '../../alert-settings.ts';
-import { AppName, HostIdSchema, Name } from '../foundation/common.ts';
-import { CodedMessage, detailOf } from '../foundation/message.ts';
+import { AppName, Name } from '../foundation/common.ts';
+import { detailOf } from '../foundation/message.ts';
 
 export const alertLimits = {
   /** The alerts, and the routes with errors, in one host record. */
@@ -67,20 +67,3 @@ export const AlertReport = Type.Object({
   routes: Type.Array(Type.String({ maxLength: 64 }), { maxItems: alertLimits.routesPerHost }),
 });
 export type AlertReport = Type.Static<typeof AlertReport>;
-
-/** A problem that lasts, as returned by the API. */
-export const Alert = Type.Object(
-  {
-    id: Type.String({ description: 'The same on every member, for as long as the problem lasts.' }),
-    kind: Kind,
-    message: Type.String(),
-    codedMessage: Type.Optional(CodedMessage),
-    stack: Type.Optional(Name),
-    app: Type.Optional(AppName),
-    hostId: Type.Optional(HostIdSchema),
-    hostName: Type.Optional(Type.String()),
-    silencedUntil: Type.Optional(Type.String({ description: 'Present while a silence covers the alert.' })),
-  },
-  { $id: 'Alert' },
-);
-export type Alert = Type.Static<typeof Alert>;

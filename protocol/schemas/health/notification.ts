@@ -25,7 +25,7 @@ const telegram = { format: ['telegram'] };
 export const notificationChannels = resource('notification-channel', {
   noun: 'notification channel',
   purpose:
-    'Sends a message when a host is lost, an app is down, a deploy, build, job, snapshot or backup fails, or a certificate is about to expire.',
+    'Sends a message when a host is lost, an app is down, a deploy, build, job or backup fails, or a certificate is about to expire.',
   deletion: 'Shoal stops sending notifications to this channel.',
   collection: { command: 'notify', max: { mesh: notificationLimits.channels, team: channelLimits.channelsPerTeam } },
   examples: [

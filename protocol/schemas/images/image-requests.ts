@@ -4,6 +4,7 @@ import { Bytes, Description, HostIdSchema, Name } from '../foundation/common.ts'
 import { command, force, NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 import { VersionSpec } from '../workloads/version.ts';
 import {
+  BuiltBy,
   DigestSchema,
   ManifestFacts,
   NamespaceName,
@@ -77,7 +78,12 @@ const hostIds = Type.Array(HostIdSchema, { minItems: 1, maxItems: limits.members
 /** The kinds of operation that count towards `limits.imageOperations`. */
 export const imageOperationKinds: readonly unknown[] = ['preheat', 'verify', 'collect'];
 
-export const imagePushFields = { repository, tag: Type.Optional(TagName), manifest: ManifestFacts };
+export const imagePushFields = {
+  repository,
+  tag: Type.Optional(TagName),
+  builtBy: Type.Optional(BuiltBy),
+  manifest: ManifestFacts,
+};
 
 export const imageCommands = [
   command('image.push', imagePushFields),

@@ -20,6 +20,18 @@ export const imageLimits = resource('image-limits', {
   columns: ['uploadBytesPerS', 'downloadBytesPerS', 'originBytesPerS'],
 });
 
+export const imageCleanup = resource('image-cleanup', {
+  noun: 'image clean-up',
+  purpose:
+    'Deletes the images that stacks have built for themselves, once no deploy, app version or build uses them. Images that users push are never deleted by this.',
+  deletion: 'The unused images of stacks are deleted again.',
+  examples: ['shoal setting set image-cleanup --keep-unused'],
+  fields: {
+    keepsUnused: field(Type.Boolean(), { label: 'Keep unused images', flag: 'keep-unused', default: false }),
+  },
+  columns: ['keepsUnused'],
+});
+
 export const ShortId = Type.String({ pattern: '^[0-9a-f]{16}$' });
 
 const FOLDER = '[A-Za-z0-9_-][A-Za-z0-9._-]*';

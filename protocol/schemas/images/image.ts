@@ -7,7 +7,7 @@ import {
   TAG_PATTERN,
 } from '../../image-reference.ts';
 import { limits } from '../../limits.ts';
-import { Bytes, Description, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
+import { Bytes, Description, HostIdSchema, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 
 export const DigestSchema = Type.Unsafe<Digest>(
   Type.String({ pattern: DIGEST_PATTERN, maxLength: DIGEST_LENGTH_MAX, description: 'sha256:… or sha512:…' }),
@@ -95,6 +95,11 @@ const {
 export const ManifestFacts = Type.Object(factProperties, { $id: 'ManifestFacts' });
 export type ManifestFacts = Type.Static<typeof ManifestFacts>;
 
+export const BuiltBy = Type.String({
+  maxLength: 128,
+  description: 'The ID of the stack that built the image for itself. Such a tag is deleted once the image is unused.',
+});
+
 /** A tag. It is the only mutable part of an image. */
 export const TagRecord = Type.Object(
   {
@@ -104,6 +109,7 @@ export const TagRecord = Type.Object(
     pushedAt: Timestamp,
     pushedBy: actor,
     pushedTo: HostIdSchema,
+    builtBy: Type.Optional(BuiltBy),
     /** The digests that the tag pointed to before, newest first. */
     history: Type.Array(Type.Object({ digest: DigestSchema, pushedAt: Timestamp, pushedBy: actor }), {
       maxItems: limits.tagHistory,
@@ -292,5 +298,20 @@ export const Namespace = Type.Object(
 );
 export type Namespace = Type.Static<typeof Namespace>;
 
+/** Says whose a blob is until a record refers to it. */
+export const BlobClaim = Type.Object({
+  sizeBytes: Bytes,
+  stack: Type.Optional(Name),
+  /** The operation that will record it. */
+  operationId: Type.Optional(OperationIdSchema),
+  isBudgeted: Type.Boolean(),
+  at: Timestamp,
+});
+export type BlobClaim = Type.Static<typeof BlobClaim>;
+
 /** A private blob that is about to be referenced, or that was deleted. */
-export const HiddenBlob = Type.Object({ digest: DigestSchema, isDeleted: Type.Boolean() });
+export const HiddenBlob = Type.Object({
+  digest: DigestSchema,
+  isDeleted: Type.Boolean(),
+  claim: Type.Optional(BlobClaim),
+});

@@ -3,6 +3,7 @@ import { Bytes, Description, EncryptedSecret, Name, Timestamp } from '../foundat
 import { detailOf } from '../foundation/message.ts';
 import { command } from '../foundation/request.ts';
 import {
+  BuiltBy,
   DigestSchema,
   HostImageUsage,
   RepositoryName,
@@ -61,12 +62,22 @@ const BucketStatus = Type.Object(
 );
 export type BucketStatus = Type.Static<typeof BucketStatus>;
 
+/** A tag that a stack has built for itself, and that nothing uses any more. */
+export const UnusedImage = Type.Object({
+  repository: RepositoryName,
+  tag: TagName,
+  builtBy: BuiltBy,
+  pushedAt: Timestamp,
+});
+export type UnusedImage = Type.Static<typeof UnusedImage>;
+
 /** Where the mesh stores images. */
 export const ImageStorage = Type.Object(
   {
     hosts: Type.Array(HostImageUsage),
     bucket: Type.Optional(BucketStatus),
     transfers: Type.Optional(Type.Array(Transfer)),
+    unused: Type.Optional(Type.Array(UnusedImage)),
   },
   { $id: 'ImageStorage' },
 );

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { limits } from '../../limits.ts';
 import { AppName, memoryLimit, Name, Timestamp } from '../foundation/common.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { RepositoryName } from '../images/image.ts';
@@ -58,15 +59,16 @@ const recipeFields = {
       Type.String({ maxLength: 4_096 }),
       {
         ...strict,
-        maxProperties: 64,
+        maxProperties: limits.buildArguments,
         description: 'Build arguments. They are visible in the image, so do not use them for secrets.',
       },
     ),
   ),
   secrets: Type.Optional(
     Type.Array(SecretName, {
-      maxItems: 16,
-      description: 'Secrets of the stack that the build may read. They are not stored in the image.',
+      maxItems: limits.buildSecrets,
+      description:
+        'The IDs of the secrets that the build may read, by default those of the stack. They are not stored in the image.',
     }),
   ),
 };
@@ -146,22 +148,35 @@ export const buildSettingFields = {
   ),
 };
 
-export const BuildDefinitionSpec = requestBody('BuildDefinitionSpec', {
-  git: Type.Object(
-    {
-      ...gitRemoteFields,
-      branch: Type.Optional(
-        gitRefName('The branches to build. `*` matches anything. Default: `main`, unless `tag` is set.'),
+/** What a stack or a build definition follows, and where its images are built. */
+export const GitSource = Type.Object(
+  {
+    ...gitRemoteFields,
+    branch: Type.Optional(
+      gitRefName(
+        "In a definition, `*` matches anything. Default: the repository's default branch, unless `tag` is set.",
       ),
-      tag: Type.Optional(gitRefName('The git tags to build. `*` matches anything.')),
-    },
-    strict,
-  ),
-  ...buildSettingFields,
-  pollIntervalMs: Type.Optional(
-    Type.Integer({ minimum: 10_000, maximum: 86_400_000, description: 'Look for new commits. Default: no polling.' }),
-  ),
-  rebuildOnBaseChange: flag('Build again when the tag of a base image changes.'),
+    ),
+    tag: Type.Optional(gitRefName('The git tags to follow. `*` matches anything. A stack deploys the newest one.')),
+    pollIntervalMs: Type.Optional(
+      Type.Union([Type.Literal(0), Type.Integer({ minimum: 10_000, maximum: 86_400_000 })], {
+        description:
+          'How often to look for new commits. 0: never. Default: every minute after the first build or deploy.',
+      }),
+    ),
+    rebuildOnBaseChange: flag('Build again when the tag of a base image changes.'),
+    buildLimits: buildSettingFields.limits,
+    buildCluster: buildSettingFields.cluster,
+    allowWorkers: buildSettingFields.allowWorkers,
+  },
+  strict,
+);
+export type GitSource = Type.Static<typeof GitSource>;
+
+export const BuildDefinitionSpec = requestBody('BuildDefinitionSpec', {
+  git: GitSource,
+  recipe: BuildRecipe,
+  repository: buildSettingFields.repository,
   deploy: Type.Optional(
     Type.Object(
       {
@@ -169,7 +184,7 @@ export const BuildDefinitionSpec = requestBody('BuildDefinitionSpec', {
         additionalApps: Type.Optional(
           Type.Array(AppName, {
             maxItems: 15,
-            description: 'They get the same image, each in its own rollout.',
+            description: "They get the same image. Those of the stack's source get it in one deploy of the stack.",
           }),
         ),
         cluster: Type.Optional(Type.String({ ...Name, description: 'Required if the app runs in several clusters.' })),
@@ -188,7 +203,6 @@ export type BuildDefinitionSpec = Type.Static<typeof BuildDefinitionSpec>;
 export const BuildDefinition = Type.Object(
   {
     stack: Name,
-    team: Type.Optional(Type.String({ ...Name, description: 'The owner of the stack when the settings were saved.' })),
     name: Name,
     uid: Type.String({ maxLength: 32, description: 'Differs from that of an earlier definition with the same name.' }),
     revision: Type.Integer({ minimum: 1, description: 'Increases with each change that affects the image.' }),

@@ -6,7 +6,7 @@ import { BuildDefinition, gitRefName } from './build-definition.ts';
 
 export const REFS_PER_DELIVERY_MAX = 8;
 
-export const deliveryFields = {
+const deliveryFields = {
   id: Type.String({ maxLength: 64, description: "The forge's delivery ID, or a hash of the payload." }),
   refs: Type.Array(gitRefName('A full name, such as `refs/heads/main`.'), { maxItems: REFS_PER_DELIVERY_MAX }),
 };
@@ -31,7 +31,7 @@ export const BuildWebhook = Type.Object(
     isEnabled: Type.Boolean(),
     secret: Type.Optional(Type.String({ description: 'Returned only when it is generated.' })),
     deliveries: Type.Array(WebhookDelivery, { description: 'The latest deliveries, newest first.' }),
-    /** Why the latest poll failed, or found nothing to build. */
+    /** Why new commits cannot be read or built. */
     pollProblem: Type.Optional(TriggerProblem),
   },
   { $id: 'BuildWebhook' },
@@ -43,7 +43,12 @@ export const BuildDefinitionDetails = Type.Object(
   { $id: 'BuildDefinitionDetails' },
 );
 
+const definition = Type.Optional(
+  Type.String({ ...Name, description: "A build definition. Default: the stack's own repository." }),
+);
+
 export const WebhookChange = requestBody('WebhookChange', {
+  definition,
   isEnabled: Type.Boolean({
     description: 'True generates a secret, which only this response contains. A previous secret stops working.',
   }),
@@ -54,10 +59,8 @@ export const WebhookReceipt = Type.Object({
 });
 export type WebhookReceipt = Type.Static<typeof WebhookReceipt>;
 
-const onDefinition = { stack: Name, name: Name };
-
 export const buildWebhookCommands = [
   /** Without a secret, it disables the webhook. */
-  command('build-webhook.set', { ...onDefinition, encrypted: Type.Optional(Type.String({ maxLength: 512 })) }),
-  command('build-webhook.deliver', { ...onDefinition, ...deliveryFields }),
+  command('webhook.set', { stack: Name, definition, encrypted: Type.Optional(Type.String({ maxLength: 512 })) }),
+  command('webhook.deliver', { stack: Name, definition, ...deliveryFields }),
 ] as const;

@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import type { HostId } from '../../ids.ts';
+import { limits } from '../../limits.ts';
 import {
   AppName,
   Bytes,
@@ -14,6 +15,7 @@ import {
 import { codedDetail } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { DigestSchema, RepositoryName, ResolvedImageName, TagName } from '../images/image.ts';
+import { SecretName } from '../workloads/secret-ref.ts';
 import { BuildLimits, BuildRecipe, buildSettingFields, gitRefName, gitRemoteFields } from './build-definition.ts';
 
 export const BuildIdSchema = id<string>('^bd_[0-9A-HJKMNP-TV-Z]{26}$', 'Build id.');
@@ -55,10 +57,19 @@ const gitSourceFields = {
 };
 const noCache = Type.Optional(Type.Boolean({ description: 'Run every step again, even if no input has changed.' }));
 
+const isTrial = Type.Optional(
+  Type.Boolean({ description: 'The definition does not follow its branch or tag, so it is not deployed.' }),
+);
+
 const BuildSource = Type.Union([
   Type.Object({ type: Type.Literal('git'), ...gitSourceFields }),
   Type.Object({ type: Type.Literal('upload'), ...uploadFields }),
 ]);
+
+export const BaseImages = Type.Array(
+  Type.Object({ image: Type.String({ maxLength: 512 }), resolvedImage: ResolvedImageName }),
+  { maxItems: 64, description: 'The images that the recipe names, and the digests that were used.' },
+);
 
 /** The image that a build has pushed. */
 export const BuildResult = Type.Object({
@@ -67,10 +78,7 @@ export const BuildResult = Type.Object({
   commit: Type.Optional(GitCommit),
   subject: Type.Optional(Type.String({ maxLength: 256, description: 'The first line of the commit message.' })),
   committedAt: Type.Optional(Timestamp),
-  baseImages: Type.Array(Type.Object({ image: Type.String({ maxLength: 512 }), resolvedImage: ResolvedImageName }), {
-    maxItems: 64,
-    description: 'The images that the recipe names, and the digests that were used.',
-  }),
+  baseImages: BaseImages,
   reusedFrom: Type.Optional(
     Type.Object(
       { number: Type.Integer({ minimum: 1 }), commit: Type.Optional(GitCommit) },
@@ -105,7 +113,6 @@ export const Build = Type.Object(
   {
     id: BuildIdSchema,
     stack: Name,
-    team: Type.Optional(Type.String({ ...Name, description: 'The owner of the stack when the settings were saved.' })),
     definition: Type.Optional(Type.String({ ...Name, description: 'Absent for a build of an upload or a stack.' })),
     revision: Type.Optional(Type.Integer({ minimum: 1, description: 'The revision of the definition.' })),
     number: Type.Integer({ minimum: 1, description: "Counts the builds of the definition, or the stack's uploads." }),
@@ -115,6 +122,7 @@ export const Build = Type.Object(
     repository: RepositoryName,
     tag: Type.Optional(Type.String({ ...TagName, description: 'The tag that was requested for an upload.' })),
     noCache,
+    isTrial,
     limits: BuildLimits,
     hasDefaultMemory: Type.Optional(
       Type.Boolean({ description: 'No memory limit was requested, so it is lowered on small hosts.' }),
@@ -152,6 +160,20 @@ export const Build = Type.Object(
 );
 export type Build = Type.Static<typeof Build>;
 
+/** Where the secrets of a recipe come from, if not from the stack's secrets of the same names. Each has `secret` or `encrypted`. */
+const secretSources = Type.Optional(
+  Type.Array(
+    Type.Object({ id: SecretName, secret: Type.Optional(SecretName), encrypted: Type.Optional(Type.String()) }),
+    {
+      maxItems: limits.buildSecrets,
+    },
+  ),
+);
+
+/** A build as the catalog stores it. The API returns a `Build`. */
+export const BuildRecord = Type.Object({ ...Build.properties, secretSources });
+export type BuildRecord = Type.Static<typeof BuildRecord>;
+
 export const StartBuildRequest = requestBody('StartBuildRequest', {
   ref: Type.Optional(gitRefName("A branch or tag. Default: the definition's branch, or the last ref that matches.")),
   noCache,
@@ -178,13 +200,21 @@ export const buildCommands = [
     ref: GitRef,
     commit: GitCommit,
     noCache,
+    isTrial,
   }),
-  command('build.upload', { stack: Name, ...uploadFields, ...buildSettingFields, tag: Type.Optional(TagName) }),
+  command('build.upload', {
+    stack: Name,
+    ...uploadFields,
+    ...buildSettingFields,
+    secretSources,
+    tag: Type.Optional(TagName),
+  }),
   command('build.commit', {
     stack: Name,
     trigger: BuildTrigger,
     source: Type.Object(gitSourceFields, { additionalProperties: false }),
     ...buildSettingFields,
+    secretSources,
     tag: Type.Optional(TagName),
     noCache,
   }),

@@ -1,7 +1,8 @@
 import Type from 'typebox';
 import { NULLABLE_UPDATE, orNull, requestBody } from '../foundation/request.ts';
 import { BuildRecipe } from './build-definition.ts';
-import { GitSettings, PlanDigest, Push, PushOptions } from './git-stack.ts';
+import { PlanDigest, PushOptions } from './deploy.ts';
+import { GitSettings, Push } from './git-stack.ts';
 import { StackPlan } from './stack.ts';
 import { StackSettings } from './stack-source.ts';
 
@@ -15,18 +16,21 @@ export const GitStackRequest = requestBody(
     auth: resettable(settings.auth),
     submodules: resettable(settings.submodules),
     branch: resettable(settings.branch),
+    tag: resettable(settings.tag),
     composeFiles: resettable(settings.composeFiles),
     compose: resettable(settings.compose),
     dockerfiles: resettable(settings.dockerfiles),
     pollIntervalMs: resettable(settings.pollIntervalMs),
+    rebuildOnBaseChange: resettable(settings.rebuildOnBaseChange),
     buildLimits: resettable(settings.buildLimits),
     buildCluster: resettable(settings.buildCluster),
+    allowWorkers: resettable(settings.allowWorkers),
     ...Type.Omit(StackSettings, ['composeFiles']).properties,
     ...PushOptions.properties,
-    keepCommit: Type.Optional(
+    head: Type.Optional(
       Type.Boolean({
         description:
-          'Deploy the commit that runs or is under way, so that a change of variables does not undo a rollback.',
+          'Deploy the latest commit of the branch. Otherwise the stack keeps its commit, unless it has none or the URL or the branch changes.',
       }),
     ),
     deploy: Type.Optional(
@@ -43,6 +47,7 @@ export const ConfirmPushRequest = requestBody('ConfirmPushRequest', { planDigest
 export const GitStackPlan = Type.Object(
   {
     ...Type.Pick(Push, ['ref', 'commit', 'subject', 'author', 'planDigest']).properties,
+    headCommit: Type.Optional(Type.String({ description: 'The latest commit of the branch, if that is another one.' })),
     plan: StackPlan,
     builds: Type.Array(
       Type.Object({

@@ -99,11 +99,10 @@ const ReleaseCommand = Type.Object(
     timeoutMs: Type.Optional(
       Type.Integer({ minimum: 1_000, maximum: 86_400_000, description: 'Default: 30 minutes.' }),
     ),
-    snapshotsKept: Type.Optional(
-      Type.Integer({
-        minimum: 1,
-        maximum: limits.releaseCommandSnapshots,
-        description: 'If present, the stack is snapshotted before the command runs, and this many snapshots are kept.',
+    backup: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, it runs only after a backup of the stack. If false, none is taken. By default, one is tried.',
       }),
     ),
     at,
@@ -159,10 +158,10 @@ const StackVolume = Type.Object(
     ...standbySettings,
     /** The relative path that the volume stands for. With a `listing`, changes to that directory are copied to the volume. */
     source: Type.Optional(Type.Object({ path: ProjectPath, listing: Type.Optional(SeedListing) }, closed)),
-    /** The user's files for the volume. `directory` is on the client, which imports it as `snapshot` if the plan asks for that. */
+    /** The user's files for the volume. `directory` is on the client, which uploads it and sets `id` if the plan asks for that. */
     seed: Type.Optional(
       Type.Object(
-        { directory: Type.String({ maxLength: 4_096 }), snapshot: Type.Optional(Type.String({ maxLength: 64 })) },
+        { directory: Type.String({ maxLength: 4_096 }), id: Type.Optional(Type.String({ maxLength: 64 })) },
         closed,
       ),
     ),

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { BackupId } from '../data/backups/stored-data.ts';
 import { AppName, Timestamp } from '../foundation/common.ts';
 import type { OperationRecord } from '../foundation/operation.ts';
 import type { SequentialKind } from '../foundation/operation-step.ts';
@@ -18,6 +19,10 @@ export const AppChange = Type.Object({
   change: AppChangeKind,
   /** True if the operation runs the app's release command. */
   hasReleaseCommand: Type.Optional(Type.Boolean()),
+  /** The version that the app gets. */
+  version: Type.Optional(Type.Integer({ minimum: 1 })),
+  /** True if the app was failing before, so that a crash does not count against the deploy. */
+  wasFailing: Type.Optional(Type.Boolean()),
 });
 export type AppChange = Type.Static<typeof AppChange>;
 
@@ -28,18 +33,22 @@ export const StackInput = Type.Object({
   apps: Type.Array(AppChange),
   /** A keyed hash of the request. */
   digest: Type.Optional(Type.String({ maxLength: 64 })),
-  /** True if it begins with copying data, as a fork and the restore of a removed stack do. */
+  /** True if it begins with copying data, as a fork does. */
   copiesData: Type.Optional(Type.Boolean()),
+  /** The backup that has that data. */
+  backup: Type.Optional(BackupId),
   /** True for the removal of a fork, which deletes everything in it. */
   removesFork: Type.Optional(Type.Boolean()),
   /** A removal also deletes the volumes that were created since this time. */
   volumesSince: Type.Optional(Timestamp),
   /** Present if a removal includes what the stack's source did not create. Such apps are among its `apps`. */
   removesOthers: Type.Optional(Type.Object({ databases: names, secrets: names, volumes: names })),
+  /** The routes that an undelete has left out, because another stack has taken their address. */
+  takenRoutes: Type.Optional(names),
 });
 export type StackInput = Type.Static<typeof StackInput>;
 
-/** Checks whether an operation deploys, forks or removes a stack. */
+/** Checks whether an operation deploys, forks, removes or undeletes a stack. */
 export const isStackOperation = <T extends Pick<OperationRecord, 'kind'>>(
   operation: T,
 ): operation is Extract<T, { kind: SequentialKind }> & { readonly stack: string; readonly input: StackInput } =>

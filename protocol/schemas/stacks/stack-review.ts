@@ -30,6 +30,8 @@ export const StackRisk = Type.Object({
     'access-needed',
     'files-replaced',
     'secret-replaced',
+    'commit-undone',
+    'unsafe-change',
   ]),
   app,
   hasData: Type.Optional(Type.Boolean({ description: 'Mounts only: whether the volume or host path may hold data.' })),
@@ -70,7 +72,7 @@ export const OverrideSelector = Type.Object(
   {
     additionalProperties: false,
     description:
-      'The overrides to reset. An empty object selects all. If the request has no source, the latest revision is deployed.',
+      'The overrides to reset. An empty object selects all. If the request has no source, the current deploy is repeated.',
   },
 );
 export type OverrideSelector = Type.Static<typeof OverrideSelector>;
@@ -84,7 +86,7 @@ const FileChange = Type.Object({
 });
 export type FileChange = Type.Static<typeof FileChange>;
 
-/** The differences of two stacks, or of the sources of two revisions. Variables have fields such as `variable.MODE`, and no values. */
+/** The differences of two stacks, or of the sources of two deploys. Variables have fields such as `variable.MODE`, and no values. */
 export const StackDiff = Type.Object(
   { changes: Type.Array(FieldChange), files: Type.Array(FileChange, { description: 'Empty for two stacks.' }) },
   { $id: 'StackDiff' },

@@ -3,6 +3,7 @@ import { limits } from '../../limits.ts';
 import { Name } from '../foundation/common.ts';
 import { requestBody } from '../foundation/request.ts';
 import { SeedListing } from '../storage/seed.ts';
+import { BaseImages } from './build.ts';
 import { InstalledTemplate } from './template.ts';
 
 const closed = { additionalProperties: false } as const;
@@ -35,13 +36,14 @@ const SourceEntry = Type.Object(
 export type SourceEntry = Type.Static<typeof SourceEntry>;
 
 /** The image of a service that has `build`. */
-const BuiltImage = Type.Object(
+export const BuiltImage = Type.Object(
   {
     service: Type.String({ maxLength: 256, description: 'Its key in the Compose file.' }),
     image: Type.String({ maxLength: 512, description: 'REPOSITORY@DIGEST' }),
     commit: Type.Optional(Type.String({ maxLength: 64 })),
     /** Identifies all inputs of a build from git. */
     inputsHash: Type.Optional(Type.String({ maxLength: 128 })),
+    baseImages: Type.Optional(BaseImages),
     /** Identifies the `build` section after interpolation. Default: the one that this request results in. */
     settingsHash: Type.Optional(Type.String({ maxLength: 64 })),
   },
@@ -89,14 +91,14 @@ export const ComposeSource = Type.Object(
     directories: Type.Optional(
       Type.Array(
         Type.Object(
-          { path: Path, listing: Type.Optional(SeedListing), snapshot: Type.Optional(Type.String({ maxLength: 64 })) },
+          { path: Path, listing: Type.Optional(SeedListing), seedId: Type.Optional(Type.String({ maxLength: 64 })) },
           closed,
         ),
-        { maxItems: limits.stackItems, description: 'The mounted directories that the client imports as snapshots.' },
+        { maxItems: limits.stackItems, description: 'The mounted directories that the client uploads as seeds.' },
       ),
     ),
-    ifRevision: Type.Optional(
-      Type.Integer({ minimum: 1, description: 'Fail with 409 unless this is still the latest revision.' }),
+    ifDeploy: Type.Optional(
+      Type.Integer({ minimum: 1, description: 'Fail with 409 unless the stack still runs this deploy.' }),
     ),
   },
   closed,
@@ -106,8 +108,8 @@ export type ComposeSource = Type.Static<typeof ComposeSource>;
 export const Promotion = Type.Object(
   {
     from: Name,
-    revision: Type.Optional(
-      Type.Integer({ minimum: 1, description: 'Default: the latest one, with the images that run now.' }),
+    deploy: Type.Optional(
+      Type.Integer({ minimum: 1, description: 'Default: the current one, with the images that run now.' }),
     ),
     fingerprint: Type.Optional(
       Type.String({ maxLength: 64, description: 'From the plan. Fail with 409 if the files or images differ now.' }),
@@ -117,7 +119,7 @@ export const Promotion = Type.Object(
 );
 export type Promotion = Type.Static<typeof Promotion>;
 
-const StackVariable = Type.Object({
+export const StackVariable = Type.Object({
   name: Type.String(),
   origin: Type.Union(
     [Type.Literal('set'), Type.Literal('deploy'), Type.Literal('file'), Type.Literal('kept'), Type.Literal('unset')],
@@ -134,7 +136,7 @@ const StackVariable = Type.Object({
 });
 export type StackVariable = Type.Static<typeof StackVariable>;
 
-const SourceFile = Type.Object({
+export const SourceFile = Type.Object({
   ...SourceEntry.properties,
   holds: Type.Optional(
     Type.Union([Type.Literal('values'), Type.Literal('secret')], {
@@ -147,7 +149,7 @@ export type SourceFile = Type.Static<typeof SourceFile>;
 /** What a user may see of a stack's source. It has no files if only variables or options are stored. */
 export const StackExport = Type.Object(
   {
-    revision: Type.Optional(Type.Integer()),
+    deploy: Type.Optional(Type.Integer()),
     commit: Type.Optional(Type.String()),
     files: Type.Array(SourceFile),
     composeFiles: Type.Array(Type.String()),

@@ -1,9 +1,11 @@
 import Type from 'typebox';
 import { ForkOrigin } from '../data/fork-origin.ts';
 import { AppName, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
+import { Health } from '../foundation/health.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { AppMode } from '../workloads/app.ts';
-import { DeployState, hash, SourceSummary, StackInventory, stackFields } from '../workloads/stack.ts';
+import { hash, SourceSummary, StackInventory, stackFields } from '../workloads/stack.ts';
+import { Deploy, DeployCause, deployNumber } from './deploy.ts';
 import { GitSummary, PushIdSchema } from './git-stack.ts';
 import { StackDocument, StackNotice } from './stack-document.ts';
 import { AppChange, AppChangeKind } from './stack-operation.ts';
@@ -32,9 +34,7 @@ export type StackRequest = Type.Static<typeof StackRequest>;
 export const StackRollbackRequest = requestBody('StackRollbackRequest', {
   healthyDeadlineMs,
   acceptedRisks,
-  to: Type.Optional(
-    Type.Integer({ minimum: 1, description: 'A revision number. Default: the one before the current state.' }),
-  ),
+  to: deployNumber('The number of a deploy that did not fail. Default: the last good one before the current state.'),
 });
 
 /** What a deploy would do. It can go ahead if no notice is an error. */
@@ -50,7 +50,7 @@ export const StackPlan = Type.Object(
         urls: Type.Array(Type.String()),
       }),
     ),
-    /** The volumes whose `seed` needs a snapshot, because they are new or their directory has changed. */
+    /** The volumes whose `seed` must be uploaded, because they are new or their directory has changed. */
     seeds: Type.Array(AppName),
     /** The apps whose image must be built first. */
     builds: Type.Optional(Type.Array(Type.String())),
@@ -62,14 +62,14 @@ export const StackPlan = Type.Object(
     promotion: Type.Optional(Promotion),
     /** For a request with `compose`: what it changes in the stored source, such as `files.compose.yaml` and `variables.MODE`. */
     sourceChanges: Type.Optional(Type.Array(Type.String())),
-    /** Present if those changes only bring back what the latest rollback has undone: the revision that had them. */
-    rolledBackRevision: Type.Optional(Type.Integer()),
+    /** Present if those changes only bring back what the latest rollback has undone: the deploy that had them. */
+    rolledBackDeploy: Type.Optional(Type.Integer()),
     /** Forks only: what the new stack would say about itself. */
     fork: Type.Optional(ForkOrigin),
     notices: Type.Array(StackNotice),
     ...StackReview.properties,
-    /** Rollbacks and resets only: the revision that is deployed again. */
-    revision: Type.Optional(Type.Integer()),
+    /** Rollbacks and resets only: the deploy that is repeated. */
+    deploy: Type.Optional(Type.Integer()),
   },
   { $id: 'StackPlan' },
 );
@@ -81,30 +81,40 @@ const StackPart = Type.Object({
 });
 export type StackPart = Type.Static<typeof StackPart>;
 
-export const OthersChoice = Type.Union([Type.Literal('remove'), Type.Literal('keep')], {
-  description:
-    "What happens to the apps, databases, secrets and volumes that the stack's source did not create. Required if there are such apps or databases.",
-});
+const StackInBin = Type.Object(
+  {
+    removedAt: Timestamp,
+    expiresAt: Timestamp,
+    /** Whether its volumes are deleted when it expires. */
+    deletesVolumes: Type.Boolean(),
+    /** The size of its volumes. */
+    sizeBytes: Type.Integer(),
+    /** The routes whose address another stack has taken. An undelete leaves them out. */
+    takenRoutes: Type.Array(Type.String()),
+  },
+  { description: 'Present while the stack is in the bin.' },
+);
 
 export const Stack = Type.Object(
   {
     ...stackFields,
-    revisions: DeployState.properties.revisions,
+    /** The deploy that the stack runs. */
+    deploy: Type.Optional(Deploy),
+    deploys: Type.Optional(Type.Array(Deploy, { description: 'The history, newest first. Absent in lists.' })),
     expiresAt: Type.Optional(Timestamp),
     /** The latest operation on the stack's source. Absent if nothing is deployed from a source. */
     operationId: Type.Optional(OperationIdSchema),
     git: Type.Optional(GitSummary),
+    bin: Type.Optional(StackInBin),
     /** Whether the stack's files are stored. They are not after the deploy of a `document`. */
     hasSource: Type.Optional(Type.Boolean()),
-    /** `empty`: it has no apps. `failed`: the latest operation failed and was not undone. `degraded`: an app lacks ready replicas or has a failing route, or a commit cannot be deployed. */
-    status: Type.Union([
-      Type.Literal('deploying'),
-      Type.Literal('removing'),
-      Type.Literal('running'),
-      Type.Literal('degraded'),
-      Type.Literal('failed'),
-      Type.Literal('empty'),
-    ]),
+    health: Health,
+    status: Type.Enum(['deploying', 'removing', 'deployed', 'failed', 'empty', 'in-bin'], {
+      description:
+        'What deploys have made of the stack. `failed`: a deploy failed and was not undone. `empty`: it has no apps.',
+    }),
+    /** The state of the latest deploy or push. The automatic rollback of a deploy does not count. */
+    lastDeploy: Type.Optional(Deploy.properties.state),
     apps: Type.Array(
       Type.Object({
         name: AppName,
@@ -112,17 +122,20 @@ export const Stack = Type.Object(
         isFromSource: Type.Boolean(),
         mode: AppMode,
         image: Type.String(),
+        /** The commit from which that image was built. It is an older one if later commits did not change the image. */
+        commit: Type.Optional(Type.String()),
         replicas: Type.Integer(),
         ready: Type.Integer(),
-        sleep: Type.Optional(Type.Union([Type.Literal('sleeping'), Type.Literal('waking')])),
+        health: Health,
         /** The replicas that exited with 0 and stay finished. */
         finished: Type.Optional(Type.Integer()),
         /** Jobs only: the state of the latest run. */
         runState: Type.Optional(Type.String()),
         /** The job that has the runs and the output of its release command. */
         releaseCommandJob: Type.Optional(AppName),
-        /** The apps that it depends on in the latest revision. */
+        /** The apps that it depends on in the current deploy. */
         dependsOn: Type.Optional(Type.Array(AppName)),
+        /** Those of its routes, and then the ports on its own hosts, such as `tcp://10.0.0.2:8080 (h2)`. */
         urls: Type.Array(Type.String()),
       }),
     ),
@@ -159,14 +172,21 @@ export const stackCommands = [
   command('stack.save', { stack: Name, ...StackSettingsRecord.properties, basedOn: hash }),
   command('stack.deploy', {
     ...stackDeployFields,
-    isRollback: Type.Boolean(),
+    /** Default: `user`. */
+    cause: Type.Optional(DeployCause),
+    rollbackTo: Deploy.properties.rollbackTo,
+    notices: Type.Optional(Deploy.properties.notices),
     /** The push that this deploys. */
     pushId: Type.Optional(PushIdSchema),
   }),
   command('stack.delete', {
     stack: Name,
     volumes: Type.Optional(Type.Boolean()),
-    others: Type.Optional(OthersChoice),
+    /** What happens to the apps, databases, secrets and volumes that the stack's source did not create. */
+    others: Type.Optional(Type.Union([Type.Literal('remove'), Type.Literal('keep')])),
+    /** Moves the stack to the bin instead, unless it is of a kind that skips it. */
+    toBin: Type.Optional(Type.Boolean()),
     isExpiry: Type.Optional(Type.Boolean()),
   }),
+  command('stack.undelete', { stack: Name }),
 ] as const;

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { BackupSource } from '../data/backup-source.ts';
+import { BackupId, StoredData } from '../data/backups/stored-data.ts';
 import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
@@ -45,10 +45,27 @@ export const standbySettings = {
   ),
 };
 
+/** How a backup makes the data of a volume consistent. */
+export const backupPreparation = {
+  backupMode: Type.Optional(
+    Type.Enum(['pause', 'stop', 'live'], {
+      description:
+        '`pause`, the default, pauses the containers for at most 10 s. `stop` stops them instead. `live` reads the files while they write, which is not safe for a database.',
+    }),
+  ),
+  backupCommand: Type.Optional(
+    Type.Array(Type.String({ maxLength: 4_096 }), {
+      maxItems: limits.commandArgs,
+      description: 'Runs first, in a container that mounts the volume. It needs the permission `shell.open`.',
+    }),
+  ),
+};
+
 const settings = {
+  ...backupPreparation,
   backup: Type.Optional(
     Type.Boolean({
-      description: 'Whether off-site backups include it. Default: yes, unless a mount of it has `noBackup`.',
+      description: 'Whether backups include it. Default: yes, unless a mount of it has `noBackup`.',
     }),
   ),
   ...standbySettings,
@@ -119,7 +136,7 @@ export const VolumeCopy = Type.Object({
   /** True if the copy was current when its volume was deleted. */
   wasCurrent: Type.Optional(Type.Boolean()),
   /** Present if the copy only stands for the data of the mesh that this one was restored from. Without a `source`, no backup has that. */
-  awaited: Type.Optional(Type.Object({ source: Type.Optional(BackupSource) })),
+  awaited: Type.Optional(Type.Object({ source: Type.Optional(Type.Object({ backup: BackupId, data: StoredData })) })),
   /** Present on both copies of a standby. One is finished, and the other receives the next update. Only their host writes this. */
   standby: Type.Optional(
     Type.Object({
@@ -194,6 +211,10 @@ export const Volume = Type.Object(
           '`busy`: an operation is running. `unreachable`: its host is down, or its plugin fails. `missing`: its data or its host is gone.',
       },
     ),
+    /** True while its stack is in the bin. */
+    isInBin: Type.Optional(Type.Boolean()),
+    /** Present while only the agent or Docker is down on its host. Its apps may still be writing to it. */
+    isHostResponding: Type.Optional(Type.Boolean()),
     /** Why the volume cannot be used, and what to do. */
     detail: Type.Optional(Type.String()),
     codedDetail,
@@ -205,7 +226,7 @@ export const Volume = Type.Object(
     oldCopies: Type.Array(Type.Object({ id: CopyId, ...place.properties, expiresAt: VolumeCopy.properties.expiresAt })),
     /** Present if the volume has a standby, by its own settings or by those of a volume that it belongs with. */
     standby: Type.Optional(StandbyStatus),
-    lastSnapshotAt: Type.Optional(Timestamp),
+    lastBackupAt: Type.Optional(Timestamp),
   },
   { $id: 'Volume' },
 );

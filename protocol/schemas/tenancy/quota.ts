@@ -15,7 +15,9 @@ const totals = {
   imageBytes: total("The size of the images in all of the team's namespaces."),
   volumes: total('The number of volumes, including those that deployed apps will create.'),
   volumeBytes: total('The measured size of all local volumes. At this quota, no volume can be added.'),
-  snapshotBytes: total('The size of all snapshots, after compression.'),
+  backupBytes: total(
+    'The size of all backups and uploaded directories in the mesh, after compression. Default backups do not count.',
+  ),
   builds: total('The number of builds that run at the same time. Further builds wait.'),
 };
 const defaults = {
@@ -54,7 +56,7 @@ export const QuotaChange = requestBody(
     imageBytes: removable(totals.imageBytes),
     volumes: removable(totals.volumes),
     volumeBytes: removable(totals.volumeBytes),
-    snapshotBytes: removable(totals.snapshotBytes),
+    backupBytes: removable(totals.backupBytes),
     builds: removable(totals.builds),
     defaultMemoryBytes: removable(defaults.defaultMemoryBytes),
     defaultCpuMilli: removable(defaults.defaultCpuMilli),
@@ -109,7 +111,7 @@ export const UsageRow = Type.Object(
     cpuHours: Amount,
     storageGibDays: Amount,
     /** These are only in a team's row without an app, and have no price. */
-    ...optional({ volumeGibDays: Amount, snapshotGibDays: Amount, buildHours: Amount }),
+    ...optional({ volumeGibDays: Amount, backupGibDays: Amount, buildHours: Amount }),
     cost: Type.Optional(
       Type.Number({
         description: 'At the current prices, and at the price that a host had then. Absent if no price is set.',

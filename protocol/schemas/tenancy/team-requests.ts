@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { acquirableKinds, namedPrivilegeKinds, type Privilege, privileges } from '../../team-values.ts';
 import { AppName, Description, HostIdSchema, Name, Timestamp } from '../foundation/common.ts';
 import { command, orNull, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
+import { StackNotice } from '../stacks/stack-document.ts';
 import { Destinations } from '../traffic/egress.ts';
 import { Membership, OwnedKind, Ownership, TeamRecord, TeamRole, UserName } from './team.ts';
 
@@ -57,7 +58,15 @@ const clusterHost = { cluster: Name, hostId: HostIdSchema };
 export const HostRequestRecord = Type.Object({ ...clusterHost, requestedBy: Type.String({ maxLength: 128 }) });
 
 /** Remembers who used a name, because its events and logs outlive it. Without `team`, the mesh admins did. */
-export const UsedName = Type.Object({ kind: OwnedKind, name: OwnedName, team: Type.Optional(Name), usedAt: Timestamp });
+export const UsedName = Type.Object({
+  kind: OwnedKind,
+  name: OwnedName,
+  team: Type.Optional(Name),
+  /** The ID of the deleted stack that had this name last, if it differs from the name. */
+  stackId: Type.Optional(Type.String({ maxLength: 68 })),
+  usedAt: Timestamp,
+});
+export type UsedName = Type.Static<typeof UsedName>;
 
 export const Team = Type.Object(
   {
@@ -95,6 +104,33 @@ export const OwnerChange = requestBody(
   '`from` is the team that must be the owner now, or null for no team. Default: the owner when the request arrives.',
 );
 
+const force = Type.Optional(
+  Type.Boolean({
+    description: 'Accept the problems that leave the teams isolated, such as images that can no longer be read.',
+  }),
+);
+export const TransferRequest = requestBody(
+  'TransferRequest',
+  { team: orNull(Name), from: OwnerChange.properties.from, force },
+  '`team` is the new owner, and `from` must be the current one. Null stands for the mesh admins.',
+);
+export type TransferRequest = Type.Static<typeof TransferRequest>;
+
+/** What the transfer of a stack does. */
+export const TransferPlan = Type.Object(
+  {
+    stack: Name,
+    from: orNull(Name),
+    team: orNull(Name),
+    moves: Type.Array(Type.Object({ kind: OwnedKind, name: OwnedName }), {
+      description: 'The previews, image namespaces, networks and domains that move with the stack.',
+    }),
+    notices: Type.Array(StackNotice, { description: 'An error prevents the transfer.' }),
+  },
+  { $id: 'TransferPlan' },
+);
+export type TransferPlan = Type.Static<typeof TransferPlan>;
+
 export const teamCommands = [
   command('team.put', { team: Name, ...TeamChange.properties }),
   command('team.delete', { team: Name }),
@@ -102,8 +138,8 @@ export const teamCommands = [
   command('membership.delete', { team: Name, user: UserName }),
   command('membership.answer', { team: Name, user: UserName, isAccepted: Type.Boolean() }),
   command('owner.claim', { type: AcquirableKind, name: OwnedName, team: Name }),
-  command('owner.set', { type: OwnedKind, name: OwnedName, team: Name, from: orNull(Name) }),
-  command('owner.delete', { type: OwnedKind, name: OwnedName }),
+  command('owner.set', { type: OwnedKind, name: OwnedName, team: Name, from: orNull(Name), force }),
+  command('owner.delete', { type: OwnedKind, name: OwnedName, force }),
   command('grant.set', Grant.properties),
   command('cluster.request-host', clusterHost),
   command('cluster.add-host', clusterHost),

@@ -43,16 +43,18 @@ export const OwnedKind = Type.Union([
 ]);
 export type OwnedKind = Type.Static<typeof OwnedKind>;
 
-/** Says which team owns one thing. */
-export const Ownership = Type.Object(
-  {
-    kind: OwnedKind,
-    name: Type.String({ minLength: 1, maxLength: 253 }),
-    team: Name,
-    createdAt: Timestamp,
-    /** When a team took the name while it was free. Absent if a mesh admin assigned it. */
-    claimedAt: Type.Optional(Timestamp),
-  },
-  { $id: 'Ownership' },
-);
+/** Says who owns one thing. It has either a team, or a stack whose owner it always shares. */
+export const OwnerRecord = Type.Object({
+  kind: OwnedKind,
+  name: Type.String({ minLength: 1, maxLength: 253 }),
+  team: Type.Optional(Name),
+  stack: Type.Optional(Type.String({ ...Name, description: 'The stack that it belongs to, and is transferred with.' })),
+  createdAt: Timestamp,
+  /** When a team took the name while it was free. Absent if a mesh admin assigned it. */
+  claimedAt: Type.Optional(Timestamp),
+});
+export type OwnerRecord = Type.Static<typeof OwnerRecord>;
+
+/** Says which team owns one thing, by itself or through a stack. */
+export const Ownership = Type.Object({ ...OwnerRecord.properties, team: Name }, { $id: 'Ownership' });
 export type Ownership = Type.Static<typeof Ownership>;

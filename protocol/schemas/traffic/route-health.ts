@@ -19,7 +19,12 @@ export const AwaitedPorts = Type.Array(Port, {
 const Ports = Type.Array(Port, { maxItems: healthLimits.listeningPorts });
 
 /** The TCP ports on which a container listens. `loopbackPorts` are those that only the container itself can reach. */
-export const ListeningPorts = Type.Object({ ports: Ports, loopbackPorts: Ports });
+export const ListeningPorts = Type.Object({
+  ports: Ports,
+  loopbackPorts: Ports,
+  /** Present if it has no port yet, and its health deadline has not passed. It may be migrating its data. */
+  isStarting: Type.Optional(Type.Boolean()),
+});
 export type ListeningPorts = Type.Static<typeof ListeningPorts>;
 
 const Finding = detailOf(healthLimits.detailLength);

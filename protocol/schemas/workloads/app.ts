@@ -12,6 +12,7 @@ import {
   signal,
   Timestamp,
 } from '../foundation/common.ts';
+import { AppHealth } from '../foundation/health.ts';
 import { SkippedHost } from '../foundation/operation.ts';
 import { command, orNull, requestBody } from '../foundation/request.ts';
 import { AlertThresholds } from '../health/alert.ts';
@@ -175,6 +176,10 @@ export const App = Type.Object(
 );
 export type App = Type.Static<typeof App>;
 
+/** An app as the API reads it: its record, and whether it serves. */
+export const AppItem = Type.Object({ ...App.properties, ...AppHealth.properties }, { $id: 'AppItem' });
+export type AppItem = Type.Static<typeof AppItem>;
+
 export const AppChange = requestBody(
   'AppChange',
   {
@@ -288,7 +293,15 @@ export const appCommands = [
   command('app.delete', app),
   command('version.create', { ...app, ...VersionRequest.properties, ...resolved }),
   command('version.delete', { ...app, version }),
-  command('app.deploy', { ...app, ...DeployRequest.properties, cluster: Name, ...resolved, startsRun }),
+  command('app.deploy', {
+    ...app,
+    ...DeployRequest.properties,
+    cluster: Name,
+    ...resolved,
+    startsRun,
+    stackOperationId: Probation.properties.stackOperationId,
+    plannedHostId: Type.Optional(HostIdSchema),
+  }),
   command('app.scale', { ...app, cluster: Name, ...ScaleRequest.properties }),
   command('app.undeploy', { ...app, cluster: Name }),
   command('app.rollback', { ...app, ...RollbackRequest.properties, cluster: Name }),

@@ -79,6 +79,7 @@ export const DeploymentPlan = Type.Object(
       { maxItems: limits.replicas * 2, description: 'The containers that would be removed immediately.' },
     ),
     rollout: Type.Optional(PlannedRollout),
+    warnings: Type.Optional(Type.Array(detailOf(1_024))),
   },
   {
     $id: 'DeploymentPlan',

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { Problem, Timestamp } from '../foundation/common.ts';
+import { OperationIdSchema, Problem, Timestamp } from '../foundation/common.ts';
 import { CodedMessage, codedDetail } from '../foundation/message.ts';
 
 const closed = { additionalProperties: false } as const;
@@ -142,8 +142,10 @@ export type Rollout = Type.Static<typeof Rollout>;
 /** The time after an upgrade in which a crash rolls the version back. It stays in the deployment after it has ended. */
 export const Probation = Type.Object({
   version: Type.Integer({ minimum: 1 }),
-  /** The version to roll back to. */
-  previous: Type.Integer({ minimum: 1 }),
+  /** The version to roll back to. Absent if the app's stack is rolled back instead. */
+  previous: Type.Optional(Type.Integer({ minimum: 1 })),
+  /** The operation of the stack's deploy that gave the app this version. */
+  stackOperationId: Type.Optional(OperationIdSchema),
   until: Timestamp,
   /** Crashes during the rollout, as container id and time. The rollout has already taken them into account. */
   earlierCrashes: Type.Array(Type.String({ maxLength: 128 }), { maxItems: 2 * limits.replicas }),

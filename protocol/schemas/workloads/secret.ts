@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { AppName, Name, OperationIdSchema, Problem, Timestamp } from '../foundation/common.ts';
+import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { SecretName } from './secret-ref.ts';
 
@@ -56,6 +57,7 @@ export const SecretUpdate = Type.Object(
   {
     ...Secret.properties,
     restarts: Type.Optional(Type.Array(SecretRestart)),
+    warnings: Type.Optional(Type.Array(detailOf(1_024), { description: 'Dry runs only.' })),
     isUnchanged: Type.Optional(Type.Boolean({ description: 'Dry runs only: whether the secret has this value now.' })),
   },
   {

@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { limits } from '../../limits.ts';
 import { DEFAULT_RESERVATION_BYTES } from '../../memory.ts';
 import { field } from '../../resources/fields.ts';
 import { resource, type TypeOf } from '../../resources/resource.ts';
@@ -14,6 +13,7 @@ import {
   Timestamp,
 } from '../foundation/common.ts';
 import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
+import { DeployRecord } from '../stacks/deploy.ts';
 
 const reservation = memoryLimit('Memory reservation in bytes.');
 
@@ -27,16 +27,6 @@ export const hash = Type.Optional(Type.String({ maxLength: 64 }));
 
 /** What the steward knows of a deploy's encrypted source. `settingsId` names the saved settings that it includes. */
 export const SourceSummary = Type.Object({ sourceDigest: hash, commit: hash, settingsId: hash });
-
-/** A successful deploy. Its content is stored under the id of its operation. */
-const StackRevision = Type.Object({
-  number: Type.Integer({ minimum: 1 }),
-  operationId: OperationIdSchema,
-  createdAt: Timestamp,
-  createdBy: Type.String({ maxLength: 128 }),
-  commit: hash,
-  isRollback: Type.Optional(Type.Boolean()),
-});
 
 const names = Type.Array(Type.String({ maxLength: 256 }), { maxItems: 4_096 });
 
@@ -57,8 +47,10 @@ export type StackInventory = Type.Static<typeof StackInventory>;
 
 /** What the deploys of a stack's source have done. */
 export const DeployState = Type.Object({
-  /** The latest revisions, oldest first. */
-  revisions: Type.Array(StackRevision, { maxItems: limits.stackRevisions }),
+  /** The operations whose change sets are kept, in the order in which they ended. The stack runs the last one. */
+  retained: Type.Array(OperationIdSchema),
+  /** A deploy that has failed after its end, until the steward has decided whether to roll it back. */
+  crashedId: Type.Optional(OperationIdSchema),
   /** The latest operation. Only one runs at a time. */
   operationId: OperationIdSchema,
   expiresAt: Type.Optional(Timestamp),
@@ -79,6 +71,18 @@ export const DeployState = Type.Object({
   isRemoved: Type.Optional(Type.Boolean()),
 });
 export type DeployState = Type.Static<typeof DeployState>;
+
+/** Why a stack is stopped. It keeps all its records, but its apps want no containers, and nothing in it can be changed. */
+export const StackStop = Type.Object({
+  reason: Type.Union([Type.Literal('bin'), Type.Literal('undelete'), Type.Literal('rename')]),
+  /** The operation that stops or starts the stack, or that last did. */
+  operationId: OperationIdSchema,
+  /** The apps that run meanwhile, because they stop after the others or start before them. */
+  runningApps: Type.Optional(Type.Array(AppName, { maxItems: 4_096 })),
+  /** Present for the reason `bin`. `deletesVolumes` says whether its user has asked that they go when it leaves the bin. */
+  bin: Type.Optional(Type.Object({ removedAt: Timestamp, deletesVolumes: Type.Boolean() })),
+});
+export type StackStop = Type.Static<typeof StackStop>;
 
 export const stackFields = {
   id: Type.String({
@@ -103,8 +107,15 @@ export const StackRecord = Type.Object({
   ...stackFields,
   /** Absent if the stack has no source, because its apps were deployed one by one. */
   deploys: Type.Optional(DeployState),
-  /** When the settings and `deploys` last changed. After a partition, the later of each wins. Neither ever decreases. */
-  changed: Type.Optional(Type.Partial(Type.Object({ settingsMs: Type.Integer(), deploysMs: Type.Integer() }))),
+  /** The latest deploys, by number. A push is listed before the stack has `deploys`. */
+  history: Type.Optional(Type.Array(DeployRecord)),
+  stop: Type.Optional(StackStop),
+  /** After a partition, the later rename decides the name, even if its version of the record has lost. */
+  lastRename: Type.Optional(Type.Object({ name: Name, atMs: Type.Integer() })),
+  /** When the settings, `deploys` and `stop` last changed. After a partition, the later of each wins. None ever decreases. */
+  changed: Type.Optional(
+    Type.Partial(Type.Object({ settingsMs: Type.Integer(), deploysMs: Type.Integer(), stopMs: Type.Integer() })),
+  ),
 });
 export type StackRecord = Type.Static<typeof StackRecord>;
 

@@ -92,7 +92,7 @@ export async function measureApplications(dockerCompose: string) {
   const shoal: Tool = {
     site,
     up: (project) => project.deploy(),
-    down: (project) => run(project, 'shoal', 'stack', 'rm', project.application.name, '--volumes', '--yes'),
+    down: (project) => run(project, 'shoal', 'stack', 'rm', project.application.name, '--purge', '--volumes', '--yes'),
   };
   const compose: Tool = {
     site: { ...site, hosts: [plainHost] },

@@ -48,10 +48,9 @@ export async function measureBuildDefinition() {
   await runInCluster(cluster, 'h1', login, await host.token());
   const serves = { webhook: await createApp('webhook'), manual: await createApp('manual') };
   const webhook = await defineBuild(cluster, 'bench/web', {
-    git: { url },
+    git: { url, pollIntervalMs: 0, buildLimits: { memoryBytes: 256 * 2 ** 20, diskBytes: 2 ** 30 } },
     recipe: { type: 'dockerfile' },
     repository: 'bench/webhook',
-    limits: { memoryBytes: 256 * 2 ** 20, diskBytes: 2 ** 30 },
     deploy: { app: 'webhook' },
   });
 

@@ -25,10 +25,10 @@ async function put<T>(host: RealHost, path: string, body?: object): Promise<T> {
 }
 
 async function pushEnded(host: RealHost, stack: string, commit: string) {
-  const poll = async () =>
-    (await host.api<GitStack>('GET', `/v1/stacks/${stack}/git`)).body.pushes.find(
-      (push) => push.commit === commit && push.finishedAt,
-    );
+  const poll = async () => {
+    const { push } = (await host.api<GitStack>('GET', `/v1/stacks/${stack}/git`)).body;
+    return push?.commit === commit && push.finishedAt ? push : undefined;
+  };
   const push = await waitFor(`the push of ${commit}`, poll, 300_000);
   if (push.state !== 'succeeded') throw new Error(`the push failed: ${push.detail}`);
   return push;
@@ -58,10 +58,9 @@ export async function measurePush() {
   await pushEnded(host, 'five', first);
   await deployed(host, 'bench/web', { spec: { stopGraceMs: 1_000 } });
   const appHook = await defineBuild(cluster, 'bench/web', {
-    git: { url: `${baseUrl}/one.git` },
+    git: { url: `${baseUrl}/one.git`, pollIntervalMs: 0, buildLimits: limits },
     recipe: { type: 'dockerfile' },
     repository: 'bench/web',
-    limits,
     deploy: { app: 'web' },
   });
   const containers = () => itemsOf<{ id: string; stack: string; app: string }>(host, '/v1/containers');

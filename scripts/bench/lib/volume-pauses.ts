@@ -1,4 +1,4 @@
-import type { Snapshot } from '../../../protocol/schemas/storage/snapshot.ts';
+import type { Backup } from '../../../protocol/schemas/data/backups/backup.ts';
 import { RealCluster } from '../../../test/framework/real-cluster.ts';
 import type { RealHost } from '../../../test/framework/real-host.ts';
 import { waitFor } from '../../../test/framework/wait.ts';
@@ -11,7 +11,7 @@ const TRANSACTIONS_PER_S = 20;
 const XFS_BYTES = 6 * 1024 ** 3;
 
 /**
- * Takes snapshots of PostgreSQL while pgbench updates random rows, on the machine's file system and on XFS with reflinks. The updates
+ * Backs up PostgreSQL while pgbench updates random rows, on the machine's file system and on XFS with reflinks. The updates
  * keep changing the file that holds most of the data, so without reflinks the pause must copy all of it.
  */
 export async function measurePauses() {
@@ -36,13 +36,13 @@ async function measure(host: RealHost, stack: string) {
   const hasWrites = async () =>
     (await shoal(`exec ${stack}/db -- psql -Atc`, 'SELECT count(*) > 20 FROM pgbench_history')).trim() === 't';
   await waitFor('the first writes', hasWrites);
-  const samples: Snapshot[] = [];
+  const samples: Backup[] = [];
   for (let run = 0; run < runs(3); run++) {
     await waitForIdle();
-    await shoal(`volume snapshot create ${stack}/data`);
-    const { items } = (await host.api<{ items: Snapshot[] }>('GET', `/v1/snapshots?stack=${stack}`)).body;
+    await shoal(`backup create ${stack}`);
+    const { items } = (await host.api<{ items: Backup[] }>('GET', `/v1/backups?stack=${stack}`)).body;
     samples.push(...items);
-    for (const { id } of items) await shoal(`volume snapshot rm ${stack}/data ${id} --yes`);
+    for (const { id } of items) await shoal(`backup rm ${id} --yes`);
   }
   await shoal(`app rm ${stack}/db --yes`);
   await shoal(`volume rm ${stack}/data --yes`);

@@ -46,7 +46,7 @@ export async function measureVotingApp(dockerCompose: string) {
     for (let pair = 0; pair <= runs(5); pair++) {
       await waitForIdle();
       shoalMs.push(await run(cluster, 'shoal', 'up', ...files));
-      await run(cluster, 'shoal', 'stack', 'rm', 'voting', '--volumes', '--yes');
+      await run(cluster, 'shoal', 'stack', 'rm', 'voting', '--purge', '--volumes', '--yes');
       await waitForIdle();
       composeMs.push(await run(cluster, dockerCompose, ...files, 'up', '--wait'));
       await run(cluster, dockerCompose, ...files, 'down', '--volumes');

@@ -67,7 +67,14 @@ async function largeMesh(freeMiB: number) {
     const labels = { ...host.labels, host: each.name, zone: each.zone };
     view.setRecord({ ...host, ...each, labels, capacity, protocolVersion: 1, images: ['test:1'] }, 1);
   }
-  const volumes = { ofVersion: () => NO_VOLUMES, pluginsOf: () => [], whyHeldBack: () => undefined, movesOf: () => [] };
+  const volumes = {
+    ofVersion: () => NO_VOLUMES,
+    pluginsOf: () => [],
+    preferenceOf: () => ({ choices: [], mustStopFirst: () => false }),
+    relatedAppsOf: () => [],
+    whyHeldBack: () => undefined,
+    movesOf: () => [],
+  };
   return createWhatIfModule({
     hostId,
     meshId: 'bench' as MeshId,

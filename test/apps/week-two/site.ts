@@ -50,7 +50,7 @@ export async function startSite() {
     ['s3:https://s3.example.com/backups/shoal', bucket.address],
     ['KEY_ID', bucket.accessKeyId ?? ''],
     ['smtp.example.com', `${smtp.settings.host} --port ${smtp.settings.port}`],
-    [/.* acme enable .*/, `$& --directory ${acme.directory}`],
+    [/.* setting set acme .*/, `$& --directory ${acme.directory}`],
   ];
   const fill = (line: string) => values.reduce((text, [from, to]) => text.replace(from, to), line);
 

@@ -126,8 +126,9 @@ const addBackupsAlertsAndWorker: Step = async (site, reader) => {
     [/Passphrase/, bucket.passphrase],
     [/Repeat/, bucket.passphrase],
     [/to confirm/, 'stored'],
+    [/every day/, 'n'],
   ]);
-  await reader.next('set backup-schedule');
+  await reader.next('backup schedule');
   await reader.next('set smtp', [[/Password/, smtp.settings.password ?? '']]);
   await reader.next('notify set');
   await reader.next('notify test');
@@ -245,7 +246,7 @@ const loseEveryHost: Step = async (site, reader) => {
     certificates: [await certificateOf(site, `https://${SHOP}`), await certificateOf(site, OFFICE)],
   });
   const [before, visits] = [await state(), await page<number>(site, '/visits')];
-  await reader.next('backup run');
+  await reader.next('backup create');
   assert.deepEqual(smtp.mails.slice(2), [], 'the lost host has caused more than one e-mail');
   for (const host of [...site.live, WORKER]) await site.cutPower(host);
 

@@ -103,13 +103,13 @@ it("links it before a stack's first deploy, and shows it on the stack's page", a
   await check('stack');
   await open('stacks/shop/settings');
   await button('Remove stack').click();
-  await dialog().getByRole('listitem').filter({ hasText: 'Database shop/db' }).waitFor();
+  await dialog().getByText('moves it to the bin').waitFor();
   expect(await dialog().getByText('are kept with their data').count()).toBe(0);
-  await dialog().getByLabel('Keep these').check();
+  await dialog().getByLabel('only what its source created').check();
   await shows('are kept with their data, and stay linked: shop/db');
   await submit('Cancel');
   await open('apps?tab=databases');
-  await page.getByRole('row', { name: /shop\/db.*ready.*PostgreSQL 17 shop/ }).waitFor();
+  await page.getByRole('row', { name: /shop\/db.*healthy.*PostgreSQL 17 shop/ }).waitFor();
   await check('list');
 });
 

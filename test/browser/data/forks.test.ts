@@ -17,7 +17,7 @@ it('forks a stack after showing its plan, lifts a limit, and removes the fork', 
   };
   await platform.run(await platform.stacks.deployCommand('shop', { compose: { files } }, context), context);
   const find = (stack: string) => platform.stacks.list().find(({ name }) => name === stack);
-  await expect.poll(() => find('shop')?.status, { timeout: 30_000 }).toBe('running');
+  await expect.poll(() => find('shop')?.status, { timeout: 30_000 }).toBe('deployed');
   const { page, errors } = await openPage(browser);
   await signIn(page, served.url, served.tokens.admin);
   const dialog = page.getByRole('dialog');
@@ -31,7 +31,7 @@ it('forks a stack after showing its plan, lifts a limit, and removes the fork', 
   await submit();
   await dialog.getByText('These secrets get random values: STRIPE_KEY').waitFor();
   await submit();
-  await expect.poll(() => find('copy')?.status, { timeout: 30_000 }).toBe('running');
+  await expect.poll(() => find('copy')?.status, { timeout: 30_000 }).toBe('deployed');
 
   await page.goto(`${served.url}/#/stacks/copy/settings`);
   await page.getByRole('heading', { name: 'Fork of shop' }).waitFor();

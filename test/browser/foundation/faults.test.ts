@@ -56,17 +56,17 @@ it('shows a banner while the serving member is isolated, and removes it afterwar
   await page.getByText('This member appears to be isolated').waitFor({ state: 'hidden' });
 });
 
-it('shows a powered-off host as dead, its container being replaced, and the host coming back', async () => {
+it('shows a powered-off host as down, its container being replaced, and the host coming back', async () => {
   await page.goto(`${proxy.url}/#/hosts`);
-  await row('h3').getByText('alive').waitFor();
+  await row('h3').getByText('healthy').waitFor();
   await cluster.script('off', 'h3');
-  await row('h3').getByText('dead').waitFor();
+  await row('h3').getByText('down', { exact: true }).waitFor();
   await page.getByText('2 of 3 members').first().waitFor();
   await page.goto(`${proxy.url}/#/topology`);
   await page.getByRole('region', { name: 'shop/web' }).getByText('healthy 3/3').waitFor();
   await cluster.script('on', 'h3');
   await page.goto(`${proxy.url}/#/hosts`);
-  await row('h3').getByText('alive').waitFor();
+  await row('h3').getByText('healthy').waitFor();
 });
 
 it('catches up on missed changes after the tab was frozen', async () => {

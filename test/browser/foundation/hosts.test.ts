@@ -126,7 +126,8 @@ it('collects garbage on a selected host with a grace period', async () => {
 it('shows the progress of a layer transfer, and removes it when it completes', async () => {
   const image = imageOf([randomLayer('seen', 12_000_000)]);
   const digest = String(image.layers[0]?.digest);
-  await cluster.script('limit', 'h2', '16mbit');
+  // Slow enough that the transfer lasts until the page has shown its progress.
+  await cluster.script('limit', 'h2', '3mbit');
   await page.goto(`${proxy.url}/#/images`);
   // The push completes only when the second host has the layer.
   const pushing = (await cluster.host(1).registry()).push('team/seen', '1', image);
@@ -135,9 +136,9 @@ it('shows the progress of a layer transfer, and removes it when it completes', a
   await row.getByText(/^h1 \d/).waitFor();
   const before = await row.locator('.meter .value').innerText();
   await expect.poll(() => row.locator('.meter .value').innerText()).not.toBe(before);
+  await cluster.script('limit', 'h2', 'none');
   await pushing;
   await row.waitFor({ state: 'detached' });
-  await cluster.script('limit', 'h2', 'none');
   await page.getByRole('link', { name: 'team/seen' }).waitFor();
 });
 
@@ -194,7 +195,7 @@ it('cordons, labels and uncordons a host', async () => {
   await page.getByRole('button', { name: 'Cancel' }).click();
   await page.getByRole('button', { name: 'Uncordon' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Uncordon' }).click();
-  await page.getByRole('heading', { level: 1 }).getByText('alive').waitFor();
+  await page.getByRole('heading', { level: 1 }).getByText('cordoned').waitFor({ state: 'hidden' });
 });
 
 it("measures what uses a host's disks", async () => {

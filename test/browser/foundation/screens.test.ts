@@ -7,6 +7,7 @@ import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { brokenRules, chooseInUserMenu, openBrowser, openPage, signIn, type Theme } from '../../framework/browser.ts';
+import { fakeProblem } from '../../framework/fake-problem.ts';
 import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 import { fillRows } from '../../framework/rows.ts';
 import { addSampleData, anOperation, aRoute } from '../../framework/synthetic-data.ts';
@@ -411,10 +412,8 @@ it('removes the checklist by itself when its last step is done', async () => {
       route.fulfill({ json: { ...(await (await route.fetch()).json()), ...fields } }),
     );
   const checklist = page.getByRole('region', { name: 'Go to production' });
-  await patch('/v1/settings', {
-    ingress: { domain: 'example.com' },
-    'backup-schedule': { schedule: '@daily', leftOut: [] },
-  });
+  await patch('/v1/settings', { ingress: { domain: 'example.com' } });
+  await patch('/v1/backup-schedules', { items: [{ isEnabled: true, places: ['main'] }] });
   await page.reload();
   await checklist.getByText('3 of 4 done').waitFor();
   await checklist.getByRole('link', { name: 'Get alerts' }).click();
@@ -834,26 +833,17 @@ it("collects an app's edits into one deploy, which keeps the rest of another use
   await page.close();
 });
 
-it('shows the cause and the last log lines on the app page until a failing container is gone', async () => {
+it("shows a problem's evidence, effects and next step on the app page until it is gone", async () => {
   const [first] = mesh.allContainers;
-  if (first === undefined) throw new Error('the mesh has no containers');
-  const reason = { code: 'exited', detail: 'Exited with code 3' };
-  mesh.allContainers.unshift({
-    ...first,
-    id: `ct_${'7'.repeat(26)}` as typeof first.id,
-    name: 'crasher',
-    version: 99,
-    phase: 'backoff',
-    ready: false,
-    reason,
-  });
+  const evidence = { detail: 'Exited with code 3' };
+  mesh.listedProblems = [fakeProblem({ detail: 'It keeps crashing', evidence, effects: [fakeProblem({})] })];
   const { page, visit } = await openSignedIn();
-  await visit(`apps/${first.stack}/${first.app}`);
-  const problem = page.getByRole('region', { name: /^crasher on/ });
-  await problem.getByText(reason.detail).waitFor();
-  expect((await problem.getByTitle('Last log lines').innerText()).split('\n')).toHaveLength(8);
+  await visit(`apps/${first?.stack}/${first?.app}`);
+  const problem = page.getByRole('region', { name: 'Needs attention' });
+  for (const text of [evidence.detail, 'It has no ready replicas', 'shoal app show'])
+    await problem.getByText(text).waitFor();
   expect(await brokenRules(page, 'a failing app')).toEqual([]);
-  mesh.allContainers.shift();
+  mesh.listedProblems = [];
   mesh.change('containers');
   await problem.waitFor({ state: 'hidden' });
   await page.close();

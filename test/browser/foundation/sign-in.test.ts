@@ -150,7 +150,14 @@ it('defines a build of a private repository, follows its log, and finds it again
   await page.getByLabel('Login').selectOption('token');
   await page.getByRole('heading', { name: 'Limits' }).click();
   await submit(
-    { Stack: 'shop', Name: 'web', 'Git URL': gitUrl, 'Access token': 'forge-token', Memory: '64m', Branch: '-x' },
+    {
+      Stack: 'shop',
+      Name: 'web',
+      'Git URL': gitUrl,
+      'Access token': 'forge-token',
+      'Build memory': '64m',
+      Branch: '-x',
+    },
     'Save',
   );
   await page.getByText('must be a branch or tag name').waitFor();
@@ -177,7 +184,7 @@ it('shows the Dockerfile that it generates for a repository, and builds the edit
   await openTab(page, 'Images', 'Builds');
   await visit('New build definition');
   await page.getByRole('heading', { name: 'Limits' }).click();
-  await submit({ Stack: 'shop', Name: 'api', 'Git URL': gitUrl, Memory: '64m' }, 'Show generated Dockerfile');
+  await submit({ Stack: 'shop', Name: 'api', 'Git URL': gitUrl, 'Build memory': '64m' }, 'Show generated Dockerfile');
   await page.getByText('no command that starts the app').waitFor();
   await click('Detect');
   await submit({ 'Start script': 'node api.js' }, 'Show generated Dockerfile');

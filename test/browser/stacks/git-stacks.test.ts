@@ -151,7 +151,7 @@ it('says why a push has failed, and deploys a waiting one after its plan is conf
   await heading(/deployed/);
 });
 
-it('lists pushes and revisions as one history with their changes, and merges the logs of the apps', async () => {
+it('lists the deploys with their changes, and merges the logs of the apps', async () => {
   await open('stacks/shop/deploys');
   const rows = page.getByRole('list', { name: 'Deploys' }).getByRole('listitem');
   await rows.filter({ hasText: 'Open the <b>shop</b>' }).filter({ hasText: '#1' }).getByText('· Test ·').waitFor();
@@ -236,8 +236,8 @@ it('collects edits of files and variables into one deploy, and says what another
   expect(other.ok).toBe(true);
   await open('stacks');
   await page.locator('.other-changes').getByRole('link', { name: 'production' }).click();
-  await page.locator('.head-facts').getByText('Revision 3').waitFor();
-  await heading(/running/);
+  await page.locator('.head-facts').getByText('Deploy 3').waitFor();
+  await heading(/healthy$/);
   await button('Review and deploy').click();
   await page.getByText('Your changes replace what it changed in: web.conf.').waitFor();
   await page.getByText('− theirs').waitFor();
@@ -296,7 +296,9 @@ it('generates a deploy key and a Dockerfile, and builds the edited one', async (
   await button('Generate a key').click();
   expect(await page.getByLabel('Add this public key').inputValue()).toMatch(/^ssh-ed25519 /);
   await button('Show plan').click();
-  expect(await editorText(field('Dockerfile of web'))).toContain('FROM nginx');
+  // The page scrolls to the plan, and an editor renders only the lines near the viewport.
+  const editor = field('Dockerfile of web');
+  await expect.poll(() => editor.scrollIntoViewIfNeeded().then(() => editorText(editor))).toContain('FROM nginx');
   await field('Dockerfile of web').fill(edited);
   await planAndDeploy('generated');
   await page.getByRole('log').waitFor();
@@ -335,7 +337,7 @@ it('shows a guest every tab, with no controls and no errors', async () => {
   const tabs = {
     overview: ['Latest deploy', 'shop/web'],
     deploys: [],
-    data: ['Volumes', 'Off-site backups'],
+    data: ['Volumes', 'Backups'],
     source: ['Files'],
     settings: ['Webhook', 'Forge'],
     variables: ['Variables'],

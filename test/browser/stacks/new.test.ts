@@ -102,10 +102,30 @@ it('stops before a stack takes over an app or lacks a variable, and retries a fa
   await page.getByRole('alert').getByText('exited with code 1').waitFor();
   await page.getByRole('link', { name: 'Edit and retry' }).click();
   expect(await editorText(field('Compose file'))).toBe(failing);
-  await field('Compose file').fill(compose('[]'));
+  await field('Compose file').fill(compose('[], mem_swappiness: 1'));
   await page.getByRole('button', { name: 'Show plan' }).click();
   await deploy();
   await page.getByRole('link', { name: /^http:/ }).waitFor();
-  await page.getByRole('region', { name: 'Notes' }).getByText('Unlike in Docker Compose').waitFor();
+  await page.getByRole('region', { name: 'Warnings' }).getByText('Shoal manages cgroups').waitFor();
   expect(await brokenRules(page, 'result')).toEqual([]);
+});
+
+it('shows the warning about a change that has no plan, until it is closed', async () => {
+  const send = (method: string, path: string, body: object) =>
+    page.request.fetch(`${served.url}/v1/stacks/vault/${path}`, {
+      method,
+      data: body,
+      headers: { authorization: `Bearer ${served.tokens.admin}` },
+      failOnStatusCode: true,
+    });
+  await send('PUT', 'secrets/app-key', { value: 'first' });
+  const spec = { image: 'test:1', binds: ['/srv/vault:/data'], secrets: [{ name: 'app-key', env: 'APP_KEY' }] };
+  await send('POST', 'apps/web/deployments', { spec });
+  await open('apps?tab=secrets');
+  await page.getByRole('row').filter({ hasText: 'app-key' }).getByRole('button', { name: 'Edit' }).click();
+  await page.getByRole('dialog').getByLabel('Value').fill('second');
+  await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click();
+  const banner = page.getByRole('status').filter({ hasText: 'old value of APP_KEY' });
+  await banner.getByRole('button', { name: 'Close' }).click();
+  await banner.waitFor({ state: 'detached' });
 });

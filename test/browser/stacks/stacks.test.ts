@@ -5,7 +5,6 @@ import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import type { Api } from '../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
-import type { OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { StepRecord } from '../../../protocol/schemas/foundation/operation-step.ts';
@@ -196,7 +195,13 @@ it('shows the apps of a stack, rolls it back, and deletes volumes only on reques
     if (volumes) await page.getByLabel('Also delete its volumes').check();
     await field('Type shop to confirm').fill('shop');
     await confirm('Remove stack');
-    expect(mesh.commands.at(-1)?.command).toEqual({ kind: 'stack.delete', stack: 'shop', volumes });
+    expect(mesh.commands.at(-1)?.command).toEqual({
+      kind: 'stack.delete',
+      stack: 'shop',
+      volumes,
+      others: 'remove',
+      toBin: true,
+    });
   }
 });
 
@@ -257,7 +262,7 @@ async function removeStack(name: string) {
   return mesh.commands.at(-1)?.command;
 }
 
-it('creates a stack without a source, shows its app, edits its settings, and lists the app before removing it', async () => {
+it('creates a stack without a source, shows its app, edits its settings, and deletes it at once', async () => {
   const [main, dialog] = [page.getByRole('main'), page.getByRole('dialog')];
   await page.goto(`${url}/#/stacks`);
   await button('New stack').click();
@@ -266,7 +271,7 @@ it('creates a stack without a source, shows its app, edits its settings, and lis
   expect(await button('Save').isDisabled()).toBe(true);
   await field('Name').fill('demo');
   await button('Save').click();
-  await page.getByRole('row', { name: /^demo empty .*No source/ }).waitFor();
+  await page.getByRole('row', { name: /^demo stopped empty .*No source/ }).waitFor();
   await link('demo').click();
   await main.getByText('No apps').waitFor();
   await link('Deploy an app').click();
@@ -291,8 +296,8 @@ it('creates a stack without a source, shows its app, edits its settings, and lis
   expect(await button('Compare').or(button('Promote')).or(button('Fork')).count()).toBe(0);
 
   await button('Remove stack').click();
-  await dialog.getByRole('listitem').filter({ hasText: 'App demo/web' }).waitFor();
-  expect(await dialog.getByLabel('Keep these').count()).toBe(0);
+  await dialog.getByLabel('Skip the bin').check();
+  expect(await dialog.getByLabel('only what its source created').count()).toBe(0);
   await expectAccessible('the removal of a stack without a source');
   report('done', {
     kind: 'stack-remove',
@@ -326,8 +331,7 @@ it("marks an app that a stack's source did not create, and can keep it when the 
   for (const others of ['remove', 'keep']) {
     await page.goto(`${url}/#/stacks/shop/settings`);
     await button('Remove stack').click();
-    await page.getByRole('dialog').getByText('shop/tool').waitFor();
-    await page.getByLabel('Keep these').setChecked(others === 'keep');
+    await page.getByLabel('only what its source created').setChecked(others === 'keep');
     expect(await removeStack('shop')).toMatchObject({ kind: 'stack.delete', stack: 'shop', others });
   }
 });
@@ -364,110 +368,4 @@ it('finds a template, asks for its host name and variables, and installs it afte
       compose: { routes: ['wordpress=blog.example.com:80'], set: { WORDPRESS_VERSION: '6.8' } },
     },
   ]);
-});
-
-it('restores a snapshot without a shared database, and takes and deletes one', async () => {
-  const id = `ss_${'0'.repeat(26)}`;
-  const createdAt = new Date().toISOString();
-  const member = { stack: 'data', volume: 'db-data-1', snapshot: `sn_${'0'.repeat(26)}`, hostId: mesh.hostId };
-  const members = [{ ...member, database: { name: 'db', engine: 'postgres' as const, version: '18', createdAt } }];
-  const sizes = { sizeBytes: 1, storedBytes: 1 };
-  mesh.stackSnapshots.list = () => [
-    { id, stack: 'shop', createdAt, createdBy: 'admin', members, notices: [], missing: [], ...sizes },
-  ];
-  mesh.stackSnapshots.planRestore = (_stack, _id, { skipDatabases = [] }) => ({
-    volumes: [{ stack: 'shop', volume: 'files' }],
-    notices: [],
-    errors: skipDatabases.length > 0 ? [] : [{ detail: 'blog uses it too' }],
-  });
-  const restore = vi.spyOn(mesh.stackSnapshots, 'restoreCommand');
-  const open = async (name: string) => {
-    await page.goto(`${url}/#/stacks/shop/data`);
-    await page.reload();
-    await button(name).click();
-  };
-  const submit = async (name: string) => {
-    await page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
-    await page.getByRole('dialog').waitFor({ state: 'hidden' });
-    return mesh.commands.at(-1)?.command;
-  };
-  await open('Restore');
-  await page.getByText('blog uses it too').waitFor();
-  await field('Database data/db').selectOption('Leave it as it is');
-  await page.getByText('Volumes: shop/files').waitFor();
-  await expectAccessible('the restore of a stack');
-  await page.getByLabel('to confirm').fill('shop');
-  expect(await submit('Restore stack')).toMatchObject({ kind: 'stack-snapshot.restore', snapshot: id });
-  expect(restore.mock.lastCall?.[2]).toMatchObject({ skipDatabases: ['data/db'] });
-  await open('Take snapshot');
-  expect(await submit('Take snapshot')).toMatchObject({ kind: 'stack-snapshot.create', stack: 'shop' });
-  await open('Delete snapshot');
-  await page.getByLabel('to confirm').fill('shop');
-  expect(await submit('Delete snapshot')).toMatchObject({ kind: 'stack-snapshot.delete', snapshot: id });
-});
-
-it('shows a failed drill, schedules drills, and restores a backup as a fork', async () => {
-  const [id, at] = [`op_${'0'.repeat(26)}` as OperationId, new Date().toISOString()];
-  const problem = { detail: 'web is unhealthy' };
-  const drill = { stack: 'shop', number: 1, copy: 'copy', createdAt: at, notices: [], problem };
-  mesh.drills.of = (stack) => ({
-    stack,
-    drills: [{ ...drill, phase: 'done', result: 'failed' }],
-    problems: [{ kind: 'drill.failed', detail: 'The last drill failed' }],
-  });
-  mesh.stackBackups.list = () => [{ id, target: 'main', startedAt: at, isProven: true }];
-  mesh.offsite.backups = () => [
-    {
-      id,
-      target: 'main',
-      meshId: mesh.meshId,
-      startedAt: at,
-      finishedAt: at,
-      state: 'complete',
-      isOfOtherMesh: false,
-      provenStacks: ['shop'],
-      volumeCount: 0,
-      sizeBytes: 0,
-      addedBytes: 0,
-      stacks: ['shop'],
-      volumes: [],
-      hostPaths: [],
-      leftOut: [],
-      failed: [],
-    },
-  ];
-  mesh.stackBackups.plan = async () => ({
-    backup: id,
-    startedAt: at,
-    mode: 'fork',
-    volumes: [],
-    errors: [],
-    notices: [],
-  });
-  const restore = vi.spyOn(mesh.stackBackups, 'command').mockResolvedValue({ kind: 'stack.delete', stack: 'shop' });
-  const dialog = page.getByRole('dialog');
-  const submit = async (name: string) => {
-    await dialog.getByRole('button', { name, exact: true }).click();
-    await dialog.waitFor({ state: 'hidden' });
-    return mesh.commands.at(-1)?.command;
-  };
-  await page.goto(`${url}/#/stacks/shop`);
-  await page.reload();
-  await page.getByText('The last drill failed').waitFor();
-  await page.goto(`${url}/#/stacks/shop/data`);
-  await page.getByText(problem.detail).waitFor();
-  await button('Schedule drills').click();
-  await dialog.getByLabel('Health deadline').fill('10m');
-  expect(await submit('Schedule drills')).toMatchObject({
-    schedule: { expression: '@weekly' },
-    healthyDeadlineMs: 600_000,
-  });
-  await button('Run a drill').click();
-  expect(await submit('Run a drill')).toMatchObject({ kind: 'drill.start', stack: 'shop' });
-  await button('Restore from a backup').click();
-  await dialog.getByLabel('Restore as').fill('old');
-  await dialog.locator('button[type=submit]').click();
-  await dialog.getByText('This creates a confined fork').waitFor();
-  await submit('Restore');
-  expect(restore.mock.lastCall?.[1]).toMatchObject({ as: 'old', backup: id });
 });

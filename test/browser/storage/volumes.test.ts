@@ -7,6 +7,7 @@ import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import { brokenRules, chooseAction, openBrowser, openPage, signIn } from '../../framework/browser.ts';
+import { fakeProblem } from '../../framework/fake-problem.ts';
 import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 import { fillRows } from '../../framework/rows.ts';
 import { SyntheticMesh } from '../../framework/synthetic-mesh.ts';
@@ -102,43 +103,30 @@ it('lists a volume, moves it with progress in bytes, and offers to move it in a 
 it("names an image's volume after a deploy, and leads from the waiting app to a reset", async () => {
   await visit(`operations/${mesh.app('data', 'web')?.item.deployments[0]?.operationId}`);
   await page.getByText('The image declares /var/lib/db as VOLUME').waitFor();
+  mesh.listedProblems = [fakeProblem({ kind: 'volume.unavailable', subject: 'data/web_var-lib-db', stack: 'data' })];
   await visit('apps/data/web');
-  await page.getByRole('alert').filter({ hasText: 'Restore a snapshot' }).getByRole('link').click();
+  await page.getByRole('region', { name: 'Needs attention' }).getByRole('link').click();
+  mesh.listedProblems = [];
   await chooseAction(page, 'Reset');
   expect(await button('Reset', dialog()).isDisabled()).toBe(true);
   await field('to confirm').fill('web_var-lib-db');
   expect(await submit('Reset')).toMatchObject({ kind: 'volume.reset', stack: 'data', volume: 'web_var-lib-db' });
 });
 
-it('schedules, takes and restores a snapshot', async () => {
+it('sets how a volume is backed up', async () => {
   await visit('volumes/shop/uploads');
-  await button('Schedule').click();
-  await field('Command to run first').fill('redis-cli save');
-  expect(await submit('Save')).toMatchObject({ kind: 'snapshot.schedule', keep: 7, exec: ['redis-cli', 'save'] });
-  await button('Take snapshot').click();
-  await field('Stop the app').check();
-  expect(await submit('Take snapshot')).toMatchObject({ kind: 'snapshot.create', volume: 'uploads', stop: true });
-  await visit('volumes/shop/uploads');
-  await button('Restore').click();
-  await field('to confirm').fill('uploads');
-  expect(await submit('Restore')).toMatchObject({ kind: 'snapshot.restore', snapshot: mesh.allSnapshots[0]?.id });
+  await button('Settings').click();
+  await field('During a backup').selectOption('stop');
+  await field('Command to run').fill('sh -c "redis-cli save"');
+  expect(await submit('Save')).toMatchObject({ backupMode: 'stop', backupCommand: ['sh', '-c', 'redis-cli save'] });
 });
 
-it('restores an off-site backup under another name, and resumes a restored mesh', async () => {
+it('resumes a restored mesh', async () => {
   const at = new Date().toISOString();
-  const source = {
-    target: 'main',
-    backupId: operationId,
-    stack: 'shop',
-    volume: 'gone',
-    snapshotId: '0'.repeat(64),
-    takenAt: at,
-    sizeBytes: 1_000,
-  };
   const unfinished = [{ kind: 'app', name: 'shop/db', state: 'blocked', detail: 'No host can run it' } as const];
   const dns = [{ name: 'shop.example.com', addresses: ['192.0.2.7'] }];
   const report = {
-    backupId: operationId,
+    backupId: `bk_${'1'.repeat(26)}`,
     backedUpAt: at,
     volumeCount: 2,
     volumesLeft: 1,
@@ -148,19 +136,8 @@ it('restores an off-site backup under another name, and resumes a restored mesh'
     dns,
     delegation: [],
   };
-  mesh.offsiteRestore = {
-    backupsOf: async () => [source],
-    sourceOf: async () => ({ source }),
-    report: async () => report,
-  };
+  mesh.restoreReport = async () => report;
   mesh.restoreStatus = () => ({ state: 'none', hasReport: true, missingHosts: [], adopted: 0, unmatched: [] });
-  await visit('volumes');
-  await button('Restore a backup').click();
-  await fillRows(page, 'Volume that was backed up', { Stack: 'shop', Volume: 'gone' });
-  await button('Find backups', dialog()).click();
-  await fillRows(page, 'Restore as', { Volume: 'copy' });
-  await field('to confirm').fill('copy');
-  expect(await submit('Restore')).toMatchObject({ kind: 'volume.restore-backup', volume: 'copy', source });
   await visit('settings?tab=backups');
   for (const text of ['No host can run it', '192.0.2.7']) await page.getByText(text).waitFor();
   await button('Resume').click();

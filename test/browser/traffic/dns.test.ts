@@ -17,7 +17,7 @@ it('adds a domain with its DNS record and a policy, and serves, checks, changes 
   served.mesh.prober.listening = { ports: [9090, 8080], loopbackPorts: [] };
   const files = { 'compose.yaml': 'services: { web: { image: "test:1" } }' };
   await platform.run(await platform.stacks.deployCommand('shop', { compose: { files } }, context), context);
-  await expect.poll(() => platform.stacks.list()[0]?.status, { timeout: 30_000 }).toBe('running');
+  await expect.poll(() => platform.stacks.list()[0]?.status, { timeout: 30_000 }).toBe('deployed');
   await page.goto(`${served.url}/#/stacks/shop/domains`);
   await click(page.getByRole('region', { name: 'Domains' }), 'Add domain');
   await dialog.getByLabel('Domain').fill('shop.example.com');

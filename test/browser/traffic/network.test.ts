@@ -11,6 +11,7 @@ import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
 import type { RoutePolicy } from '../../../protocol/schemas/traffic/route-policy.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
+import { fakeProblem } from '../../framework/fake-problem.ts';
 import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 import { fillRows } from '../../framework/rows.ts';
 import { addSampleData, aRoute } from '../../framework/synthetic-data.ts';
@@ -501,12 +502,9 @@ it('sets, edits and removes an autoscaling policy', async () => {
   await panel.waitFor({ state: 'hidden' });
 });
 
-it("shows an alert once in the overview, and changes the app's thresholds", async () => {
+it("links a problem on Home to its app, and changes the app's thresholds", async () => {
   const [{ stack, name: app } = { stack: '', name: '' }] = mesh.apps().map(({ item }) => item);
-  mesh.alerts = () => [
-    { id: 'a', kind: 'app.crash-loop', message: 'It keeps crashing', stack, app },
-    { id: 'b', kind: 'app.down', message: 'It has no ready replicas', stack, app },
-  ];
+  mesh.listedProblems = [fakeProblem({ detail: 'It keeps crashing', subject: `${stack}/${app}`, stack, app })];
   await visit('');
   const rows = page.getByRole('region', { name: 'Needs attention' }).getByRole('listitem');
   await rows.getByText('It keeps crashing').waitFor();

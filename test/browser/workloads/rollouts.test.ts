@@ -157,7 +157,7 @@ it('drains a host, names the volume that blocks a container, and cancels the dra
     return left.every(({ hostName }) => hostName !== 'h2') || undefined;
   });
   await press('Cancel drain');
-  await title().getByText('alive').waitFor();
+  await title().getByText('draining').waitFor({ state: 'hidden' });
   await drain.waitFor({ state: 'hidden' });
 });
 

@@ -104,7 +104,7 @@ describe('shoal db', () => {
       const pid = await run(endless);
       await waitFor('the import to load', isLoading, 120_000);
       await kill(pid);
-      await waitFor('the import to fail', async () => (await show('hurt')).status === 'ready', 120_000);
+      await waitFor('the import to fail', async () => (await show('hurt')).status === 'active', 120_000);
       expect(await show('hurt')).toEqual(before);
     }
     expect(await psql('hurt', 'TABLE t')).toBe('7');

@@ -122,7 +122,16 @@ describe('a fork of a stack with files and a linked PostgreSQL database', { tags
     await expect.poll(() => statusOf('site-copy.apps.test')).toBe('200');
     await waitFor('a route out', async () => (await reachedFrom('copy/web')).join() === 'ingress,outside');
     await run('shoal stack rm copy --yes');
-    expect(await run('shoal volume ls; shoal db ls; shoal stack ls; shoal volume snapshot ls')).not.toMatch(/copy|sn_/);
+    expect(await run('shoal volume ls; shoal db ls; shoal stack ls; shoal backup ls')).not.toMatch(/copy|fork/);
     expect(await inside('shop/web', 'cat /files/photo')).toBe('uploaded');
+  });
+
+  it('keeps its files, its domain and its database when both stacks are renamed', async () => {
+    await run('shoal stack rename shop store --yes; shoal stack rename data records --yes');
+    await run('cd shop; shoal up store --yes');
+    expect(await inside('store/web', 'cat /files/photo')).toBe('uploaded');
+    expect(await inside('store/web', 'echo "$DATABASE_URL"')).toContain('db.records.internal');
+    expect(await inside('store/web', 'psql -At "$DATABASE_URL" -c "SELECT count(*) > 0 FROM written"')).toBe('t');
+    await expect.poll(() => statusOf('shop.test')).toBe('200');
   });
 });

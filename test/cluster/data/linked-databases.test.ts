@@ -101,7 +101,7 @@ describe('a linked PostgreSQL database', { tags: 'long' }, () => {
   });
 
   it('outlives its stack', async () => {
-    const { out, err } = await attempt('shoal stack rm shop --volumes --yes');
+    const { out, err } = await attempt('shoal stack rm shop --purge --volumes --yes');
     expect(out + err).toContain('database data/db is kept');
     expect(await run('shoal db shell data/db -- -At', 'SELECT v FROM notes')).toContain('one\ntwo');
   });

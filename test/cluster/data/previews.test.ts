@@ -63,7 +63,8 @@ describe.runIf(giteaProgram)('a pull request on Gitea', () => {
     await shoal('setting set ingress --domain apps.test');
     await send('PATCH', '/v1/stacks/shop', {});
     await shoal('team set red');
-    for (const name of ['stack shop', 'namespace team', 'domain shop.test']) await shoal(`team transfer ${name} red`);
+    await shoal('stack transfer shop red --yes');
+    for (const name of ['namespace team', 'domain shop.test']) await shoal(`team transfer ${name} red`);
     await shoal('team grant red host-access');
     await send('PUT', '/v1/stacks/shop/secrets/git', { value: gitea.token });
     await send('PUT', '/v1/stacks/shop/git', {

@@ -7,8 +7,10 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import Docker from 'dockerode';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ContainerRestic } from '../../../agent/data/backups/offsite/restic/container-restic.ts';
-import { PROGRAM_FOLDERS } from '../../../agent/data/backups/offsite/restic/find-programs.ts';
+import type { PlacesDeps } from '../../../agent/data/backups/places/deps.ts';
+import { ContainerRestic } from '../../../agent/data/backups/places/restic/container-restic.ts';
+import { PROGRAM_FOLDERS } from '../../../agent/data/backups/places/restic/find-programs.ts';
+import { ResticPlace } from '../../../agent/data/backups/places/restic/restic-place.ts';
 import { DockerEngine } from '../../../agent/foundation/docker/dockerode/docker-engine.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { verbatim } from '../../../protocol/messages/message.ts';
@@ -90,6 +92,28 @@ describe.each(versions)('the $version restic', { timeout: 300_000 }, ({ version,
     await restic.restoreVolume(sftp, snapshotId, `${version}-b`, signal);
     expect(sh(target, LISTING)).toBe(sh(source, LISTING));
     expect(statSync(join(target, 'sparse')).blocks * 512).toBeLessThan(10 * MiB);
+  });
+
+  it('lists and reads single files, and follows no link', async () => {
+    const [repository, dockerName] = [await servers.sftp(`${version}-files`), `${version}-files`];
+    await restic.init(repository, signal);
+    const source = await emptyVolume(dockerName);
+    sh(source, `mkdir -p d/sub; echo one >'d/文 "*'; ln d/文* d/sub/hard; ln -s /work d/link; truncate -s 2M d/sparse`);
+    const path = '/volumes/shop/data';
+    const { snapshotId } = await restic.backUp(repository, { source: { dockerName }, path, tags: [] }, signal);
+    const place = new ResticPlace({ restic } as unknown as PlacesDeps, 'main', repository);
+    const ref = { place: 'main', snapshotId, path };
+    const list = (folder: string, of = ref) =>
+      Array.fromAsync(place.list(of, folder, signal), ({ name, type }) => `${name} ${type}`);
+    const read = async (file: string) => buffer((await place.read(ref, file, signal)).chunks);
+    expect.soft(await list('')).toEqual(['d directory']);
+    expect.soft(await list('d')).toEqual(['link link', 'sparse file', 'sub directory', '文 "* file']);
+    expect.soft(String(await read('d/文 "*'))).toBe('one\n');
+    expect.soft(await errorOf(read('d/link'))).toContain('archives.not-a-file');
+    expect.soft(await errorOf(read('d/link/passphrase'))).toContain('archives.no-file');
+    expect.soft(await errorOf(list('', { ...ref, snapshotId: '0'.repeat(64) }))).toMatch(/^restic\./);
+    execFileSync('tar', ['-x', '--one-top-level=out'], { cwd: source, input: await read('d') });
+    expect(sh(source, 'diff -r --no-dereference d out')).toBe('');
   });
 
   it('hides its secrets and keeps a live lock, and leaves no snapshot or lock when its input fails', async () => {

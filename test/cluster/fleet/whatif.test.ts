@@ -29,11 +29,13 @@ it('predicts which apps a power cut stops, and which of them come back', async (
     replicas: 2,
     spec: { constraints: [{ label: 'host', op: '!=', values: ['h2'] }] },
   });
+  await cluster.host(3).exec('docker', 'tag', 'shoal-test:2', 'other:1');
   await cordon(true);
   await Promise.all([
     deployed(h1, 'team/single', { spec: { ports: [{ container: 80, host: 8099 }] } }),
     deployed(h1, 'team/pinned', { spec: { constraints: [{ label: 'host', op: '==', values: ['h3'] }] } }),
-    deployed(h1, 'team/waits', volume('waits')),
+    // With the same image, the two would count as members of one cluster, which get no advice about standbys.
+    deployed(h1, 'team/waits', { spec: { ...volume('waits').spec, image: 'other:1' } }),
     deployed(h1, 'team/follows', volume('follows')),
   ]);
   await cordon(false);

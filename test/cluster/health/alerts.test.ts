@@ -1,6 +1,7 @@
 /** @module-tag long */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Alert } from '../../../protocol/schemas/health/alert.ts';
+import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
 import { deployed, itemsOf } from '../../framework/deploys.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
 
@@ -14,8 +15,17 @@ describe('alerts without a channel', () => {
   let cluster: RealCluster;
   let volumes: string;
   const shoal = (line: string) => cluster.host(1).exec('shoal', ...line.split(' '));
-  const kinds = async () => (await itemsOf<Alert>(cluster.host(1), '/v1/alerts')).map(({ kind }) => kind).join();
-  /** Sends four good requests through each host, and one more through h2. More failures there would be `app.degraded`. */
+  /** A crashing app also has a problem between its restarts, which comes and goes. */
+  const measured = async (host: number) =>
+    (await itemsOf<HealthProblem>(cluster.host(host), '/v1/problems')).filter(
+      ({ kind, severity }) => severity !== 'info' && kind !== 'app.down',
+    );
+  const kinds = async () =>
+    (await measured(1))
+      .map(({ kind }) => kind)
+      .sort()
+      .join();
+  /** Sends four good requests through each host, and one more through h2. More failures there would be `route.failing`. */
   async function request(path: string): Promise<void> {
     const curl = (url: string) => `curl -s -o /dev/null -H 'Host: shop.test' http://127.0.0.1${url}; `;
     await cluster.host(1).exec('sh', '-c', `${curl('/').repeat(4)} sleep 3`);
@@ -43,19 +53,19 @@ describe('alerts without a channel', () => {
     const all = 'app.crash-loop,disk.full,route.errors';
     await expect.poll(() => request('/cgi-bin/fail').then(kinds), { timeout: WAIT_MS }).toBe(all);
     const status = await shoal('status');
-    expect(status).toMatch(/alert +App team\/worker keeps crashing on h\d.*code 3/);
-    expect(status).toMatch(/alert +The disk of \S+ on h2 is 95% full/);
-    expect(await shoal('notify alerts')).toMatch(/route.errors +team\/web +- +Route \S*shop.test\S* fails \d+% of/);
+    expect(status).toMatch(/App team\/worker keeps crashing on h\d.*code 3/);
+    expect(status).toMatch(/critical +The disk of \S+ on h2 is 95% full/);
+    expect(await shoal('notify alerts')).toMatch(/warning +Route \S*shop.test\S* fails \d+% of/);
   });
 
   it('survive a restart of the agent, and follow the thresholds', async () => {
-    const before = await itemsOf<Alert>(cluster.host(2), '/v1/alerts');
+    const ids = async () => (await measured(2).catch(() => [])).flatMap(({ id, hostId }) => (hostId ? id : [])).sort();
+    const before = await ids();
     await cluster.host(2).stop('agent');
     await cluster.host(2).start('agent');
-    const ids = async () => (await itemsOf<Alert>(cluster.host(2), '/v1/alerts').catch(() => [])).map(({ id }) => id);
-    await expect.poll(ids, { timeout: 60_000, interval: 1_000 }).toEqual(before.map(({ id }) => id));
+    await expect.poll(ids, { timeout: 60_000, interval: 1_000 }).toEqual(before);
     await shoal('app set team/worker --alert crashes=off');
-    expect(await kinds()).not.toContain('app.crash-loop');
+    await expect.poll(kinds, { timeout: WAIT_MS }).not.toContain('app.crash-loop');
     await shoal('app set team/worker --alert crashes=default');
     expect(await kinds()).toContain('app.crash-loop');
   });

@@ -55,7 +55,7 @@ it('sends e-mail, invitations, webhooks and a heartbeat from real hosts, also af
   const [lost, survivor] = sender === h1.ip ? [h1, h2] : [h2, h1];
   await lost.stop('agent', 'KILL');
   await waitFor('a heartbeat from the other host', () => requests.includes(`GET /ping ${survivor.ip}`));
-  expect((await mailAbout('host.lost')).text).toContain(lost.name);
+  expect((await mailAbout('host.agent-down')).text).toContain(lost.name);
   await lost.start('agent');
   await waitFor('the restarted agent to send', () => shoal('notify test mail', '', true, lost.name));
 }, 420_000);

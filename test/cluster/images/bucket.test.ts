@@ -161,9 +161,13 @@ describe.runIf(minioProgram)('a mesh with a bucket in MinIO', { timeout: 600_000
     await once(minio, 'exit');
     await (await h1.registry()).push('shop/recent', '1', recent);
     await waitFor('the warning', async () =>
-      /bucket is not working.* 3 blobs are waiting/.test((await shoal('status')).out),
+      /bucket is not working.* 3 blobs are waiting/.test((await shoal('doctor')).out),
     );
-    expect((await shoal('doctor')).out).toContain('FAIL The image bucket is not working');
+    await waitFor(
+      'the problem',
+      async () => (await shoal('status')).out.includes('The image bucket is not working'),
+      180_000,
+    );
     await startMinio();
     await uploaded(13);
   });

@@ -46,10 +46,14 @@ describe('a push to a private repository', () => {
     await host.api('POST', '/v1/stacks/team/apps/web/routes', { body: { host: 'web.test', targetPort: 80 } });
     await host.api('PUT', '/v1/stacks/team/secrets/git', { body: { value: 'forge-token' } });
     webhook = await defineBuild(cluster, 'team/web', {
-      git: { url: `${forward.baseUrl}/web.git`, auth: { type: 'token', secret: 'git' } },
+      git: {
+        url: `${forward.baseUrl}/web.git`,
+        auth: { type: 'token', secret: 'git' },
+        pollIntervalMs: 0,
+        buildLimits: limits,
+      },
       recipe: { type: 'dockerfile' },
       repository: 'team/web',
-      limits,
       deploy: { app: 'web' },
     });
   });
@@ -105,7 +109,7 @@ describe('a push to a private repository', () => {
 });
 
 describe('a stack from git', () => {
-  it('deploys a commit with one request, and each push as one revision, also after its agents restart', async () => {
+  it('deploys a commit with one request, and each push as one deploy, also after its agents restart', async () => {
     const [host, path] = [cluster.host(1), '/v1/stacks/shop/git'];
     const repository = forge.repository('shop');
     const Dockerfile = 'FROM shop/base:1\nCOPY page /www/\n';
@@ -124,8 +128,10 @@ services:
       'api/page': 'api',
     });
     const pushed = async (commit: string) => {
-      const poll = async () =>
-        (await host.api<GitStack>('GET', path)).body.pushes.find((push) => push.commit === commit && push.finishedAt);
+      const poll = async () => {
+        const { push } = (await host.api<GitStack>('GET', path)).body;
+        return push?.commit === commit && push.finishedAt ? push : undefined;
+      };
       const { state, detail, builds } = await waitFor(`the push of ${commit}`, poll, 120_000);
       expect(state, detail).toBe('succeeded');
       return builds.flatMap(({ services }) => services);
@@ -172,6 +178,32 @@ services:
       `SHOAL_GIT_COMMIT=${first}`,
     );
   }, 300_000);
+
+  it('gives a build its declared argument and its secret, which stays out of the image and the log', async () => {
+    const [host, path, token] = [cluster.host(1), '/v1/stacks/private/git', 'token-4711-abc'];
+    const commit = forge.repository('private').commit({
+      Dockerfile: `FROM private/base:1
+ARG SITE_URL
+ARG NPM_TOKEN
+RUN --mount=type=secret,id=npm_token,required=true echo "token: $(cat /run/secrets/npm_token)" \\
+  && echo "$SITE_URL [$NPM_TOKEN] $(wc -c </run/secrets/npm_token)" >/www/seen
+EXPOSE 80`,
+    });
+    await pushBaseImage(host, 'private/base');
+    const set = { SITE_URL: 'https://shop.test', NPM_TOKEN: token };
+    await host.api('PUT', path, { body: { url: `${forward.baseUrl}/private.git`, set, buildLimits: limits } });
+    const ended = async () => [(await host.api<GitStack>('GET', path)).body.push].find((push) => push?.finishedAt);
+    const { state, detail } = await waitFor('the push', ended, 120_000);
+    expect(state, detail).toBe('succeeded');
+    expect(await host.exec('sh', '-c', 'shoal exec private/web/0 -- cat /www/seen </dev/null')).toContain(
+      'https://shop.test [] 14',
+    );
+    const build = await buildEnded(host, commit);
+    await waitFor('the masked secret', async () => (await logOf(host, build)).includes('token: ***'));
+    const image = `127.0.0.1:5000/${build.repository}@${build.result?.digest}`;
+    const count = `docker pull -q ${image} >/dev/null && docker save ${image} | grep -ac ${token} || true`;
+    expect(await host.exec('sh', '-c', count)).toBe('0\n');
+  }, 180_000);
 });
 
 describe('a build step', () => {
@@ -182,10 +214,9 @@ describe('a build step', () => {
     const buildScript = 'timeout 60 nc 169.254.169.254 7423 2>&1 </dev/null | grep refused && exit 3';
     const commit = forge.repository('metadata').commit({ page: 'metadata' });
     const webhook = await defineBuild(cluster, 'team/metadata', {
-      git: { url: `${forward.baseUrl}/metadata.git` },
+      git: { url: `${forward.baseUrl}/metadata.git`, pollIntervalMs: 0, buildLimits: limits },
       recipe: { type: 'script', baseImage: 'team/base:1', buildScript },
       repository: 'team/metadata',
-      limits,
     });
     await deliverPush(cluster.host(1), webhook);
     expect((await buildEnded(cluster.host(1), commit)).detail).toContain('exited with code 3');
@@ -200,10 +231,9 @@ describe('a build step', () => {
       exit 3`;
     const commit = forge.repository('script').commit({ page: 'script' });
     const webhook = await defineBuild(cluster, 'team/script', {
-      git: { url: `${forward.baseUrl}/script.git` },
+      git: { url: `${forward.baseUrl}/script.git`, pollIntervalMs: 0, buildLimits: limits },
       recipe: { type: 'script', baseImage: 'team/base:1', buildScript, secrets: ['npm'] },
       repository: 'team/script',
-      limits,
     });
     await deliverPush(host, webhook);
     const build = await buildEnded(host, commit);

@@ -80,7 +80,7 @@ beforeAll(async () => {
     SHOAL_TOKEN: readFileSync(join(laptop, 'ci.token'), 'utf8').trim(),
     SHOAL_HOSTS: host.ip,
     SHOAL_CA_FINGERPRINT: (await host.exec('shoal', 'cert', 'ca', '--fingerprint')).trim(),
-    GITHUB_OUTPUT: 'revision.env',
+    GITHUB_OUTPUT: 'deploy.env',
   };
 });
 afterAll(() => cluster?.down());
@@ -90,17 +90,17 @@ it('promotes what each pipeline deployed, with the variables and routes of produ
     github: (job: string) => github.jobs[job].steps.flatMap(({ run }: { run?: string }) => run ?? []),
     gitlab: (job: string) => [...gitlab['.shoal'].before_script, ...gitlab[job].script],
   };
-  const revisions = new Map<string, string | undefined>();
+  const deploys = new Map<string, string | undefined>();
   for (const [name, commandsOf] of Object.entries(recipes)) {
     const checkout = directoryWith(name, sourceWith(name));
     await runJob(checkout, commandsOf('staging'), settings);
     await expect.poll(() => pageOf('staging.example.com')).toContain(`${name} in staging`);
-    revisions.set(name, Object.values(parseEnv(readFileSync(join(checkout, 'revision.env'), 'utf8')))[0]);
+    deploys.set(name, Object.values(parseEnv(readFileSync(join(checkout, 'deploy.env'), 'utf8')))[0]);
   }
   for (const [name, commandsOf] of Object.entries(recipes)) {
     await runJob(directoryWith(`${name}-approved`), commandsOf('production'), {
       ...settings,
-      REVISION: revisions.get(name),
+      DEPLOY: deploys.get(name),
     });
     await expect.poll(() => pageOf('shop.example.com')).toContain(`${name} in production`);
   }

@@ -90,7 +90,7 @@ async function cycle(number: number): Promise<void> {
   await waitFor(`${stack} to be gone`, async () => {
     const path = `/v1/stacks/${stack}`;
     if ((await host.api('GET', path)).status === 404) return true;
-    await ended(host, await call<AppOperation>(host, 'DELETE', path));
+    await ended(host, await call<AppOperation>(host, 'DELETE', `${path}?purge=true`));
     return (await host.api('GET', path)).status === 404;
   });
 }

@@ -58,7 +58,7 @@ for (const [name, { images, files, responses }] of Object.entries(languageProjec
       await host.exec('docker', 'stop', '--time=-1', Id);
       if (name === 'node') expect(await host.exec('docker', 'logs', Id)).toContain('got SIGTERM');
     }
-    await host.exec('shoal', 'stack', 'rm', name, '--yes');
+    await host.exec('shoal', 'stack', 'rm', name, '--purge', '--yes');
   });
 
 it('the git project follows its pushes, its variables and an edited Dockerfile', {

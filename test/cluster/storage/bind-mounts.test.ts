@@ -60,7 +60,9 @@ it('nested paths show the same files, and a file is writable for its user', asyn
   expect(await inside('outer', 'cat /data/logs/line; stat -c %u /data')).toBe('logged 70');
   await inside('single', 'echo edited >>/own.conf; chmod 600 /own.conf');
   await waitFor('the change to be reported', async () => (await containerOf('single')).changedFiles);
-  expect(await shoal('stack rm shop', 2)).toContain('what single wrote');
+  await shoal('stack rm shop');
+  await shoal('stack undelete shop');
+  expect(await inside('single', 'cat /own.conf')).toContain('edited');
 });
 
 it("copies the user's changes, and keeps the app's files and owners", async () => {
@@ -92,7 +94,7 @@ it("overwrites the app's changes only on request, and follows no link", async ()
 it('keeps everything through an agent restart and a drain of each host', async () => {
   await cluster.host(2).stop('agent');
   await cluster.host(2).start('agent');
-  await waitFor('h2', async () => (await shoal('host ls')).match(/alive/g)?.length === 2);
+  await waitFor('h2', async () => (await shoal('host ls')).match(/healthy/g)?.length === 2);
   for (const host of ['h1', 'h2']) {
     await shoal(`host drain ${host} --move-volumes`);
     await waitFor('the drain to release the host', () => shoal(`host uncordon ${host}`));

@@ -11,7 +11,7 @@ const PATIENT = { timeout: 150_000, interval: 2_000 };
 /** Each image has a layer of its own, of 20 MiB. */
 const BUILD = `mkdir -p source; cd source
   printf 'FROM shop/base:1\\nRUN head -c 20m /dev/urandom >/%s\\n' "$1" >Dockerfile
-  shoal build dir . -t "shop/$1:1" --memory 128m --disk 100g`;
+  shoal build dir . -t "shop/$1:1" --build-memory 128m --build-disk 100g`;
 /** Root may also use the reserved blocks, and small files take what large ones leave. */
 const FILL =
   'for size in 1M 4k 1k; do dd if=/dev/zero of=small/filler-$size bs=$size oflag=append conv=notrunc 2>&1 || sync -f small; done';

@@ -152,7 +152,7 @@ describe('a volume of `rclone serve docker`', { tags: 'long', timeout: 400_000 }
   });
 
   it('keeps its files when the stack and its volumes are removed', async () => {
-    await shoal('stack rm shop --volumes --yes');
+    await shoal('stack rm shop --purge --volumes --yes');
     expect(await shoal('volume ls shop')).toContain('no volumes');
     expect(await readdir(uploads)).toEqual(['h1', 'h2', 'h3']);
   });

@@ -1,8 +1,8 @@
 /** @module-tag long */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Backup } from '../../../protocol/schemas/data/backups/backup.ts';
 import type { Event } from '../../../protocol/schemas/foundation/event.ts';
-import type { Snapshot } from '../../../protocol/schemas/storage/snapshot.ts';
 import { agentPid } from '../../../scripts/bench/lib/agent-process.ts';
 import { PostgresWriter } from '../../framework/postgres-writer.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
@@ -37,7 +37,7 @@ const expectNoLeftovers = (host: RealHost) => expect.poll(() => leftovers(host),
 it.each([
   ['ext4', 'h1', '--health-interval 1s --health-retries 2 --health-cmd pg_isready'],
   ['xfs', 'h2', '--health-tcp 5432'],
-])('restores PostgreSQL from a snapshot that was taken under inserts on %s', async (stack, host, health) => {
+])('restores PostgreSQL from a backup that was taken under inserts on %s', async (stack, host, health) => {
   const deploy = (app: string) =>
     shoal(
       `deploy ${stack}/${app} --image test/postgres:1 -v ${app}:/var/lib/postgresql/data --constraint host==${host} ${health} --health-start-period 2m`,
@@ -51,14 +51,14 @@ it.each([
   const before = await events();
   expect(before).toContain('container.healthy');
   const beganMs = Date.now();
-  expect(await shoal(`volume snapshot create ${stack}/db`)).toMatch(/paused for [\d.]+ s/);
+  await shoal(`backup create ${stack}`);
   await writer.waitForRows(200);
   await writer.stop();
   expect(await events()).toEqual(before);
 
-  const [snapshot] = (await cluster.host(1).api<{ items: Snapshot[] }>('GET', `/v1/snapshots?stack=${stack}`)).body
-    .items;
-  await shoal(`volume restore ${stack}/copy ${snapshot?.id} --to ${host}`);
+  const [backup]: Backup[] = JSON.parse(await shoal(`backup ls ${stack} --json`));
+  expect(backup?.pausedMs).toBeGreaterThan(0);
+  await shoal(`restore ${stack} --only db --into ${stack}/copy --host ${host} --yes`);
   await deploy('copy');
   await writer.verify({ hosts: cluster.hosts, app: `${stack}/copy` }, beganMs);
   for (const each of cluster.hosts) await expectNoLeftovers(each);
@@ -78,9 +78,9 @@ it('needs no space for a copy with reflinks, and refuses one if the disk is low'
     );
   await shoal('volume create big/data --host h2');
   await fill('first', 20);
-  await shoal('volume snapshot create big/data');
+  await shoal('backup create big');
   await fill('second', 5);
-  expect((await attempt('volume snapshot create big/data')).err).toMatch(/reserved for the apps.*--stop.*--live/s);
+  expect((await attempt('backup create big')).err).toMatch(/reserved for the apps.*--stop.*--live/s);
   await expectNoLeftovers(h2);
 });
 
@@ -100,7 +100,7 @@ it.each(['STOP', 'KILL'])('resumes the app if the agent gets SIG%s during the pa
   );
   const stateOf = async () => (await h1.containers()).find(({ labels }) => labels['shoal.stack'] === stack)?.state;
   const pid = agentPid(h1);
-  const id = (await shoal(`volume snapshot create ${stack}/data --detach`)).trim();
+  const id = (await shoal(`backup create ${stack} --detach`)).trim();
   await waitFor('the pause', async () => (await stateOf()) === 'paused', 120_000);
   process.kill(pid, 'SIGSTOP');
   if (signal === 'KILL') await h1.stop('agent', 'KILL');
@@ -110,7 +110,7 @@ it.each(['STOP', 'KILL'])('resumes the app if the agent gets SIG%s during the pa
   else process.kill(pid, 'SIGCONT');
   expect(await shoal(`ps ${stack} --json`)).toContain('"ready": true');
   expect((await attempt(`op watch ${id}`)).exitCode).not.toBe(0);
-  expect(await shoal(`volume snapshot ls ${stack}/data`)).not.toContain('sn_');
+  expect(await shoal(`backup ls ${stack}`)).not.toContain('complete');
   await expectNoLeftovers(h1);
   await shoal(`app rm ${stack}/app --yes`);
 });

@@ -62,7 +62,11 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
     await writer.stop();
     for (const host of [target, third])
       await waitFor('the loss', async () => (await volumeOn(host)).status === 'unreachable', WAIT_MS);
-    expect(await shoal(third, 'status')).toContain(`shoal volume failover ${VOLUME}`);
+    await waitFor(
+      'the advice',
+      async () => (await shoal(third, 'status')).includes(`shoal volume failover ${VOLUME}`),
+      WAIT_MS,
+    );
     expect(await shoal(third, `volume failover ${VOLUME} --yes`)).toContain('They lose the writes after');
     await betweenPauses(() => writer.verify(on(target), sinceMs));
 

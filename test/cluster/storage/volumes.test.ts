@@ -9,7 +9,6 @@ let cluster: RealCluster;
 
 beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'y', hosts: 3 });
-  await cluster.pushImages('postgres');
 }, 600_000);
 afterAll(() => cluster?.down());
 
@@ -55,6 +54,15 @@ it("keeps the data of an image's VOLUME across an upgrade, unless the path is sc
   expect(await inside('notes', 'find', '/notes', '/cache', '-type', 'f')).toBe('/notes/kept');
 });
 
+it('gets a file and a volume back from a backup in the mesh', async () => {
+  await inside('notes', 'sh', '-c', 'echo first >/notes/kept');
+  await shoal('backup create shop');
+  await inside('notes', 'sh', '-c', 'echo second | tee /notes/kept /notes/later');
+  expect((await shoal('backup get shop/notes_notes /kept -o -')).out).toBe('first\n');
+  await shoal('restore shop --only notes --no-undo --yes');
+  expect(await inside('notes', 'sh', '-c', 'cat /notes/*')).toBe('first');
+});
+
 it('adopts a Docker volume, keeps it when its app is removed, and deletes it on request', async () => {
   const h2 = cluster.host(2);
   await h2.exec(...'docker run --rm --network none -v legacy:/data shoal-test:1 touch /data/old'.split(' '));
@@ -91,6 +99,7 @@ describe('PostgreSQL under a stream of inserts', { tags: 'long' }, () => {
   }
 
   beforeAll(async () => {
+    await cluster.pushImages('postgres');
     await shoal('volume create shop/pg --host h2');
     const flags = '--health-tcp 5432 --health-start-period 2m --stop-grace 1m --constraint host!=h1';
     await shoal(`deploy shop/db --image test/postgres:1 -v pg:/var/lib/postgresql/data ${flags}`);
@@ -98,7 +107,7 @@ describe('PostgreSQL under a stream of inserts', { tags: 'long' }, () => {
     await shoal('deploy shop/writer --image test/postgres:1 --stop-grace 1s --constraint host==h1 -- sh -c', WRITER);
     writer = await containerOf('writer');
     await expectAllRowsOn('h2');
-  });
+  }, 600_000);
 
   it('loses no committed row when its host is drained', async () => {
     const { out } = await shoal('host drain h2 --move-volumes --wait');
@@ -123,15 +132,15 @@ describe('PostgreSQL under a stream of inserts', { tags: 'long' }, () => {
     await expectAllRowsOn('h3');
   });
 
-  it('waits while its host is lost, and is restored from a snapshot on another host', async () => {
+  it('waits while its host is lost, and is restored from a backup on another host', async () => {
     const ids = await committed();
-    await shoal('volume snapshot create shop/pg --stop');
+    await shoal('backup create shop --only pg --stop');
     await cluster.script('off', 'h3');
-    const isExplained = async () => /shop\/pg.*unreachable.*volume restore/.test((await shoal('ps')).err);
+    const isExplained = async () => /shop\/pg.*unreachable.*shoal restore/.test((await shoal('ps')).err);
     await waitFor('the reason why the database waits', isExplained, 60_000);
-    await shoal('volume restore shop/pg --to h2 --yes');
+    await shoal('restore shop --only pg --host h2 --yes');
     const stored = await waitFor('the restored database', () => sql('select id from rows'), 90_000);
     expect(stored.split('\n')).toEqual(expect.arrayContaining(ids));
-    expect(await volumeOf('pg')).toMatchObject({ hostName: 'h2', lastSnapshotAt: expect.any(String) });
+    expect(await volumeOf('pg')).toMatchObject({ hostName: 'h2' });
   });
 });

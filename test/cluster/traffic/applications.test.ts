@@ -43,9 +43,9 @@ describe('examples/test-environment', { tags: 'long' }, () => {
   });
 
   it('leaves nothing behind when it is removed with its volumes', async () => {
-    await h1.exec('shoal', 'stack', 'rm', 'test-environment', '--volumes', '--yes');
+    await h1.exec('shoal', 'stack', 'rm', 'test-environment', '--purge', '--volumes', '--yes');
     await waitFor('no stack', async () => (await h1.api('GET', '/v1/stacks/test-environment')).status === 404);
-    for (const kind of ['containers', 'volumes', 'snapshots'])
+    for (const kind of ['containers', 'volumes'])
       await waitFor(
         `no ${kind}`,
         async () => (await h1.api<{ items: unknown[] }>('GET', `/v1/${kind}`)).body.items.length === 0,
@@ -173,7 +173,7 @@ describe('isolation', () => {
 describe('traffic during changes', () => {
   it('loses no POST in an upgrade, a rollback, a drain and a scale-down', async () => {
     await Promise.all(['musl', 'Front_end.v2', 'api'].map((app) => deleteApp(h1, `shop/${app}`)));
-    await h1.exec('shoal', 'stack', 'rm', 'shop', '--volumes', '--yes');
+    await h1.exec('shoal', 'stack', 'rm', 'shop', '--purge', '--volumes', '--yes');
     await deleteApp(h1, 'other/locked');
     await h1.api('PATCH', '/v1/stacks/shop', { body: {} });
     await h1.api('PUT', pathOf('shop/echo'), { body: { rollout: { minHealthyMs: 0, batch: 2 } } });

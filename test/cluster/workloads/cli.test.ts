@@ -51,8 +51,8 @@ describe('the command line client on a host', () => {
       'h2 running',
       'h3 running',
     ]);
-    expect((await on('h2', ['app', 'ls'])).out).toMatch(/team\/web +3 of v1 in default +v1/);
-    expect((await on('h2', ['status'])).out).toMatch(/hosts +3 of 3 alive/);
+    expect((await on('h2', ['app', 'ls'])).out).toMatch(/team\/web +healthy +3 of v1 in default +v1/);
+    expect((await on('h2', ['status'])).out).toMatch(/hosts +3 of 3 healthy/);
   });
 
   it('explains where replicas went and why', async () => {
@@ -102,7 +102,7 @@ describe('the command line client on a host', () => {
     expect((await shoal('context', 'ls')).out).toMatch(/here \* +http:\/\/127\.0\.0\.1:7420/);
     const bare = ['env', '-u', 'SHOAL_API', '-u', 'SHOAL_TOKEN_FILE', `XDG_CONFIG_HOME=${home}`, 'shoal', 'status'];
     const status = await runInCluster(cluster, 'h1', bare);
-    expect(status).toMatchObject({ exitCode: 0, out: expect.stringMatching(/3 of 3 alive/) });
+    expect(status).toMatchObject({ exitCode: 0, out: expect.stringMatching(/3 of 3 healthy/) });
     expect(await shoal('--context', 'there', 'status')).toMatchObject({ exitCode: 3 });
     expect(await shoal('context', 'rm', 'here')).toMatchObject({ exitCode: 0 });
   });
@@ -139,14 +139,15 @@ describe('the command line client on a host', () => {
     expect(await shoal('app', 'rm', 'team/report', '--yes')).toMatchObject({ exitCode: 0 });
   });
 
-  it('creates a stack for an app, and lists the app before it removes the stack', async () => {
+  it('creates a stack for an app, moves it to the bin, undeletes it and purges it', async () => {
     const stacks = async () => (await shoal('stack', 'ls')).out;
     expect(await shoal('deploy', 'demo/web', ...image)).toMatchObject({ exitCode: 0 });
-    await waitFor('the stack to be running', async () => /^demo +running +1 /m.test(await stacks()));
-    const asked = await shoal('stack', 'rm', 'demo');
-    expect(asked).toMatchObject({ exitCode: 2, err: expect.stringContaining('app demo/web') });
-    expect(await shoal('app', 'show', 'demo/web')).toMatchObject({ exitCode: 0 });
-    expect(await shoal('stack', 'rm', 'demo', '--yes')).toMatchObject({ exitCode: 0 });
+    await waitFor('the stack to be running', async () => /^demo +healthy +\S+ +1 /m.test(await stacks()));
+    expect(await shoal('stack', 'rm', 'demo')).toMatchObject({ exitCode: 0 });
+    await waitFor('its container to be gone', async () => !(await shoal('ps')).out.includes('demo'));
+    expect(await shoal('stack', 'undelete', 'demo')).toMatchObject({ exitCode: 0 });
+    await waitFor('the stack to be back', async () => /^demo +healthy +\S+ +1 /m.test(await stacks()));
+    expect(await shoal('stack', 'rm', 'demo', '--purge', '--yes')).toMatchObject({ exitCode: 0 });
     await waitFor('the stack to be gone', async () => !(await stacks()).includes('demo'));
     expect(await shoal('app', 'show', 'demo/web')).toMatchObject({ exitCode: 3 });
     expect((await shoal('ps')).out).not.toContain('demo');
@@ -157,7 +158,7 @@ describe('the command line client on a host', () => {
     { name: 'an invalid replica count', args: ['scale', 'team/web', 'many'], exitCode: 2, err: /many/ },
     { name: 'an app that does not exist', args: ['app', 'show', 'team/none'], exitCode: 3, err: /team\/none/ },
     { name: 'a stack that does not exist', args: ['stack', 'show', 'none'], exitCode: 3, err: /none/ },
-    { name: 'a stack in use', args: ['stack', 'rm', 'team'], exitCode: 2, err: /app team\/web/ },
+    { name: 'a purge', args: ['stack', 'rm', 'team', '--purge'], exitCode: 2, err: /cannot be undeleted/ },
     { name: 'an unreachable agent', args: ['--api', 'http://127.0.0.1:1', 'ps'], exitCode: 5, err: /127\.0\.0\.1:1/ },
     {
       name: 'a token that is wrong',

@@ -276,12 +276,7 @@ describe('an app', () => {
     const [container] = await settled(name, 1);
     if (container === undefined) throw new Error('no container');
     expect((await inspect(container)).HostConfig.Memory).toBe(24 * MiB);
-    expect((await h3.api('DELETE', '/v1/stacks/modest')).status).toBe(409);
-    await deleteApp(h1, name);
-    await waitFor(
-      'the stack to be empty for its steward',
-      async () => (await h3.api('DELETE', '/v1/stacks/modest')).status === 202,
-    );
+    expect((await h3.api('DELETE', '/v1/stacks/modest?purge=true')).status).toBe(202);
     await shownByAll(cluster.hosts, '/v1/stacks/modest', ({ status }) => status === 404);
   });
 

@@ -9,7 +9,7 @@ import { isTemporary, type Release, releaseOf, stacks } from '../test-app.ts';
 export interface Effects {
   readonly stops?: readonly string[];
   readonly discards?: readonly string[];
-  /** When the copy was taken that replaces the discarded data. */
+  /** When the backup was taken that replaces the discarded data. */
   readonly restoresTo?: string | undefined;
   /** How long it can take until Shoal starts to act on it. */
   readonly takesMs?: number;

@@ -1,7 +1,7 @@
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
-import { buildFilesOf, isTemporary, MiB, REPOSITORY } from '../test-app.ts';
+import { buildFilesOf, isTemporary, MiB, REPOSITORY, SHARED_NAMESPACE } from '../test-app.ts';
 import { type Action, flags, sends, type Turn } from './action.ts';
 import { deliverWebhook, FOUND_MS, keepWebhookSecret, POLL_MS } from './sources.ts';
 
@@ -37,19 +37,17 @@ export const buildActions: Readonly<Record<string, Action>> = {
   'define-build': sends('putBuildDefinition', { ...builds, weight: 1.5, isOpening: true }, async (turn) => {
     const stack = (await turn.app(({ name }) => name === 'api'))?.stack ?? turn.stackName();
     const { run } = turn;
-    const git = { url: run.world.gitUrlOf(`${stack}-api`) };
-    const pollIntervalMs = turn.maybe('polls', POLL_MS, 0.5);
+    const pollIntervalMs = turn.maybe('polls', POLL_MS, 0.5) ?? 0;
+    const git = { url: run.world.gitUrlOf(`${stack}-api`), pollIntervalMs, buildLimits: limits };
     run.commit(`${stack}-api`, buildFilesOf(turn.release));
     const body = {
       git,
       recipe: { type: 'dockerfile' },
       repository: `${stack}/api`,
-      limits,
-      pollIntervalMs,
       deploy: { app: 'api' },
     } as const;
     return {
-      command: `build set ${stack}/api --git ${git.url} --deploy api${flags({ poll: pollIntervalMs && '10s' })}`,
+      command: `build set ${stack}/api --git ${git.url} --deploy api${flags({ poll: pollIntervalMs ? '10s' : 'none' })}`,
       request: { params: { stack, definition: 'api' }, body },
       stops: [`${stack}/api`],
       takesMs: FOUND_MS,
@@ -68,7 +66,7 @@ export const buildActions: Readonly<Record<string, Action>> = {
   'push-to-build': {
     ...builds,
     weight: 3,
-    routes: ['deliverBuildWebhook'],
+    routes: ['deliverWebhook'],
     async choose(turn) {
       const { run, client, release } = turn;
       const found = await turn.buildDefinition();
@@ -77,27 +75,27 @@ export const buildActions: Readonly<Record<string, Action>> = {
       const { isEnabled = false, path = '' } = (await client.get('getBuildDefinition', { params }))?.webhook ?? {};
       const send = async () => {
         run.commit(`${stack}-api`, buildFilesOf(release));
-        if (isEnabled) await client.send('deliverBuildWebhook', { params }, deliverWebhook(turn, path));
+        if (isEnabled) await deliverWebhook(turn, client, path);
         return { status: 200 };
       };
       return { command: `git push ${stack}-api main`, stops: [found.path], takesMs: FOUND_MS, send };
     },
   },
-  'set-build-webhook': sends('setBuildWebhook', { ...builds, weight: 1 }, async (turn) => {
+  'set-build-webhook': sends('setWebhook', { ...builds, weight: 1 }, async (turn) => {
     const found = await turn.buildDefinition();
     if (found === undefined) return;
     return {
-      command: `build webhook ${found.path}`,
-      request: { params: found.params, body: { isEnabled: true } },
+      command: `stack webhook ${found.path}`,
+      request: { params: { stack: found.stack }, body: { definition: found.params.definition, isEnabled: true } },
       after: (webhook) => keepWebhookSecret(turn, webhook),
     };
   }),
-  'delete-build-webhook': sends('setBuildWebhook', { ...builds, weight: 0.3 }, async (turn) => {
+  'delete-build-webhook': sends('setWebhook', { ...builds, weight: 0.3 }, async (turn) => {
     const found = await turn.buildDefinition();
     return (
       found && {
-        command: `build webhook ${found.path} --disable`,
-        request: { params: found.params, body: { isEnabled: false } },
+        command: `stack webhook ${found.path} --disable`,
+        request: { params: { stack: found.stack }, body: { definition: found.params.definition, isEnabled: false } },
       }
     );
   }),
@@ -136,9 +134,10 @@ export const buildActions: Readonly<Record<string, Action>> = {
     weight: 3,
     isOpening: true,
     routes: [],
-    choose(turn) {
+    async choose(turn) {
       const { run, client, dice } = turn;
-      const [repository, tag] = [`${turn.stackName()}/tool`, dice.pick('tag', ['1', '2'])];
+      const namespace = (await turn.stack())?.name ?? SHARED_NAMESPACE;
+      const [repository, tag] = [`${namespace}/tool`, dice.pick('tag', ['1', '2'])];
       const push = () => run.world.pushImage(client.host, run.tokens.get(client.user) ?? '', repository, tag);
       return {
         command: `docker push ${repository}:${tag}`,

@@ -1,9 +1,10 @@
 import type { Action } from './action.ts';
 import { appActions } from './apps.ts';
+import { backupActions } from './backups.ts';
 import { buildActions } from './builds.ts';
-import { copyActions } from './copies.ts';
 import { databaseActions } from './databases.ts';
 import { hostActions } from './hosts.ts';
+import { renameActions } from './renames.ts';
 import { resourceActions } from './resources.ts';
 import { sourceActions } from './sources.ts';
 import { teamActions } from './teams.ts';
@@ -16,8 +17,9 @@ export const actions: Readonly<Record<string, Action>> = {
   ...buildActions,
   ...volumeActions,
   ...databaseActions,
-  ...copyActions,
+  ...backupActions,
   ...teamActions,
   ...hostActions,
   ...resourceActions,
+  ...renameActions,
 };

@@ -10,8 +10,7 @@ import { teams } from '../users.ts';
 import { type Action, flags, intentOf, type Turn } from './action.ts';
 
 /** The kinds whose examples would break what other invariants expect, such as the domain of the routes or the users' sessions. */
-const DISTURBING =
-  `ingress sign-in-policy machine-pool reboot-window backup-target backup-schedule image-bucket image-limits
+const DISTURBING = `ingress sign-in-policy machine-pool reboot-window backup-target image-bucket image-limits
   upstream`.split(/\s+/);
 
 /** The declared resources that users change. A new kind needs no action of its own. */

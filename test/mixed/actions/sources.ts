@@ -27,6 +27,9 @@ async function planned({ client }: Turn, stack: string, command: string, given: 
   return intentOf('deployStack', { command, ...(note && { note }), request, dryRun, stops: [`${stack}/*`] });
 }
 
+const binnedStack = async ({ client, dice }: Turn) =>
+  dice.among('stack', await client.list('listStacks', { query: { bin: true } }), ({ name }) => name);
+
 export function deployCompose(turn: Turn, stack: string): Promise<Intent> {
   const { files, summary } = filesOf(turn.release, turn.dice, turn.layout);
   const [prune, reset] = [turn.maybe('prune', true, 0.7), turn.maybe('reset', {})];
@@ -35,31 +38,35 @@ export function deployCompose(turn: Turn, stack: string): Promise<Intent> {
 }
 
 /** Gives the forge the secret of a webhook, which Shoal shows only once. */
-export function keepWebhookSecret({ run }: Turn, { path, secret }: ApiResponse<'setStackWebhook'>): void {
+export function keepWebhookSecret({ run }: Turn, { path, secret }: ApiResponse<'setWebhook'>): void {
   if (secret === undefined) return;
   run.webhookSecrets.set(path, secret);
   run.journal.secrets.add(secret);
 }
 
 /** Tells Shoal about a push, as a forge does. */
-export function deliverWebhook({ run, release }: Turn, path: string) {
+export function deliverWebhook({ run, release }: Turn, sender: Client, path: string, ref = 'refs/heads/main') {
   const headers = { 'x-gitlab-token': run.webhookSecrets.get(path) ?? '', 'idempotency-key': release.name };
-  return { headers, json: { ref: 'refs/heads/main' } };
+  return sender.send(
+    'deliverWebhook',
+    { params: { webhook: path.split('/').at(-1) ?? '' } },
+    { headers, json: { ref } },
+  );
 }
 
 /** Commits to the stack's repository. The forge then calls the webhook, if there is one. */
 export async function pushCommit(turn: Turn, stack: string): Promise<Intent> {
   const { run, release, dice, layout, client } = turn;
   const { files, summary } = filesOf(release, dice, layout, true);
-  const { isEnabled = false, path = '' } = (await client.get('getGitStack', { params: { stack } }))?.webhook ?? {};
+  const { webhook, settings } = (await client.get('getGitStack', { params: { stack } })) ?? {};
   const effects = { note: summary, stops: [`${stack}/*`], takesMs: FOUND_MS };
   const command = `git push ${stack} main`;
   return {
     ...effects,
     command,
     async send(sender: Client) {
-      run.commit(stack, files);
-      if (isEnabled) await sender.send('deliverStackWebhook', { params: { stack } }, deliverWebhook(turn, path));
+      const tag = run.commit(stack, files);
+      if (webhook?.isEnabled) await deliverWebhook(turn, sender, webhook.path, settings?.tag && `refs/tags/${tag}`);
       return { status: 200 };
     },
   };
@@ -130,9 +137,11 @@ export const sourceActions: Readonly<Record<string, Action>> = {
     'rollbackStack',
     { features: [], weight: 2, alsoWrites: ['planStackRollback'] },
     async (turn) => {
-      const { name: stack, revisions = [] } = (await turn.stack((each) => each.revisions.length > 1)) ?? {};
+      const { name: stack } = (await turn.stack((each) => each.deploy?.previous)) ?? {};
       if (stack === undefined) return;
-      const [params, to] = [{ stack }, turn.maybe('named', turn.dice.recent('revision', revisions)?.number)];
+      const { deploys = [] } = (await turn.client.get('getStack', { params: { stack } })) ?? {};
+      const retained = deploys.filter(({ isRetained }) => isRetained).reverse();
+      const [params, to] = [{ stack }, turn.maybe('named', turn.dice.recent('revision', retained)?.number)];
       const reply = await turn.client.send('planStackRollback', { params, body: { to } });
       const { dryRun, acceptedRisks } = readPlan(stack, reply, reply.body);
       const request = { params, body: { to, acceptedRisks, healthyDeadlineMs } };
@@ -145,14 +154,33 @@ export const sourceActions: Readonly<Record<string, Action>> = {
     return { command: `stack set ${stack} --description ${body.description}`, request: { params: { stack }, body } };
   }),
   'remove-stack': sends('deleteStack', { features: [], weight: 1 }, async (turn) => {
-    const { name: stack } = (await turn.stack()) ?? {};
+    const { name: stack, fork, status } = (await turn.stack()) ?? {};
     if (stack === undefined) return;
-    const [volumes, isSourceOnly] = [turn.maybe('volumes', true), turn.dice.chance('source only', 0.3)];
+    const [volumes, sourceOnly] = [turn.maybe('volumes', true), turn.dice.chance('source only', 0.2) || undefined];
+    const purge = turn.dice.chance('purge', 0.3) || undefined;
+    // The bin keeps all data. A stack that another user is deleting skips it.
+    const isAtOnce = purge || sourceOnly || fork || status === 'removing' || !turn.run.mesh.isSettled;
     return {
-      command: `stack rm ${stack}${flags({ volumes, 'source-only': isSourceOnly })}`,
-      request: { params: { stack }, query: { volumes, others: isSourceOnly ? 'keep' : 'remove' } },
+      command: `stack rm ${stack}${flags({ volumes, purge, 'source-only': sourceOnly })}`,
+      request: { params: { stack }, query: { volumes, purge, sourceOnly } },
       stops: [`${stack}/*`],
-      discards: volumes ? [`${stack}/*`] : [],
+      discards: volumes && isAtOnce ? [`${stack}/*`] : [],
+    };
+  }),
+  'undelete-stack': sends('undeleteStack', { features: [], weight: 2, follows: ['remove-stack'] }, async (turn) => {
+    const { name: stack } = (await binnedStack(turn)) ?? {};
+    if (stack === undefined) return;
+    return { command: `stack undelete ${stack}`, request: { params: { stack } }, stops: [`${stack}/*`] };
+  }),
+  'purge-stack': sends('deleteStack', { features: [], weight: 0.7 }, async (turn) => {
+    const { name: stack, bin } = (await binnedStack(turn)) ?? {};
+    if (stack === undefined) return;
+    const volumes = turn.maybe('volumes', true);
+    return {
+      command: `stack rm ${stack} --purge${flags({ volumes })}`,
+      request: { params: { stack }, query: { volumes, purge: true } },
+      stops: [`${stack}/*`],
+      discards: volumes || bin?.deletesVolumes ? [`${stack}/*`] : [],
     };
   }),
 
@@ -168,11 +196,19 @@ export const sourceActions: Readonly<Record<string, Action>> = {
       if (isNew) run.commit(stack, files);
       const params = { stack };
       const buildLimits = { memoryBytes: 256 * MiB };
-      const body = { url: run.world.gitUrlOf(stack), pollIntervalMs: POLL_MS, buildLimits, set: { TOKEN: VALUE_MARK } };
+      const tag = turn.maybe('tags', 'v*', 0.3);
+      const body = {
+        head: true,
+        url: run.world.gitUrlOf(stack),
+        tag,
+        pollIntervalMs: POLL_MS,
+        buildLimits,
+        set: { TOKEN: VALUE_MARK },
+      };
       const reply = await client.send('planGitStack', { params, body });
       const { dryRun, acceptedRisks } = readPlan(stack, reply, reply.body?.plan);
       return {
-        command: `stack deploy ${stack} --git ${body.url} --poll 10s`,
+        command: `stack deploy ${stack} --git ${body.url} --poll 10s${flags({ 'git-tag': tag })}`,
         ...(isNew && { note: summary }),
         request: { params, body: { ...body, acceptedRisks, healthyDeadlineMs } },
         dryRun: { isAccepted: dryRun.isAccepted },
@@ -180,10 +216,16 @@ export const sourceActions: Readonly<Record<string, Action>> = {
       };
     },
   ),
+  'set-git-settings': sends('connectStack', { ...git, weight: 1.5 }, async (turn) => {
+    const { name: stack } = (await gitStack(turn)) ?? {};
+    if (stack === undefined) return;
+    const request = { params: { stack }, body: { pollIntervalMs: POLL_MS, healthyDeadlineMs } };
+    return { command: `stack deploy ${stack} --poll 10s`, request, stops: [`${stack}/*`] };
+  }),
   'push-commit': {
     ...git,
     weight: 8,
-    routes: ['deliverStackWebhook'],
+    routes: ['deliverWebhook'],
     async choose(turn) {
       const stack = await gitStack(turn);
       return stack && pushCommit(turn, stack.name);
@@ -200,7 +242,7 @@ export const sourceActions: Readonly<Record<string, Action>> = {
     const { name: stack } = (await gitStack(turn)) ?? {};
     return stack === undefined ? undefined : { command: `stack disconnect ${stack}`, request: { params: { stack } } };
   }),
-  'set-webhook': sends('setStackWebhook', { ...git, weight: 1.5 }, async (turn) => {
+  'set-webhook': sends('setWebhook', { ...git, weight: 1.5 }, async (turn) => {
     const { name: stack } = (await gitStack(turn)) ?? {};
     if (stack === undefined) return;
     return {
@@ -209,7 +251,7 @@ export const sourceActions: Readonly<Record<string, Action>> = {
       after: (webhook) => keepWebhookSecret(turn, webhook),
     };
   }),
-  'delete-webhook': sends('setStackWebhook', { ...git, weight: 0.3 }, async (turn) => {
+  'delete-webhook': sends('setWebhook', { ...git, weight: 0.3 }, async (turn) => {
     const { name: stack } = (await gitStack(turn)) ?? {};
     return stack === undefined
       ? undefined
@@ -281,7 +323,7 @@ export const sourceActions: Readonly<Record<string, Action>> = {
     if (stack === undefined) return;
     return {
       command: `stack rm ${stack} --volumes`,
-      request: { params: { stack }, query: { volumes: true, others: 'remove' } },
+      request: { params: { stack }, query: { volumes: true } },
     };
   }),
 };

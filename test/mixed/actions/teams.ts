@@ -1,4 +1,4 @@
-import { CLUSTER } from '../test-app.ts';
+import { CLUSTER, SHARED_NAMESPACE } from '../test-app.ts';
 import { teams } from '../users.ts';
 import { type Action, sends, type Turn } from './action.ts';
 
@@ -7,6 +7,11 @@ const clusters = { features: ['teams', 'hosts'], isForAdmins: true } as const;
 const team = ({ dice }: Turn) => dice.pick('team', teams);
 const member = (turn: Turn) => ({ team: team(turn), user: turn.dice.pick('user', ['bob', 'cat', 'gus']) });
 
+const named = (turn: Turn, kind: 'stack' | 'namespace') => ({
+  kind,
+  name: kind === 'stack' ? turn.stackName() : SHARED_NAMESPACE,
+});
+
 async function invitation({ client }: Turn) {
   const [found] = await client.list('listTeamInvitations');
   return found && { team: found.team };
@@ -14,14 +19,14 @@ async function invitation({ client }: Turn) {
 
 /** Teams, their members, what they own and their quotas. */
 export const teamActions: Readonly<Record<string, Action>> = {
-  'transfer-stack': sends('setOwner', { features, weight: 3 }, async (turn) => {
-    const [{ name } = {}, to] = [await turn.stack(), team(turn)];
-    if (name === undefined) return;
-    const request = { params: { kind: 'stack', name }, body: { team: to } } as const;
-    return { command: `team transfer stack ${name} ${to}`, request };
+  'transfer-stack': sends('transferStack', { features, weight: 3 }, async (turn) => {
+    const [{ name: stack } = {}, to] = [await turn.stack(), turn.dice.chance('to admins', 0.2) ? null : team(turn)];
+    if (stack === undefined) return;
+    const request = { params: { stack }, body: { team: to } };
+    return { command: `stack transfer ${stack} ${to ?? '--to-admins'} --yes`, request };
   }),
   'transfer-namespace': sends('setOwner', { features, weight: 1 }, (turn) => {
-    const [name, to] = [turn.stackName(), team(turn)];
+    const [name, to] = [SHARED_NAMESPACE, team(turn)];
     return {
       command: `team transfer namespace ${name} ${to}`,
       request: { params: { kind: 'namespace', name }, body: { team: to } },
@@ -35,11 +40,11 @@ export const teamActions: Readonly<Record<string, Action>> = {
     };
   }),
   'release-name': sends('deleteOwner', { features, weight: 0.7, isForAdmins: true }, (turn) => {
-    const params = { kind: turn.dice.pick('kind', ['stack', 'stack', 'namespace']), name: turn.stackName() };
+    const params = named(turn, turn.dice.pick('kind', ['stack', 'stack', 'namespace']));
     return { command: `team transfer ${params.kind} ${params.name} --to-admins`, request: { params } };
   }),
   'claim-name': sends('setOwner', { features, weight: 0.7 }, (turn) => {
-    const params = { kind: turn.dice.pick('kind', ['stack', 'namespace']), name: turn.stackName() };
+    const params = named(turn, turn.dice.pick('kind', ['stack', 'namespace']));
     const body = { team: team(turn), from: null };
     return { command: `team transfer ${params.kind} ${params.name} ${body.team} --unowned`, request: { params, body } };
   }),

@@ -2,6 +2,7 @@ import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
 import { formatMessage, msg } from '../../../protocol/messages/message.ts';
 import type { Permit } from '../permits.ts';
 import type { Run } from '../run.ts';
+import { firstNameOf } from '../stack-names.ts';
 import { appOf, isCrashing, isTemporary } from '../test-app.ts';
 import type { DockerContainer } from '../world.ts';
 
@@ -59,7 +60,9 @@ export class ContainerWatch {
     const stopped = this.#running.filter((container) => !keys.has(keyOf(container)));
     for (const each of stopped) this.#run.journal.trace(`${each.host} stops ${replicaOf(each)} ${each.release}`);
     const unasked: DockerContainer[] = [];
-    for (const each of stopped) if (!this.#mayStop(each, nowMs) && !(await this.#isUndone(each))) unasked.push(each);
+    for (const each of stopped)
+      if (!this.#mayStop(each, nowMs) && !(await this.#isUndone(each)) && !(await this.#isRolledBack(each)))
+        unasked.push(each);
     for (const each of stopped) this.#noteWithdrawn(each, running, nowMs);
     // Two duplicates that stop together do not excuse each other.
     const others = [...running, ...stopped.filter((container) => !unasked.includes(container))];
@@ -71,7 +74,7 @@ export class ContainerWatch {
   #checkJob(container: DockerContainer, nowMs: number): void {
     const { journal, permits, mesh } = this.#run;
     const { labels, release } = container;
-    const [app, stack] = [appOf(container), labels[labelKeys.stack] ?? ''];
+    const [app, stack] = [appOf(container), firstNameOf(labels[labelKeys.stack] ?? '')];
     const isRelease = app.endsWith('-release-command');
     const key = isRelease ? `${app} ${release}` : `${app} ${labels[labelKeys.appUid]} ${labels[labelKeys.operation]}`;
     const starts = [...(this.#jobs.get(key) ?? []), nowMs];
@@ -149,6 +152,14 @@ export class ContainerWatch {
     return status === 404 || (body !== undefined && body.uid !== labels[labelKeys.appUid]);
   }
 
+  /** A crash of one app rolls its whole stack back, after the permit of the deploy has closed. */
+  async #isRolledBack({ labels }: DockerContainer): Promise<boolean> {
+    const params = { stack: labels[labelKeys.stack] ?? '' };
+    const { deploys = [] } = (await this.#run.admin().get('getStack', { params })) ?? {};
+    const { cause, finishedAt } = deploys.find(({ operationId }) => operationId) ?? {};
+    return cause === 'automatic-rollback' && !(Date.parse(finishedAt ?? '') < this.#lookedAtMs - ORPHAN_MS);
+  }
+
   async #checkStop(container: DockerContainer, others: readonly DockerContainer[], nowMs: number): Promise<void> {
     const { journal, mesh } = this.#run;
     const { host } = container;
@@ -171,7 +182,7 @@ export class ContainerWatch {
   async #judge({ container, atMs, wasMeshHealthy }: StoppedWriter): Promise<void> {
     const { journal, mesh } = this.#run;
     const { host, labels } = container;
-    const query = { stack: labels[labelKeys.stack] };
+    const query = { stack: firstNameOf(labels[labelKeys.stack] ?? '') };
     const admin = this.#run.admin();
     const volumes = await admin.list('listVolumes', { query });
     const volume = volumes.find(({ hostName, dockerName }) => hostName === host && dockerName === container.volume);

@@ -32,7 +32,8 @@ export async function watchUnlistedChanges(run: Run, { isAccepted, stack, apps: 
       const [owner, name = ''] = app.split('/');
       const isExempt =
         owner === stack ? listed.includes(name) || name.endsWith('-release-command') : isTemporary(owner ?? '');
-      if (!isExempt && before.get(app) !== '' && before.get(app) !== after.get(app))
+      const states = [before.get(app), after.get(app)];
+      if (!isExempt && !states.includes('') && states[0] !== states[1])
         journal.fail(
           'dry run is true',
           `${route} changes an app that its plan does not list`,
@@ -49,7 +50,10 @@ async function deploymentsOf(run: Run): Promise<Map<string, string>> {
     (await run.admin().list('listApps')).map(({ stack, name, deployments }) => {
       const app = `${stack}/${name}`;
       const isAsked = run.permits.find('stop', app, run.world.nowMs()).some(({ minMs }) => minMs > 0);
-      const isUnstable = isAsked || crashing.includes(app) || deployments.some(({ autoscale }) => autoscale);
+      const isUnstable =
+        isAsked ||
+        crashing.some((each) => each.startsWith(`${stack}/`)) ||
+        deployments.some(({ autoscale }) => autoscale);
       return [app, isUnstable ? '' : deployments.map(({ version, replicas }) => `${replicas} of v${version}`).join()];
     }),
   );

@@ -1,4 +1,5 @@
 import { Readable } from 'node:stream';
+import { createPatch } from 'diff';
 import { ApiError, CliError, usageError } from '../../../agent/cli/cli-error.ts';
 import { Api } from '../../../agent/cli/client/api.ts';
 import type { Transport } from '../../../agent/cli/client/transport.ts';
@@ -103,7 +104,7 @@ function runnerOf({ world }: Run, api: Api): Runner {
         ? undefined
         : wait(async () => (await api.find('getOperation', { params: { operation } })).item),
     followPush: (stack, { id }) =>
-      wait(async () => (await api.call('getGitStack', { params: { stack } })).pushes.find((push) => push.id === id)),
+      wait(async () => (await api.call('getStack', { params: { stack } })).deploys?.find((push) => push.id === id)),
     accept: async (_, { risks }) => risks?.map(({ id }) => id),
   };
 }
@@ -132,7 +133,14 @@ export async function checkEmptyMesh(run: Run, text: string): Promise<void> {
     return journal.fail(INVARIANT, `an empty mesh refuses ${doing}`, `${textOf(error)}\n${text}`);
   }
   // The hosts that were lost or removed are there again, and the labels of their zones with them.
-  const [wanted, found] = [text, await exportOf(api, true)].map((each) => each.replace(/^hosts:\n( .*\n)*/m, ''));
-  if (wanted !== found) journal.fail(INVARIANT, 'an empty mesh has another export', `${wanted}\nbecame\n${found}`);
+  // A repository exists only once it has an image, and `apply` says that it skips its settings. The empty mesh has only `base/`.
+  const [wanted, found] = [text, await exportOf(api, true)].map((each) =>
+    each
+      .replace(/^hosts:\n( .*\n)*/m, '')
+      .replace(/^ {2}(?!base\/)[\w.-]+\/.*\n( {4}.*\n)*/gm, '')
+      .replace(/^repositories:\n(?! )/m, ''),
+  );
+  if (wanted !== found)
+    journal.fail(INVARIANT, 'an empty mesh has another export', createPatch('export', wanted ?? '', found ?? ''));
   journal.count('export reproduced');
 }

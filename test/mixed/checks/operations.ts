@@ -6,9 +6,6 @@ import type { Run } from '../run.ts';
 /** Every host has heard of the end of an operation after this long in a healthy mesh. */
 const SPREAD_MS = 15_000;
 
-/** That of a drill has only a message. */
-type Cause = Partial<Problem> & Pick<Problem, 'detail'>;
-
 /** Follows the operations. It checks that each ends once, and fails only for a reason that a user or a fault has given. */
 export class OperationWatch {
   readonly #run: Run;
@@ -50,9 +47,6 @@ export class OperationWatch {
       if (this.#ended.get(id)?.state === 'succeeded' && problem !== undefined && problem.code !== 'superseded')
         journal.fail('ended stays ended', `${kind} fails after its success${this.#cause}`, `${id}: ${problem?.detail}`);
     }
-    for (const { stack, drills } of await admin.list('listDrills'))
-      for (const { problem, createdAt, finishedAt = createdAt } of drills)
-        if (problem !== undefined) this.#judge('drill', `the drill of ${stack}`, problem, createdAt, finishedAt);
   }
 
   get #cause(): string {
@@ -69,11 +63,11 @@ export class OperationWatch {
     if (problem !== undefined) this.#judge(kind, id, problem, createdAt, finishedAt);
   }
 
-  #judge(kind: string, name: string, problem: Cause, from: string, until: string): void {
+  #judge(kind: string, name: string, problem: Problem, from: string, until: string): void {
     const { journal, mesh } = this.#run;
     const wasHealthy = mesh.wasHealthy(Date.parse(from) - mesh.clockErrorMs, Date.parse(until) + mesh.clockErrorMs);
     // A deadline passes if an app crashes, or if a user has cordoned its hosts.
-    const isServerError = (problem.status ?? 0) >= 500 && problem.code !== 'timeout';
+    const isServerError = problem.status >= 500 && problem.code !== 'timeout';
     if (wasHealthy && isServerError)
       journal.fail('no server error', `${kind} ${kindOf(problem)}`, `${name} has failed: ${problem.detail}`);
   }

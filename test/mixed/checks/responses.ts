@@ -57,7 +57,11 @@ export async function browseAsGuest(run: Run): Promise<void> {
   const me = await gus.get('getMe');
   if (me === undefined || me.actions.includes('config.read')) return;
   const ofMesh = ['listStacks', 'listContainers', 'listOperations', 'listEvents', 'listRuns'] as const;
-  for (const name of ['listVersions', dice.pick('read', ['getStack', 'diffVersions', ...ofMesh])] as const) {
+  for (const name of [
+    'listVersions',
+    'listBuilds',
+    dice.pick('read', ['getStack', 'diffVersions', ...ofMesh]),
+  ] as const) {
     const text = JSON.stringify(await gus.send(name, { params }));
     if (text.includes(VALUE_MARK) && (await gus.get('getMe'))?.actions.includes('config.read') === false)
       run.journal.fail('no leak', `a guest reads a value in ${name}`, around(text, VALUE_MARK));
@@ -81,7 +85,14 @@ export async function browseAsOutsider(run: Run): Promise<void> {
   for (const name of [...reads, dice.pick('write', ['deleteStack', 'deleteApp', 'undeploy'])])
     if (isAccepted(await eve.send(name, { params })))
       run.journal.fail('no leak', `another team may ${name}`, `${params.stack}/${params.app}`);
-  for (const name of ['listApps', 'listContainers', 'listOperations', 'listEvents', 'listBuilds'] as const) {
+  for (const name of [
+    'listApps',
+    'listContainers',
+    'listOperations',
+    'listEvents',
+    'listBuilds',
+    'listBackups',
+  ] as const) {
     // Her team has no stack.
     const seen = (await eve.get(name))?.items.find((item) => 'stack' in item);
     if (seen !== undefined) run.journal.fail('no leak', `stack of another team in ${name}`, JSON.stringify(seen));

@@ -4,8 +4,11 @@ import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
 import { isStackOperation } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { type Client, kindOf } from '../client.ts';
 import type { Doubt, Run } from '../run.ts';
+import { firstNameOf } from '../stack-names.ts';
 import { appOf, DATABASE, isCrashing, isTemporary } from '../test-app.ts';
 import type { DockerContainer } from '../world.ts';
+import { historyIsTrue, rollbacksHold } from './history.ts';
+import { nothingIsListed } from './problems.ts';
 import type { Visitors } from './visitors.ts';
 
 type Check = (run: Run, visitors: Visitors) => Promise<Doubt | undefined>;
@@ -15,7 +18,7 @@ const SHARED_LISTS = [
   'listStacks',
   'listApps',
   'listVolumes',
-  'listSnapshots',
+  'listBackups',
   'listSecrets',
   'listDatabases',
   'listRepositories',
@@ -116,15 +119,15 @@ async function hasPruned(client: Client, operation: string | undefined, app: str
 }
 
 /**
- * A stack that says it is running runs the release in its Compose file, unless it lists an override. An app that the file no longer has
+ * A stack that says it is deployed and healthy runs the release in its Compose file, unless it lists an override. An app that the file no longer has
  * keeps its old release until a deploy prunes it.
  */
 async function untruthOf(run: Run, isJudged: (stack: string) => boolean): Promise<Doubt | undefined> {
   const admin = run.admin();
   const containers = (await run.world.containers()).filter(({ isRunning, host }) => isRunning && !run.lost.has(host));
-  for (const { name: stack, status } of await admin.list('listStacks')) {
-    if (status !== 'running' || !isJudged(stack)) continue;
-    const { apps = [], overrides = [], revisions = [] } = (await admin.get('getStack', { params: { stack } })) ?? {};
+  for (const { name: stack, status, health, lastDeploy } of await admin.list('listStacks')) {
+    if (status !== 'deployed' || health !== 'healthy' || lastDeploy === 'waiting' || !isJudged(stack)) continue;
+    const { apps = [], overrides = [], deploy } = (await admin.get('getStack', { params: { stack } })) ?? {};
     const releases = await statedReleases(admin, stack);
     for (const { name, isFromSource, mode, ready } of apps) {
       const replicas = containers.filter((container) => appOf(container) === `${stack}/${name}`);
@@ -133,7 +136,7 @@ async function untruthOf(run: Run, isJudged: (stack: string) => boolean): Promis
         return { kind: 'replicas', detail: `${stack}/${name} has ${replicas.length} replicas, and says ${ready}` };
       if (!isFromSource) continue;
       const said = releases.get(name);
-      if (said === undefined && (await hasPruned(admin, revisions.at(-1)?.operationId, name)))
+      if (said === undefined && (await hasPruned(admin, deploy?.operationId, name)))
         return { kind: 'pruned app', detail: `${stack} says that it has removed ${name}, which is still there` };
       if (said === undefined) continue;
       const other = replicas.find(({ release }) => release !== said);
@@ -168,12 +171,13 @@ const commitsArrive: Check = async (run) => {
   const admin = run.admin();
   for (const { name: stack, git } of await admin.list('listStacks')) {
     if (git === undefined || git.problem !== undefined || isTemporary(stack)) continue;
-    const { head, pushes = [] } = (await admin.get('getGitStack', { params: { stack } })) ?? {};
+    const { head } = (await admin.get('getGitStack', { params: { stack } })) ?? {};
+    const { deploys = [] } = (await admin.get('getStack', { params: { stack } })) ?? {};
     const commit = run.heads.get(git.url);
     if (head?.commit !== commit)
       return { kind: 'commit not seen', detail: `${stack} is at ${head?.commit}, not ${commit}` };
-    const [last, ...earlier] = pushes.filter((push) => push.commit === commit);
-    if (last?.state !== 'failed' || last.createdBy || last.operationId || earlier.length > 0) continue;
+    const [last, ...earlier] = deploys.filter((push) => push.trigger && push.commit === commit);
+    if (git.hold || last?.state !== 'failed' || last.createdBy || last.operationId || earlier.length > 0) continue;
     if (OUTAGE.test(JSON.stringify(last.codedDetail)))
       return { kind: `commit dropped ${kindOf(last)}`, detail: `${stack} has tried ${commit} once: ${last.detail}` };
   }
@@ -186,7 +190,8 @@ const previewsMatch: Check = async (run) => {
   const stacks = await admin.list('listStacks');
   for (const { name: stack, git } of stacks) {
     const [, parent, number] = /^(.*)-pr-(\d+)$/.exec(stack) ?? [];
-    const isWanted = run.pullRequests.has(Number(number)) && stacks.some(({ name }) => name === parent);
+    const isWanted =
+      run.pullRequests.has(Number(number)) && stacks.some(({ name }) => name === firstNameOf(parent ?? ''));
     if (parent !== undefined && !isWanted) return { kind: 'preview stays', detail: stack };
     if (git === undefined || git.problem !== undefined || isTemporary(stack)) continue;
     const { isEnabled, problem, items = [] } = (await admin.get('getPreviews', { params: { stack } })) ?? {};
@@ -197,14 +202,27 @@ const previewsMatch: Check = async (run) => {
   return undefined;
 };
 
+/** A stack in the bin has no containers and no routes. */
+const binIsIdle: Check = async (run) => {
+  const admin = run.admin();
+  const containers = (await run.world.containers()).filter(({ host }) => !run.lost.has(host));
+  for (const { name: stack } of await admin.list('listStacks', { query: { bin: true } })) {
+    const container = containers.find(({ labels }) => labels[labelKeys.stack] === stack);
+    if (container !== undefined) return { kind: 'container', detail: `${appOf(container)} is on ${container.host}` };
+    const route = (await admin.list('listRoutes')).find((each) => each.stack === stack);
+    if (route !== undefined) return { kind: 'route', detail: `${stack} has the route ${route.id}` };
+  }
+  return undefined;
+};
+
 const nothingKeepsFailing: Check = async (run) => {
   const admin = run.admin();
   const [failure] = (await admin.get('checkMesh', { query: { only: 'controllers' } }))?.controllers ?? [];
   if (failure !== undefined) return { kind: failure.controller, detail: `${failure.hostName}: ${failure.detail}` };
-  const dangling = (await admin.get('checkMesh', { query: { only: 'references' } }))?.references.find(
-    ({ kind }) => kind !== 'image',
-  );
-  return dangling && { kind: `missing ${dangling.kind}`, detail: JSON.stringify(dangling) };
+  const dangling = (await admin.list('listProblems'))
+    .flatMap((each) => [each, ...each.effects])
+    .find(({ kind, id }) => kind === 'app.missing-reference' && !id.includes('/image/'));
+  return dangling && { kind: 'missing reference', detail: dangling.detail };
 };
 
 /** What must come right in a mesh without faults, by the name of the invariant. */
@@ -213,7 +231,11 @@ export const doubtsOfSettledMesh: Readonly<Record<string, Check>> = {
   'routes match the catalog': routesServe,
   'stacks say what runs': (run) => untruthOf(run, () => true),
   'a push deploys': commitsArrive,
+  'a rollback holds': rollbacksHold,
+  'history is numbered once and true': historyIsTrue,
   'previews match the forge': previewsMatch,
+  'the bin is idle': binIsIdle,
   'same on every host': hostsAgree,
   'nothing keeps failing': nothingKeepsFailing,
+  'problems are true': nothingIsListed,
 };

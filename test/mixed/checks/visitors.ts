@@ -1,6 +1,11 @@
 import type { Run } from '../run.ts';
+import { firstNameOf, isRenamedOn, secondNameOf } from '../stack-names.ts';
 import { isTemporary, volumeOf } from '../test-app.ts';
 import type { Answer, Target } from '../world.ts';
+
+const RECENT_MS = 10_000;
+
+const keyOf = (host: string, { stack, app }: Target): string => `${host} ${stack}/${app}`;
 
 /** Clients that keep writing rows to every app with a route and to every database, each time through another host. */
 export class Visitors {
@@ -8,6 +13,11 @@ export class Visitors {
   /** The targets that have a write in flight. */
   readonly #waiting = new Set<string>();
   #targets: readonly Target[] = [];
+  /** The targets whose visits through a host have all failed since some time. */
+  readonly #outages = new Map<
+    string,
+    { readonly host: string; readonly target: Target; readonly sinceMs: number; readonly lastMs: number }
+  >();
   #rows = 0;
 
   constructor(run: Run) {
@@ -16,6 +26,17 @@ export class Visitors {
 
   get targets(): readonly Target[] {
     return this.#targets;
+  }
+
+  /** Lists the outages that a recent visit has confirmed. */
+  outages() {
+    for (const [key, { lastMs }] of this.#outages)
+      if (this.#run.world.nowMs() - lastMs > RECENT_MS) this.#outages.delete(key);
+    return [...this.#outages.values()];
+  }
+
+  forgetOutage(host: string, target: Target): void {
+    this.#outages.delete(keyOf(host, target));
   }
 
   async findTargets(): Promise<void> {
@@ -46,11 +67,18 @@ export class Visitors {
 
   /** Writes one row, and gives it to the ledger if a volume has stored it. */
   async visit(host: string, target: Target): Promise<Answer | undefined> {
-    const { world, ledger, journal } = this.#run;
+    const { world, ledger, journal, renamed } = this.#run;
     const sentAtMs = world.nowMs();
     const row = `${++this.#rows}@${(journal.elapsedMs() / 1_000).toFixed(2)}s`;
-    const answer = await world.write(host, target, row);
-    if (answer === undefined) return undefined;
+    const isRenamed = renamed.has(target.stack) && !target.domain && (await isRenamedOn(this.#run, host, target.stack));
+    const written = await world.write(host, isRenamed ? { ...target, stack: secondNameOf(target.stack) } : target, row);
+    if (written === undefined) {
+      const { sinceMs = sentAtMs } = this.#outages.get(keyOf(host, target)) ?? {};
+      this.#outages.set(keyOf(host, target), { host, target, sinceMs, lastMs: sentAtMs });
+      return undefined;
+    }
+    this.forgetOutage(host, target);
+    const answer = { ...written, stack: firstNameOf(written.stack) };
     const { stack, app, replica, rows } = answer;
     const volume = volumeOf(app, replica);
     if (volume !== undefined && rows !== undefined && !isTemporary(stack))

@@ -1,5 +1,5 @@
 import { request as httpRequest } from 'node:http';
-import { text } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import type { BackupTargetValues } from '../../../protocol/schemas/data/backup-target.ts';
 import { BackupServers } from '../../framework/backup-servers.ts';
@@ -11,6 +11,7 @@ import { allFeatures, hostsOf, type Layout, type Limits } from '../layout.ts';
 import { play } from '../play.ts';
 import type { Play } from '../shrink.ts';
 import type { Answer, DockerContainer, Fault, HttpRequest, HttpResponse, Target, Witness, World } from '../world.ts';
+import { responseOf } from '../world.ts';
 
 /** Real hosts have no forge with pull requests and no database images, and share the clock and the disk of this machine. */
 export const realLimits: Limits = {
@@ -83,7 +84,7 @@ class RealWorld implements World {
     const forward = await exposeOnHost(cluster, outside, FORGE_PORT, world.#forge.port);
     stack.defer(forward.close);
     world.#forgeUrl = forward.baseUrl;
-    if (layout.features.includes('backups')) {
+    if (layout.features.includes('targets')) {
       const servers = stack.use(await BackupServers.start(await cluster.script('pid', 'registry'), outside.ip));
       world.backupTarget = { ...(await servers.sftp('backups')), isPassphraseStored: true };
     }
@@ -130,7 +131,10 @@ class RealWorld implements World {
       return new Promise<HttpResponse>((resolve, reject) => {
         const options = { ...request, headers, socketPath, agent: false, signal: AbortSignal.timeout(timeoutMs) };
         httpRequest(options, (response) =>
-          text(response).then((text) => resolve({ status: response.statusCode ?? 0, text }), reject),
+          buffer(response).then(
+            (body) => resolve(responseOf(response.statusCode ?? 0, response.headers['content-type'], body)),
+            reject,
+          ),
         )
           .on('error', reject)
           .end(body);
@@ -157,6 +161,10 @@ class RealWorld implements World {
 
   commit(repository: string, files: Readonly<Record<string, string>>): string {
     return this.#forge.repository(repository).commit(files);
+  }
+
+  tag(repository: string, name: string, commit: string): void {
+    this.#forge.repository(repository).tag(name, commit);
   }
 
   closePullRequest(): void {}
@@ -205,6 +213,10 @@ class RealWorld implements World {
       }));
     });
     return (await this.#whileOpen(Promise.all(perHost))).flat();
+  }
+
+  proxyRoutes() {
+    return [];
   }
 
   catalogKeys(): readonly string[] {

@@ -100,6 +100,7 @@ export function virtualizeRuntime(clock: Clock): Disposable {
 /** Loads what agents import on first use. Reading a file takes real time, in which the virtual clock would run on. */
 export async function loadLazyModules(): Promise<void> {
   await Promise.all([
+    import('../../../agent/data/backups/restore/plan-restore.ts'),
     import('../../../agent/data/forks/plan-fork.ts'),
     import('../../../agent/stacks/builds/builder/with-dockerfile.ts'),
     import('../../../agent/stacks/builds/git-stacks/plan-commit.ts'),

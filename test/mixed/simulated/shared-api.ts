@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { createApi } from '../../../agent/daemon/api.ts';
 import type { Platform } from '../../../agent/daemon/modules.ts';
 import { type Log, silentLog } from '../../../agent/foundation/lib/log.ts';
-import type { HttpRequest, HttpResponse } from '../world.ts';
+import { type HttpRequest, type HttpResponse, responseOf } from '../world.ts';
 
 /** The agent that serves a request. */
 interface Server {
@@ -43,6 +43,6 @@ export async function createSharedApi(): Promise<SendToAgent> {
     const response = await servers.run(server, async () =>
       api.inject({ method, url, headers, remoteAddress, ...payload }),
     );
-    return { status: response.statusCode, text: response.body };
+    return responseOf(response.statusCode, String(response.headers['content-type']), response.rawPayload);
   };
 }

@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { assemble } from '../../../agent/daemon/assemble.ts';
 import { recordKinds } from '../../../agent/daemon/modules.ts';
 import type { Log } from '../../../agent/foundation/lib/log.ts';
@@ -78,7 +79,10 @@ export class SimulatedWorld implements World {
     }
     for (const tag of ['17', '17.2', '18'])
       putUpstream(mesh, testImage(`postgres:${tag}`, 100), 'library/postgres', tag, 'https://registry-1.docker.io');
-    mesh.buildSteps = () => this.sleep(BUILD_MS);
+    mesh.buildSteps = ({ target, secrets }) => {
+      assert(secrets.size === 0 || !target.name.includes('-pr-'), 'the build of a preview got a secret');
+      return this.sleep(BUILD_MS);
+    };
     await mesh.startAgents();
     this.adminToken = await createMeshRobot(mesh, 'admin', 'admin');
     clock.every(500, () => this.#followOrders());
@@ -140,9 +144,19 @@ export class SimulatedWorld implements World {
     }
   }
 
-  async write(name: string, { stack, app, domain }: Target, row: string): Promise<Answer | undefined> {
-    const { clock, hosts, network } = this.#mesh;
+  async write(name: string, target: Target, row: string): Promise<Answer | undefined> {
     const via = this.#host(name);
+    const answer = this.#forward(via, target, row);
+    const route = via.proxy.state?.routes.find(({ host }) => host !== undefined && host === target.domain);
+    if (route !== undefined && !via.dataplane.isDown && !this.#faultsOf(via.id).isFrozen) {
+      const reason = route.backend.endpoints.length === 0 ? 'no-replica' : 'refused';
+      via.proxy.serve(route.id, { requests: 1, errors: answer ? 0 : 1, latencyMs: 1, reason });
+    }
+    return answer;
+  }
+
+  #forward(via: MemoryHost, { stack, app, domain }: Target, row: string): Answer | undefined {
+    const { clock, hosts, network } = this.#mesh;
     const endpoints =
       domain === undefined
         ? via.dataplane.state?.apps.find((each) => each.stack === stack && each.app === app)?.endpoints
@@ -195,6 +209,10 @@ export class SimulatedWorld implements World {
     return commit;
   }
 
+  tag(repository: string, name: string, commit: string): void {
+    this.#mesh.git.repository(this.gitUrlOf(repository)).tag(name, commit);
+  }
+
   closePullRequest(number: number): void {
     const { pullRequests } = this.#mesh.forges;
     const found = pullRequests.get(number);
@@ -224,6 +242,10 @@ export class SimulatedWorld implements World {
   catalogKeys(name: string): readonly string[] {
     const { agent } = this.#host(name);
     return recordKinds.flatMap((kind) => agent?.services.catalog.keys(`${kind.name}/` as never) ?? []);
+  }
+
+  proxyRoutes(name: string) {
+    return this.#host(name).proxy.state?.routes ?? [];
   }
 
   async inject(fault: Fault): Promise<() => Promise<void>> {

@@ -20,6 +20,10 @@ describe('build definitions', () => {
       tag: 'v*',
       submodules: true,
       auth: { type: 'deploy-key', secret: 'key', publicKey: 'ssh-ed25519 AAAA' },
+      buildCluster: 'ci',
+      buildLimits: { memoryBytes: 123_456_789, cpuMilli: 1_250, diskBytes: 2 ** 33, timeoutMs: 61_001 },
+      pollIntervalMs: 90_000,
+      rebuildOnBaseChange: true,
     },
     recipe: {
       type: 'script',
@@ -31,10 +35,6 @@ describe('build definitions', () => {
       secrets: ['npmrc'],
     },
     repository: 'shop/site',
-    cluster: 'ci',
-    limits: { memoryBytes: 123_456_789, cpuMilli: 1_250, diskBytes: 2 ** 33, timeoutMs: 61_001 },
-    pollIntervalMs: 90_000,
-    rebuildOnBaseChange: true,
     deploy: { app: 'web', cluster: 'prod', canary: { count: 2 }, traffic: { weight: 0, header: { name: 'X-Canary' } } },
   };
   const definition = { stack: 'shop', name: 'web', revision: 1, spec };
@@ -57,7 +57,11 @@ describe('build definitions', () => {
     [['--detect', '--base-image', ''], { recipe: { ...spec.recipe, type: 'detect', baseImage: undefined } }],
     [['--deploy', 'a', '--deploy', 'b'], { deploy: { ...spec.deploy, app: 'a', additionalApps: ['b'] } }],
     [['--canary', ''], { deploy: { app: 'web', cluster: 'prod' } }],
-    [['--poll', '', '--no-rebuild-on-base-change'], { pollIntervalMs: undefined, rebuildOnBaseChange: undefined }],
+    [
+      ['--poll', '', '--no-rebuild-on-base-change'],
+      { git: { ...spec.git, pollIntervalMs: undefined, rebuildOnBaseChange: undefined } },
+    ],
+    [['--poll', 'none', '--build-cluster', 'b'], { git: { ...spec.git, pollIntervalMs: 0, buildCluster: 'b' } }],
     [['--auth', 'none'], { git: { ...spec.git, auth: undefined } }],
     [
       ['--target', 'prod', '--build-arg', 'X=1', '--secret', ''],

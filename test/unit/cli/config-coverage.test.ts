@@ -9,24 +9,23 @@ import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 
 /** The write operations that `shoal export` and `shoal apply` do not stand for, by the reason. */
 const leftOut = {
-  'It is a dry run, or it changes nothing': `planDeployment planRoutes planStack planStackRollback planGitStack planStackRestore
-    planStackFork planStackBackupRestore detectBuild scanBackupHostKey verifyRelease signInToRoute`,
+  'It is a dry run, or it changes nothing': `planDeployment planRoutes planStack planStackRollback planGitStack planRestore
+    planStackRename detectBuild probeBackupTarget verifyRelease signInToRoute`,
   'It is about a password, a session, a token or a key, which only its holder may have': `createSession acceptInvitation
     startOidcSignIn finishOidcSignIn deleteSession changePassword createAccessToken revokeAccessToken resetPassword
     createInvitation revokeInvitation enableSecondFactor createTotpSecret renewRecoveryCodes disableSecondFactor resetSecondFactor
     createToken revokeToken createJoinCommand addSshKey revokeSshKey answerTeamInvitation rotateMeshKey rotateSshHostKey
     replaceCa`,
-  'It generates a secret that a git server must know. An export lists these': `setBuildWebhook setStackWebhook addForgeWebhook`,
+  'It generates a secret that a git server must know. An export lists these': `setWebhook addForgeWebhook`,
   'Files never delete these': `deleteUser removeHost deleteRepository disconnectStack undeploy`,
-  'It is temporary': `createSilence deleteSilence forkStack setForkLimits approvePreview`,
-  'It is about data or images': `deleteImage preheatImage verifyImages collectImages moveVolume resetVolume createSnapshot
-    restoreSnapshot deleteSnapshot importSnapshot failOverVolume deleteOldCopy convertOldCopy createStackSnapshot
-    restoreStackSnapshot deleteStackSnapshot importDatabase uploadDatabaseDump upgradeDatabase startBackupOperation resumeRestore
-    restoreVolumeBackup restoreStackBackup startDrill cancelDrill commitContainer uploadContainerFiles forgetImageBuckets`,
+  'It is temporary': `createSilence deleteSilence setForkLimits approvePreview`,
+  'It is about data or images': `deleteImage preheatImage verifyImages collectImages moveVolume resetVolume failOverVolume
+    deleteOldCopy convertOldCopy importDatabase uploadDatabaseDump upgradeDatabase createBackup deleteBackup uploadBackup
+    maintainBackupTarget restoreStack resumeRestore uploadSeed deleteSeed commitContainer uploadContainerFiles forgetImageBuckets`,
   'It does something once': `cancelOperation retryOperation actOnContainer createVersion deleteVersion rollBack restartApp
     actOnRollout retryAcmeOrders drainHost cancelDrain rebalance startRun stopRun openShell createShellTicket closeShell
-    rollbackStack startBuild cancelBuild rerunBuild uploadBuildContext buildUpload confirmPush deliverBuildWebhook
-    deliverStackWebhook stopGrantUses addRelease upgradeMesh controlMeshUpgrade rebootHosts`,
+    renameStack rollbackStack undeleteStack startBuild cancelBuild rerunBuild uploadBuildContext buildUpload confirmPush deliverWebhook
+    stopGrantUses addRelease upgradeMesh controlMeshUpgrade rebootHosts`,
 };
 
 it('every write operation is exported, or has a reason not to be', () => {

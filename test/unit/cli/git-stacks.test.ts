@@ -46,7 +46,7 @@ async function exits(exitCode: number, ...args: Parameters<typeof run>) {
 const compose = (keys = '') =>
   `services: { web: { build: ., restart: always, mem_limit: 16m, ${keys} } }\nvolumes: { one: {}, two: {} }`;
 const platform = () => served.mesh.host(1).platform;
-const latestPush = (name: string) => platform().gitStacks.get(name).pushes[0];
+const latestPush = (name: string) => platform().gitStacks.get(name).push;
 
 function repositoryOf(name: string, keys = '', url = `https://git.test/${name}.git`) {
   const repository = served.mesh.git.repository(url);
@@ -70,7 +70,7 @@ it('deploys a repository in one step, once its variables are given, and then dep
   expect(stdout).toMatch(/web +https:\/\/shop.test\/?\n$/);
   expect(stderr).toMatch(/web \| compiling.*polling every 1m.*shoal stack webhook shop --enable/s);
   expect(stdout + stderr).not.toContain('sesame');
-  expect((await run('stack ls')).stdout).toMatch(new RegExp(`shop .*${commit} +succeeded`));
+  expect((await run('stack ls')).stdout).toMatch(new RegExp(`shop .*${commit}`));
 
   const head = repository.commit({ README: 'Hello' });
   const lines = (await exits(0, 'stack deploy shop --json')).stdout
@@ -96,8 +96,8 @@ it('shows the warnings of a push that has succeeded', async () => {
   repository.commit({ 'compose.yaml': withWorker('profiles: [jobs]'), lib, code: '2' });
   expect((await exits(0, 'stack deploy warned')).stderr).toContain('web | Warning: Submodules are not checked out');
   const { stdout } = await run('stack show warned');
-  expect(stdout).toMatch(/warning: Submodules are not checked out.*: lib\./);
-  expect(stdout).toMatch(/warning: .*left running and not updated: worker\./);
+  expect(stdout).toMatch(/warning: Submodules are not checked out.*: lib;/);
+  expect(stdout).toMatch(/warning: .*left running and not updated: worker;/);
 });
 
 it('warns of the values of a deleted env file, until they are set or removed', async () => {
@@ -105,7 +105,7 @@ it('warns of the values of a deleted env file, until they are set or removed', a
   repository.commit({ 'app.env': 'DEBUG=1\nKEY=k\n' });
   expect((await exits(0, deploy)).stderr).not.toContain('still apply');
   repository.commit({ 'app.env': null });
-  expect((await exits(0, 'stack deploy tidy')).stderr).toMatch(/warning: .*still apply: DEBUG, KEY\./);
+  expect((await exits(0, 'stack deploy tidy')).stderr).toMatch(/warning: .*still apply: DEBUG, KEY;/);
   await exits(0, 'stack env rm tidy DEBUG');
   expect((await exits(0, 'stack deploy tidy -e KEY=k')).stderr).not.toContain('still apply');
   expect(served.specOf('tidy', 'web')?.env).toEqual({ KEY: 'k' });
@@ -144,7 +144,9 @@ it.each([
   expect((await exits(2, `stack deploy ${name} --prune`)).stderr).toContain('needs your confirmation');
   await served.announce(name, commit);
   await expect.poll(() => latestPush(name)?.state).toBe('waiting');
-  expect((await run(`stack show ${name}`)).stdout).toMatch(new RegExp(`waiting: .*${reason}.*shoal stack deploy`, 's'));
+  expect((await run(`stack show ${name}`)).stdout).toMatch(
+    new RegExp(`deploy.waiting.*${reason}.*shoal stack deploy`, 's'),
+  );
   await exits(2, `stack deploy ${name}`);
   expect(latestPush(name)?.state).toBe('waiting');
   await exits(0, `stack deploy ${name}`, { isTty: true, input: `${name}\n` });
@@ -191,7 +193,7 @@ it('deploys a push that lacked a variable when it is set, and rebuilds when a bu
   await vi.waitFor(() => expect(latestPush('args')?.state).toBe('failed'), 30_000);
   await exits(0, `stack env set args --env-file ${write('env', 'MODE=a')}`);
   expect((await exits(0, 'stack env set args MODE=b')).stderr).toContain('images to build: web');
-  expect(latestPush('args')).toMatchObject({ commit, trigger: 'variables', state: 'succeeded' });
+  expect(latestPush('args')).toMatchObject({ commit, cause: 'settings', state: 'succeeded' });
 });
 
 it("lets a team's developer create a stack from a private repository, and names the flag that is missing or wrong", async () => {
@@ -218,4 +220,38 @@ it('prints the generated files in a dry run, and builds with an edited Dockerfil
   );
   await exits(0, `${deploy} --dockerfile-inline web=${write('Dockerfile', edited)} --detach`);
   await expect.poll(() => platform().builds.list('site')).toMatchObject([{ recipe: { dockerfileInline: edited } }]);
+});
+
+it('has the same flags and the same webhook command for a stack and a build definition', async () => {
+  const { repository, deploy } = repositoryOf('tagged');
+  repository.tag('v1', repository.commit({ code: '2' }));
+  const flags = '--git-tag v* --poll none --rebuild-on-base-change --build-memory 256m --build-cpu 0.5 --allow-workers';
+  await exits(0, `${deploy} ${flags}`);
+  await exits(0, `${deploy.replace('stack deploy tagged', 'build set tagged/tool')} ${flags}`);
+  expect(platform().builds.definitions('tagged')[0]?.item.spec.git).toEqual(
+    platform().gitStacks.get('tagged').settings,
+  );
+  expect((await exits(2, 'stack deploy tagged --branch release/*')).stderr).toContain('one line of commits');
+  expect((await exits(2, 'stack deploy tagged --poll 1s')).stderr).toContain('--poll');
+  expect((await run('stack webhook tagged/tool --enable')).stdout).toMatch(/\/v1\/webhooks\/tagged_tool\nsecret/);
+  expect((await run('stack webhook tagged')).stdout).toContain('disabled');
+});
+
+it('keeps a rollback when settings change, lists the deploys, and asks before it returns to the head', async () => {
+  const { repository, commit, deploy } = repositoryOf('undo');
+  expect((await exits(0, deploy)).stderr).toContain('deploy 1 is watched for 60 s');
+  const bad = repository.commit({ code: 'bad' }).slice(0, 7);
+  await exits(0, deploy);
+  await exits(0, 'stack rollback undo');
+  expect((await exits(0, 'stack deploy undo --poll none')).stderr).toContain(`while the head is ${bad}`);
+  expect((await exits(0, 'stack show undo')).stdout).toMatch(
+    new RegExp(`deploy 3 holds.*--head.*web +healthy +replicated +1/1 +${commit}`, 's'),
+  );
+  expect((await exits(0, 'stack history undo')).stdout).toMatch(
+    /4 +succeeded.*settings.*3 +succeeded.*rollback to 1.*web v3.*2 +succeeded +undone by 3 +user.*web v2/s,
+  );
+  expect((await exits(0, 'app version ls undo/web')).stdout).toMatch(/STACK DEPLOY.* 2 +2 /s);
+  expect((await exits(2, 'stack deploy undo')).stderr).toContain(`Commit ${bad} was rolled back`);
+  await exits(0, 'stack deploy undo --head --yes');
+  expect(latestPush('undo')?.commit).toContain(bad);
 });

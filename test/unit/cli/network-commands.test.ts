@@ -4,6 +4,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { fakeProblem } from '../../framework/fake-problem.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
 
@@ -69,20 +70,17 @@ test('app show tells how other containers reach the app', async () => {
   expect(stdout).toMatch(/networks +default \(as postgres\)\nendpoints +10\.208\.0\.2, 10\.208\.2\.2 \(canary\)/);
 });
 
-test('doctor fails if a controller or a network check fails, or an app refers to a missing network', async () => {
+test('doctor fails if a controller or a network check fails', async () => {
   api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []);
   api.json('GET /v1/ingress', { hosts: [] });
   api.list('GET /v1/volumes', []);
   api.json('GET /v1/checks', {
-    references: [{ stack: 'shop', app: 'web', kind: 'network', name: 'lan' }],
     controllers: [{ hostName: 'h2', detail: 'apps keeps failing' }],
     network: [{ ok: false, detail: 'Allow UDP port 7423 to h2' }],
   });
   expect(await run('doctor')).toMatchObject({
     exitCode: 1,
-    stdout: expect.stringMatching(
-      /FAIL apps keeps failing.*FAIL Allow UDP port 7423.*FAIL app shop\/web refers to the missing network lan/s,
-    ),
+    stdout: expect.stringMatching(/FAIL apps keeps failing.*FAIL Allow UDP port 7423/s),
   });
 });
 
@@ -108,9 +106,14 @@ test('doctor skips the checks that a team member may not run', async () => {
   expect((await run('doctor')).stdout).toContain('ok   ingress on h1');
 });
 
-test('doctor warns before the catalog is full', async () => {
-  api.json('GET /readyz', {}).json('GET /v1', { catalogFullness: 0.85 });
-  api.list('GET /v1/hosts', []).list('GET /v1/volumes', []);
-  api.json('GET /v1/ingress', { hosts: [] }).json('GET /v1/checks', { controllers: [], network: [], references: [] });
-  expect((await run('doctor')).stdout).toContain('FAIL the catalog is 85% full');
+test.each([
+  [{}, true],
+  [{ severity: 'info' }, false],
+  [{ silencedUntil: '2030-01-01T00:00:00Z' }, false],
+] as const)('doctor shows a problem with %j once, and fails for it: %s', async (fields, isFailure) => {
+  api.json('GET /readyz', {}).json('GET /v1', {}).list('GET /v1/hosts', []).json('GET /v1/ingress', { hosts: [] });
+  api.json('GET /v1/checks', { controllers: [{ detail: 'apps keeps failing' }], network: [] });
+  api.list('GET /v1/routes', []).list('GET /v1/problems', [fakeProblem({ detail: 'apps keeps failing', ...fields })]);
+  const { stdout, stderr } = await run('doctor');
+  expect([stderr.includes('found 1 problem'), stdout.match(/keeps failing/g)?.length]).toEqual([isFailure, 1]);
 });

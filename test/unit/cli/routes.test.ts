@@ -239,18 +239,13 @@ it('a spec file lists routes in short form or with settings', async () => {
   );
 });
 
-it('doctor fails for a taken port and a failing route, and warns of each bypass once', async () => {
+it('doctor fails for a taken port, and warns of a closed one', async () => {
   const hosts = [{ hostName: 'h2', selected: true, state: 'failed', detail: 'Port 80 is in use' }];
   api.json('GET /v1', {}).list('GET /v1/hosts', []).json('GET /v1/ingress', { hosts });
   api.list('GET /v1/volumes', []);
-  api.json('GET /v1/checks', { controllers: [], network: [], references: [] });
-  const warnings = [{ detail: 'bypass' }];
-  api.list('GET /v1/routes', [
-    { ...named, warnings, problem: { detail: 'refused' } },
-    { ...raw, warnings, portWarning: { detail: 'closed' } },
-  ]);
+  api.json('GET /v1/checks', { controllers: [], network: [] });
+  api.list('GET /v1/routes', [{ ...raw, portWarning: { detail: 'closed' } }]);
   const { stdout } = await shoal(api.url, ['doctor']);
   expect(stdout).toContain('FAIL ingress on h2: Port 80 is in use');
-  expect(stdout).toContain('FAIL app shop/web is degraded: refused');
-  expect(stdout.match(/^warn.*/gm)).toEqual(['warn closed', 'warn bypass']);
+  expect(stdout.match(/^warn.*/gm)).toEqual(['warn closed']);
 });

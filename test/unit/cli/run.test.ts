@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 import { run } from '../../../agent/cli/run.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
+import { fakeProblem } from '../../framework/fake-problem.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { FakeApi } from './api-fake.ts';
 import { fakeIo, shoal } from './io-fake.ts';
@@ -49,7 +50,7 @@ describe('app set', () => {
 
   test('keeps omitted settings and sends If-Match', async () => {
     const onHostLoss = { replace: 'majority', afterMs: 60_000 };
-    const app = { ...anApp, onHostLoss, rollout: { batch: 2, minHealthyMs: 1_500 } };
+    const app = { ...anApp, health: 'down', onHostLoss, rollout: { batch: 2, minHealthyMs: 1_500 } };
     api.json(`GET ${path}`, app, 200, { etag: '"7"' }).json(`PUT ${path}`, app);
     await shoal(api.url, ['app', 'set', 'shop/web', '--on-failure', 'pause']);
     await shoal(api.url, ['app', 'set', 'shop/web', '--after', '5s']);
@@ -61,17 +62,12 @@ describe('app set', () => {
       { onHostLoss: { replace: 'never', afterMs: 60_000 } },
     ]);
     expect(asked.map(({ headers }) => headers['if-match'])).toEqual(['"7"', '"7"', '"7"']);
-    const trouble = {
-      at: new Date().toISOString(),
-      message: '4 of 4 replicas of shop/web cannot be placed on any host.',
-    };
+    const trouble = fakeProblem({ evidence: { detail: '4 of 4 replicas of shop/web cannot be placed on any host.' } });
     api.list('GET /v1/routes', []);
-    api.list('GET /v1/containers', []).list('GET /v1/events', [trouble]);
+    api.list('GET /v1/containers', []).list('GET /v1/problems', [trouble]);
     const { stdout } = await shoal(api.url, ['app', 'show', 'shop/web']);
     expect(stdout).toMatch(/rollout policy +batch 2, min-healthy 1.5s/);
-    expect(stdout).toMatch(
-      /deployments +4 of v1 in default, 0 ready\nwarning +\ds ago: 4 of 4 replicas .* cannot be placed/,
-    );
+    expect(stdout).toMatch(/deployments +4 of v1 in default, 0 ready.*critical .*4 of 4 replicas .* cannot be placed/s);
   });
 
   test('--default-rollout resets the policy, except for flags given with it', async () => {

@@ -16,15 +16,14 @@ const appOf = (name: string, isFromSource: boolean) => ({
 });
 const withoutSource = {
   name: 'shop',
-  status: 'running',
-  revisions: [],
+  status: 'deployed',
   apps: [appOf('admin', false)],
   others: [{ kind: 'app', name: 'admin' }],
 };
 const mixed = {
   ...withoutSource,
   operationId: 'op_0',
-  revisions: [{ number: 3 }],
+  deploys: [{ number: 3, cause: 'user', state: 'succeeded', notices: [], builds: [] }],
   apps: [appOf('web', true), appOf('admin', false)],
   others: [
     { kind: 'app', name: 'admin' },
@@ -60,58 +59,47 @@ const run = (line: string, input?: string) =>
 describe('stack rm', () => {
   const removals = () => api.asked(DELETE).map(({ query }) => Object.fromEntries(query));
 
-  test('lists what the source did not create, and removes nothing without a confirmation', async () => {
-    const { exitCode, stderr } = await run('stack rm shop');
-    expect(exitCode).toBe(2);
-    expect(stderr).toMatch(/did not create:\s+app shop\/admin\s+database shop\/db\s+secret shop\/key\s+To keep these/);
-    expect(stderr).toContain('shoal stack rm shop --source-only');
+  test.each(['--purge', '--volumes', '--source-only'])('%s removes nothing without a confirmation', async (flag) => {
+    expect((await run(`stack rm shop ${flag}`)).exitCode).toBe(2);
     expect(removals()).toEqual([]);
   });
 
   test.each([
-    ['shop\n', 0, [{ others: 'remove' }]],
+    ['shop\n', 0, [{ purge: 'true' }]],
     ['y\n', 2, []],
   ])('asks for the name in a terminal: %j', async (input, exitCode, expected) => {
-    expect(await run('stack rm shop', input)).toMatchObject({
+    expect(await run('stack rm shop --purge', input)).toMatchObject({
       exitCode,
-      stderr: expect.stringContaining('shop/admin'),
+      stderr: expect.stringContaining('cannot be undeleted'),
     });
     expect(removals()).toEqual(expected);
   });
 
   test.each([
-    ['--yes', { others: 'remove' }],
-    ['--volumes --yes', { others: 'remove', volumes: 'true' }],
-    ['--source-only', { others: 'keep' }],
-    ['--source-only --volumes --yes', { others: 'keep', volumes: 'true' }],
-  ])('%s sends %j', async (flags, query) => {
-    expect((await run(`stack rm shop ${flags}`)).exitCode).toBe(0);
-    expect(removals()).toEqual([query]);
+    ['shop', [{}]],
+    ['shop --dry-run', []],
+    ['shop --volumes --yes', [{ volumes: 'true' }]],
+    ['shop --source-only --volumes --yes', [{ sourceOnly: 'true', volumes: 'true' }]],
+  ])('%s sends %j', async (flags, queries) => {
+    expect((await run(`stack rm ${flags}`)).exitCode).toBe(0);
+    expect(removals()).toEqual(queries);
   });
 
-  test('lists volumes only with --volumes', async () => {
-    expect((await run('stack rm shop')).stderr).not.toContain('uploads');
-    expect((await run('stack rm shop --volumes')).stderr).toContain('volume shop/uploads');
-  });
-
-  test('does not offer --source-only for a stack without a source', async () => {
-    api.json(GET, withoutSource);
-    const { stderr } = await run('stack rm shop');
-    expect(stderr).toMatch(/This removes what is in stack shop:\s+app shop\/admin/);
-    expect(stderr).not.toContain('--source-only');
-  });
-
-  test('makes no choice if it listed nothing, so that the API protects an app that was added since', async () => {
-    api.json(GET, { ...mixed, others: [] });
-    expect((await run('stack rm shop --yes')).exitCode).toBe(0);
-    expect(removals()).toEqual([{}]);
+  test('empties the bin, and spares a stack that was undeleted meanwhile', async () => {
+    const binned = { ...mixed, bin: { removedAt: '2027-01-01T00:00:00.000Z' } };
+    api.list('GET /v1/stacks', [binned]);
+    await run('stack rm --bin --yes');
+    expect(removals()).toEqual([]);
+    api.json(GET, binned);
+    await run('stack rm --bin --yes');
+    expect(removals()).toEqual([{ purge: 'true' }]);
   });
 
   test('says why the stack stays', async () => {
-    expect((await run('stack rm shop --yes')).stderr).not.toContain('still exists');
+    expect((await run('stack rm shop --purge --yes')).stderr).not.toContain('still exists');
     const kept = { ...removed, warnings: [{ detail: 'The stack still exists. It has 1 volume.' }] };
     api.json('GET /v1/operations/op_1', kept).operation('op_1', [kept]);
-    const { stderr } = await run('stack rm shop --yes');
+    const { stderr } = await run('stack rm shop --purge --yes');
     expect(stderr).toContain('The stack still exists. It has 1 volume.');
     expect(stderr).toContain('shoal stack rm shop --volumes');
   });
@@ -140,18 +128,18 @@ describe('stack set', () => {
 });
 
 describe('stack show', () => {
-  test('shows the settings and the apps of a stack without a source, and no revisions', async () => {
+  test('shows the settings and the apps of a stack without a source, and no deploys', async () => {
     api.json(GET, { ...withoutSource, description: 'The shop', defaultMemoryBytes: 64 * MiB });
     const { stdout } = await run('stack show shop');
     expect(stdout).toMatch(/description +The shop\ndefault memory limit +64/);
     expect(stdout).toMatch(/admin +replicated +1\/1 +nginx/);
-    expect(stdout).not.toMatch(/REVISION|FROM SOURCE/);
+    expect(stdout).not.toMatch(/DEPLOY|FROM SOURCE/);
   });
 
   test('says which apps come from the source if only some do, and lists the databases', async () => {
     const { stdout } = await run('stack show shop');
     expect(stdout).toMatch(/FROM SOURCE.*\nweb +replicated +1\/1 +yes .*\nadmin +replicated +1\/1 +no /);
     expect(stdout).toMatch(/databases +shop\/db\n/);
-    expect(stdout).toContain('REVISION');
+    expect(stdout).toContain('DEPLOY');
   });
 });

@@ -16,7 +16,13 @@ const DIGEST = `sha256:${'a'.repeat(64)}`;
 const accepted = { location: '/v1/operations/op_1' };
 const web = { name: 'web', mode: 'replicated', image: 'nginx', replicas: 2, urls: ['http://10.0.0.1/'] };
 const plan = { apps: [{ ...web, change: 'create' }], seeds: [], notices: [] };
-const stack = { name: 'shop', status: 'running', revisions: [{ number: 3 }], apps: [{ ...web, ready: 1 }] };
+const stack = {
+  name: 'shop',
+  health: 'healthy',
+  status: 'deployed',
+  deploy: { number: 3 },
+  apps: [{ ...web, ready: 1 }],
+};
 const operation = (state: string, step: object) => ({
   id: 'op_1',
   kind: 'stack-deploy',
@@ -35,6 +41,7 @@ beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'shoal-stack-'));
   api = await FakeApi.start();
   api.json(PLAN, plan).json(DEPLOY, {}, 202, accepted).json(`GET ${PATH}`, stack);
+  api.json(`GET ${PATH}/id`, { id: 'shop' });
   api.operation('op_1', [
     operation('running', { state: 'running' }),
     operation('succeeded', { state: 'done', detail: 'created' }),
@@ -78,7 +85,7 @@ test('nothing is deployed after a dry run, an error in the plan or an error in t
     exitCode: 1,
     stderr: 'error: compose.yaml:2: services.web: does not fit\n',
   });
-  write('compose.yaml', 'services:\n  web:\n    image: nginx\n    prots: []');
+  write('compose.yaml', 'services:\n  web:\n    image: nginx\n    prots: []\nname: shop');
   for (const command of ['up', 'stack config'])
     expect(await compose(command)).toMatchObject({
       exitCode: 2,
@@ -102,20 +109,20 @@ test('stack config needs no mesh, and a document with masked secrets is invalid'
   expect(api.seen).toEqual([]);
 });
 
-test('a directory is imported only if the plan asks for it, and its snapshot is deleted if the deploy is refused', async () => {
+test('a directory is imported only if the plan asks for it, and its seed is deleted if the deploy is refused', async () => {
   write('compose.yaml', 'name: shop\nservices: { web: { image: nginx, volumes: ["./data:/data"] } }');
   write('data/a.txt', 'first');
   const [{ name }] = JSON.parse((await compose('stack config --json')).stdout).document.volumes;
-  const IMPORT = `POST /v1/stacks/shop/volumes/${name}/import`;
-  api.json(IMPORT, { id: 'snap_1' }, 201);
+  const IMPORT = `POST /v1/stacks/shop/volumes/${name}/seeds`;
+  api.json(IMPORT, { id: 'sd_1' }, 201);
   await compose('up');
   expect(bodies(IMPORT)).toEqual([]);
 
   api.json(PLAN, { ...plan, seeds: [name] }).problem(DEPLOY, 409, 'in-progress', 'busy');
   expect((await compose('up')).stderr).toContain('busy');
   expect(String(execFileSync('tar', ['-xzO', './a.txt'], { input: bodies(IMPORT)[0] as Buffer }))).toBe('first');
-  expect(bodies(DEPLOY)[1]).toMatchObject({ compose: { directories: [{ snapshot: 'snap_1' }] } });
-  expect(api.asked('DELETE /v1/stacks/shop/volume-snapshots/snap_1')).toHaveLength(1);
+  expect(bodies(DEPLOY)[1]).toMatchObject({ compose: { directories: [{ seedId: 'sd_1' }] } });
+  expect(api.asked('DELETE /v1/stacks/shop/seeds/sd_1')).toHaveLength(1);
 });
 
 const [UPLOAD, BUILD] = ['POST /v1/stacks/shop/build-contexts', 'POST /v1/stacks/shop/builds'];
@@ -167,6 +174,15 @@ test.each([
   api.list('GET /v1/builds', [{ source: { type: 'upload', contextHash }, result: { digest: 'sha256:old' } }]);
   await compose('up shop');
   expect(bodies(DEPLOY)).toMatchObject([{ compose: { images: [{ image: `shop/web@${digest}` }] } }]);
+});
+
+test('a renamed stack builds into the namespace of its first name', async () => {
+  write('compose.yaml', 'services: { web: { build: . } }');
+  write('Dockerfile', 'FROM scratch');
+  buildsEnd('succeeded');
+  api.json(`GET ${PATH}/id`, { id: 'first' });
+  await compose('up shop');
+  expect(bodies(BUILD)).toMatchObject([{ repository: 'first/web' }]);
 });
 
 test('services with the same build share one image', async () => {
@@ -235,11 +251,11 @@ test('a locally built image is deployed by digest, and build arguments stay off 
 test('stack ls, show, logs and rollback work on a deployed stack', async () => {
   api.list('GET /v1/stacks', [stack]).json(`POST ${PATH}/rollback`, {}, 202, accepted);
   api.json('GET /v1/stacks/shop/apps/web/logs', { type: 'line', container: 'shop-web-0', text: 'hello' });
-  expect((await run('stack ls')).stdout).toMatch(/shop +running +1 +3/);
+  expect((await run('stack ls')).stdout).toMatch(/shop +healthy +deployed +1 +3/);
   expect((await run('stack show shop')).stdout).toMatch(/web +replicated +1\/2 +nginx +http/);
   expect((await run('stack logs shop')).stdout).toBe('shop-web-0 hello\n');
   expect((await run('stack logs shop db')).stderr).toContain('has no app db');
-  api.json(`POST ${PATH}/rollback/plan`, { ...plan, revision: 2 });
+  api.json(`POST ${PATH}/rollback/plan`, { ...plan, deploy: 2 });
   await run('stack rollback shop --to 2');
   expect(bodies(`POST ${PATH}/rollback`)).toEqual([{ to: 2 }]);
 });
@@ -259,20 +275,15 @@ test.each([
   expect(bodies(route)).toMatchObject([{ acceptedRisks: ['a'] }]);
 });
 
-test('stack diff shows what a revision has changed, and needs either that or another stack', async () => {
+test('stack diff shows what a deploy has changed, and needs either that or another stack', async () => {
   const changes = [{ app: 'web', field: 'replicas', from: '3', to: '2' }];
   api.json(`GET ${PATH}/diff`, { changes, files: [{ path: 'compose.yaml', change: 'changed' }] });
-  expect(await run('stack diff shop --revision 2 --exit-code')).toMatchObject({
+  expect(await run('stack diff shop --deploy 2 --exit-code')).toMatchObject({
     exitCode: 1,
     stdout: 'web:\n  ~ replicas: 3 -> 2\nfile changed: compose.yaml\n',
   });
-  for (const command of ['stack diff shop', 'stack diff shop other --revision 2'])
-    expect(await run(command)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('give --revision') });
-});
-
-test('stack rm asks before it deletes what an app wrote to a file', async () => {
-  api.json('GET /v1/containers', { items: [{ app: 'web' }, { app: 'db', changedFiles: ['0'] }] });
-  expect(await run('stack rm shop')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('what db wrote') });
+  for (const command of ['stack diff shop', 'stack diff shop other --deploy 2'])
+    expect(await run(command)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('give --deploy') });
 });
 
 test('stack rm deletes volumes only after a confirmation', async () => {

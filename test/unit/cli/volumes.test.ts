@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parseSpecFile } from '../../../agent/cli/parse/spec-file.ts';
 import { isAppName } from '../../../protocol/names.ts';
 import { scratchNameOf } from '../../../protocol/volume-mounts.ts';
+import { fakeProblem } from '../../framework/fake-problem.ts';
 import { FakeApi } from './api-fake.ts';
 import { shoal } from './io-fake.ts';
 import { operationOf, stepOf } from './operations.ts';
@@ -28,14 +29,13 @@ const data = {
   users: [{ app: 'db', target: '/data', readOnly: false }],
   oldCopies: [{ hostName: 'h3', dockerName: 'old' }],
 };
-const daily = { volume: 'data', schedule: { expression: '@daily' }, keep: 3 };
 const move = operationOf('move of volume shop/data', [], { id: 'op_1', kind: 'volume-move' });
 
-test('volume ls and show print the host, size, users and last snapshot', async () => {
-  api.list('GET /v1/volumes', [data]).json(`GET ${PATH}`, data).list('GET /v1/snapshot-schedules', [daily]);
+test('volume ls and show print the host, size, users and last backup', async () => {
+  api.list('GET /v1/volumes', [data]).json(`GET ${PATH}`, data);
   expect((await run('volume ls')).stdout).toMatch(/shop\/data +ready +h1 +1(\.0)?G +db +never/);
   expect((await run('volume show shop/data')).stdout).toMatch(
-    /shop\/db at \/data.*@daily \(UTC\) for data, keeps 3.*old on h3, kept until you delete it/s,
+    /shop\/db at \/data.*last backup +never.*old on h3, kept until you delete it/s,
   );
 });
 
@@ -48,13 +48,14 @@ test('volume create and update send an NFS share and its settings', async () => 
   expect(bodies(`PATCH ${PATH}`)).toEqual([{ failover: false }]);
 });
 
-test('volume set changes only the schedule, and keeps its number of snapshots', async () => {
-  api.list('GET /v1/snapshot-schedules', [daily]).json(`PUT ${PATH}/schedule`, daily);
-  api.json(`DELETE ${PATH}/schedule`, {});
-  for (const flags of ['--schedule @hourly --stop', '--no-schedule'])
-    expect((await run(`volume set shop/data ${flags}`)).exitCode).toBe(0);
-  expect(bodies(`PUT ${PATH}/schedule`)).toEqual([{ schedule: { expression: '@hourly' }, keep: 3, stop: true }]);
-  expect(api.asked(`DELETE ${PATH}/schedule`)).toHaveLength(1);
+test('volume set says how backups prepare a volume, and an empty command removes it', async () => {
+  api.json(`PATCH ${PATH}`, data);
+  await shoal(api.url, ['volume', 'set', 'shop/data', '--backup-command', 'redis-cli save']);
+  await run('volume set shop/data --backup-mode stop --backup-command=');
+  expect(bodies(`PATCH ${PATH}`)).toEqual([
+    { backupCommand: ['redis-cli', 'save'] },
+    { backupMode: 'stop', backupCommand: [] },
+  ]);
 });
 
 test('an old copy becomes a new volume, or is deleted without its volume', async () => {
@@ -83,9 +84,9 @@ test.each([
   'volume create shop/data --nfs server:/srv --host h1',
   'volume create shop/data --failover',
   'volume set shop/data',
-  'volume set shop/data --keep 3 --backup',
+  'volume set shop/data --backup-mode fast',
   'volume create shop/new --from-old-copy data --host h1',
-  'volume snapshot create shop/data --from-file a.tar.gz --stop',
+  'volume import shop/data missing.tar.gz --yes',
   'volume move shop/data',
   'volume rm shop/data',
   'volume reset shop/data',
@@ -93,27 +94,7 @@ test.each([
   'deploy shop/db --image db --scratch /tmp:shared',
 ])('%s is a usage error that changes nothing', async (line) => {
   api.json(`GET ${PATH}`, data);
-  api.list('GET /v1/snapshots', []);
   expect((await run(line)).exitCode).toBe(2);
-  expect(api.seen.filter(({ method }) => method !== 'GET')).toEqual([]);
-});
-
-test('marks the last snapshot before a reset, and does not restore a later one unless it is named', async () => {
-  const [good, latest] = ['A', 'B'].map((letter) => `sn_${letter.repeat(26)}`);
-  const taken = {
-    stack: 'shop',
-    volume: 'data',
-    origin: 'scheduled',
-    createdAt: '2027-01-01T00:00:00.000Z',
-    createdBy: 'schedule',
-  };
-  const sizes = { sizeBytes: 1, storedBytes: 1, pausedMs: 250 };
-  const items = [{ id: good, lastBefore: 'reset' }, { id: latest }].map((each) => ({ ...each, ...taken, ...sizes }));
-  api.list('GET /v1/snapshots', items);
-  expect((await run('volume snapshot ls shop/data')).stdout).toMatch(/0\.25 s +last before the volume was reset/);
-  expect((await run('volume reset shop/data')).stderr).toContain('not the last one from before the reset');
-  const restore = await run('volume restore shop/data --yes');
-  expect([restore.exitCode, restore.stderr]).toEqual([2, expect.stringContaining(`restore shop/data ${good}`)]);
   expect(api.seen.filter(({ method }) => method !== 'GET')).toEqual([]);
 });
 
@@ -172,6 +153,7 @@ test.each([
     api.list(`GET /v1/${name}`, []);
   api
     .list('GET /v1/volumes', [{ ...data, status: 'missing', detail: 'The data is gone.' }])
+    .list('GET /v1/problems', [fakeProblem({ detail: 'The data is gone.' })])
     .list('GET /v1/members', [{ hostId: 'id1', name: 'h1' }])
     .json('GET /v1', {})
     .json('GET /v1/hosts/h1', { id: 'id1', name: 'h1' })

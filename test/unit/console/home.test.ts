@@ -1,17 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { roleAllows } from '../../../agent/foundation/access/core/roles.ts';
-import { appState } from '../../../console/format/state.ts';
-import { warningsOf } from '../../../console/screens/health/overview/warnings.ts';
 import { matches, workloadsOf } from '../../../console/screens/health/overview/workloads.ts';
 import { linkToPage, placeOf, sectionsFor } from '../../../console/shell/sections.ts';
 import { parseRoute } from '../../../console/store/link.ts';
 import { accessActions } from '../../../protocol/actions.ts';
 import type { Database } from '../../../protocol/schemas/data/database.ts';
 import type { Me } from '../../../protocol/schemas/foundation/credential.ts';
-import type { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import type { TeamRole } from '../../../protocol/schemas/tenancy/team.ts';
-import type { App } from '../../../protocol/schemas/workloads/app.ts';
+import type { AppItem } from '../../../protocol/schemas/workloads/app.ts';
 
 describe('navigation', () => {
   const actionsOf = (role: TeamRole) => accessActions.filter((action) => roleAllows(role, action));
@@ -62,16 +59,17 @@ const partial = <T>(fields: object) => fields as T;
 const stack = (name: string, fields: object = {}) =>
   partial<Stack>({
     name,
-    status: 'running',
+    status: 'deployed',
+    health: 'healthy',
     operationId: 'op_1',
-    revisions: [],
     apps: [
       { name: 'web', isFromSource: true, urls: [`https://${name}.test`], releaseCommandJob: 'web-release-command' },
     ],
     ...fields,
   });
-const app = (stack: string, name: string, replicas = 0) => partial<App>({ stack, name, deployments: [{ replicas }] });
-const database = (stack: string) => ({ stack, name: 'db', status: 'ready' }) as Database;
+const app = (stack: string, name: string, replicas = 0) =>
+  partial<AppItem>({ stack, name, health: replicas > 0 ? 'down' : 'stopped', deployments: [{ replicas }] });
+const database = (stack: string) => ({ stack, name: 'db', status: 'active', health: 'healthy' }) as Database;
 
 it('shows each thing on Home once, failing ones first, with previews under their parent', () => {
   const stacks = [
@@ -80,7 +78,7 @@ it('shows each thing on Home once, failing ones first, with previews under their
     stack('pay', { operationId: undefined, apps: [{ name: 'api', isFromSource: false, urls: [] }] }),
     stack('removed', { operationId: undefined, status: 'empty', apps: [] }),
     stack('shop', {
-      status: 'degraded',
+      health: 'degraded',
       apps: [...stack('shop').apps, { name: 'tool', isFromSource: false, urls: ['https://tool.test'] }],
     }),
     stack('shop-pr-7', { preview: { parent: 'shop', number: 7 } }),
@@ -93,7 +91,7 @@ it('shows each thing on Home once, failing ones first, with previews under their
     app('pay', 'api', 1),
   ];
   const databases = [database('shop'), database('shop-pr-7')];
-  const workloads = workloadsOf({ stacks, apps, databases, routes: [] }, (one) => appState(one, []));
+  const workloads = workloadsOf({ stacks, apps, databases, routes: [] }, () => undefined);
   expect(workloads.map(({ kind, name }) => `${kind} ${name}`)).toEqual([
     'app pay/api',
     'stack shop',
@@ -109,39 +107,4 @@ it('shows each thing on Home once, failing ones first, with previews under their
   });
   for (const text of ['PR-7', 'shop.test'])
     expect(workloads.filter((one) => matches(one, text)).map(({ name }) => name)).toEqual(['shop']);
-});
-
-it('links each problem to where it is fixed, and drops failures that are old or replaced', () => {
-  const nowMs = Date.parse('2030-01-02T12:00:00Z');
-  const operation = (id: string, state: string, fields: object) =>
-    ({
-      id,
-      state,
-      kind: 'deploy',
-      createdAt: '2030-01-02T11:00:00Z',
-      problem: { detail: 'no' },
-      ...fields,
-    }) as Operation;
-  const warnings = warningsOf({
-    nowMs,
-    stacks: [
-      stack('blog', { git: { push: { id: 'op_1', state: 'waiting', detail: 'It deletes a volume' } } }),
-      stack('shop', { git: { push: { id: 'op_2', state: 'failed', detail: 'web is unhealthy' } } }),
-    ],
-    alerts: [{ id: 'a', kind: 'backup.missed', message: 'No backup' }],
-    operations: [
-      operation('fixed', 'succeeded', { stack: 'pay', app: 'api' }),
-      operation('replaced', 'failed', { stack: 'pay', app: 'api' }),
-      operation('failed', 'failed', { stack: 'pay', app: 'web' }),
-      operation('of-app', 'failed', { stack: 'shop', app: 'web' }),
-      operation('of-push', 'failed', { kind: 'stack-deploy', stack: 'shop' }),
-      operation('old', 'failed', { stack: 'pay', app: 'mail', createdAt: '2030-01-01T11:00:00Z' }),
-    ],
-  });
-  expect(warnings.map(({ href }) => href)).toEqual([
-    '#/settings?tab=backups',
-    '#/stacks/shop/pushes/op_2',
-    '#/operations/failed',
-    '#/stacks/blog/pushes/op_1',
-  ]);
 });

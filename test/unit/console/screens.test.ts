@@ -1,8 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { appState, containerState, hostState } from '../../../console/format/state.ts';
+import { appChange, containerState } from '../../../console/format/state.ts';
 import { labelChanges } from '../../../console/screens/foundation/hosts/label-changes.ts';
-import { warningsOf } from '../../../console/screens/health/overview/warnings.ts';
-import { failingContainers } from '../../../console/screens/workloads/apps/app-facts.ts';
 import { formOf, type Request, requestOf } from '../../../console/screens/workloads/deploy/draft.ts';
 import { isRequest, validate, withApiErrors } from '../../../console/screens/workloads/deploy/validate.ts';
 import { parseYaml, writeYaml } from '../../../console/screens/workloads/deploy/yaml.ts';
@@ -15,7 +13,7 @@ import type { Rollout } from '../../../protocol/schemas/workloads/rollout.ts';
 import { SyntheticMesh } from '../../framework/synthetic-mesh.ts';
 
 const mesh = new SyntheticMesh({ hosts: 6, containersPerHost: 4, apps: 3 });
-const apps = mesh.apps().map(({ item }) => item);
+const apps = mesh.apps().map(({ item }) => ({ ...item, ...mesh.appHealth(item) }));
 const [container] = mesh.allContainers as [Container];
 const [host] = mesh.allHosts as [Host];
 
@@ -33,45 +31,16 @@ describe('states', () => {
     expect(containerState({ ...healthy, ...change }).label).toBe(label);
   });
 
-  it.each<[Partial<Host>, string]>([
-    [{}, 'host.alive'],
-    [{ cordoned: true }, 'host.cordoned'],
-    [{ cordoned: true, drainedAt: '2030-01-01T00:00:00Z' }, 'host.drained'],
-    [{ status: 'dead', cordoned: true }, 'host.dead'],
-    [{ engine: { state: 'unreachable', version: '' } }, 'host.noEngine'],
-  ])('a host with %o is %s', (change, label) => expect(hostState({ ...host, ...change }).label).toBe(label));
-
-  it('an app is down with no ready replicas, and degraded with only some', () => {
-    const [app] = apps;
-    if (app === undefined) throw new Error('there is no app');
-    const own = mesh
-      .containers({ stack: app.stack, app: app.name })
-      .map((one) => ({ ...one, ready: true, phase: 'running' as const }));
-    const alive = own.map((one) => ({ ...one, hostStatus: 'alive' as const, health: 'healthy' as const }));
-    expect(appState(app, alive).label).toBe('app.healthy');
-    expect(appState(app, alive.slice(1)).label).toBe('app.degraded');
-    expect(appState(app, []).label).toBe('app.down');
-    const lastCrash = { at: new Date(0).toISOString(), detail: 'exit code 1' };
-    const crashing = alive.map((one) => ({ ...one, restarts: 2, lastCrash }));
-    expect(appState(app, crashing, 10_000).label).toBe('app.crashing');
-    expect(failingContainers(app, crashing, 10_000)).toHaveLength(crashing.length);
-    expect(appState(app, crashing, 600_000).label).toBe('app.healthy');
-    expect(failingContainers(app, crashing, 600_000)).toEqual([]);
-    const completed = alive.map((one) => ({ ...one, phase: 'completed' as const, health: 'none' as const }));
-    expect(appState(app, completed).label).toBe('app.healthy');
-  });
-
-  it.each<[string, Partial<Rollout>, string, boolean]>([
-    ['in progress', { open: 1, proven: 0 }, 'app.rollingOut', false],
-    ['whose canary is not healthy yet', { open: 1, proven: 0, holdAt: 1 }, 'app.rollingOut', false],
-    ['whose canary is healthy', { open: 1, proven: 1, holdAt: 1 }, 'app.rolloutWaits', true],
+  it.each<[string, Partial<Rollout>, string]>([
+    ['in progress', { open: 1, proven: 0 }, 'app.rollingOut'],
+    ['whose canary is not healthy yet', { open: 1, proven: 0, holdAt: 1 }, 'app.rollingOut'],
+    ['whose canary is healthy', { open: 1, proven: 1, holdAt: 1 }, 'app.rolloutWaits'],
     [
       'that was paused',
       { paused: { by: 'operator', detail: 'paused', at: '2030-01-01T00:00:00Z' } },
       'app.rolloutPaused',
-      true,
     ],
-  ])('a rollout %s', (_name, change, label, isWarning) => {
+  ])('a rollout %s', (_name, change, label) => {
     const rollout: Rollout = {
       from: { version: 1, replicas: 1 },
       strategy: 'rolling',
@@ -88,16 +57,12 @@ describe('states', () => {
     };
     const [known] = apps;
     if (known === undefined) throw new Error('there is no app');
-    const app = { ...known, deployments: known.deployments.map((one) => ({ ...one, rollout })) };
-    const containers = mesh
-      .containers({ stack: app.stack, app: app.name })
-      .map((one) => ({ ...one, ready: true, hostStatus: 'alive' as const }));
-    expect(appState(app, containers).label).toBe(label);
-    const name = `${app.stack}/${app.name}`;
-    const warnings = warningsOf({ apps: [app], containersOf: new Map([[name, containers]]) });
-    expect(warnings.map(({ href, shown }) => [href, shown.label])).toEqual(
-      isWarning ? [[`#/apps/${app.stack}/${app.name}`, label]] : [],
-    );
+    const app = {
+      ...known,
+      health: 'healthy' as const,
+      deployments: known.deployments.map((one) => ({ ...one, rollout })),
+    };
+    expect(appChange(app)?.label).toBe(label);
   });
 });
 

@@ -8,7 +8,7 @@ const file = (path: string, content?: string) =>
 
 const stored = newDraft('shop', {
   source: {
-    revision: 4,
+    deploy: 4,
     files: [file('.env'), file('a.yml', 'a'), file('logo.png', '\xff'), file('password'), file('z.yml', 'z')],
     composeFiles: ['./z.yml', 'a.yml'],
     envFiles: [],
@@ -21,7 +21,7 @@ const stored = newDraft('shop', {
 
 it('sends nothing of a stored source that the user has not changed', () => {
   expect(stored.compose).toBe('z');
-  expect(requestOf(stored).compose).toEqual({ files: {}, keepFiles: true, removeFiles: [], ifRevision: 4 });
+  expect(requestOf(stored).compose).toEqual({ files: {}, keepFiles: true, removeFiles: [], ifDeploy: 4 });
 });
 
 it('replaces a withheld file with an upload, and names what the user has removed', () => {

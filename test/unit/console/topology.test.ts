@@ -8,7 +8,8 @@ import { addSampleStack } from '../../framework/synthetic-stacks.ts';
 
 const mesh = new SyntheticMesh({ hosts: 4, containersPerHost: 1, apps: 1 });
 addSampleStack(mesh);
-const web = mesh.app('shop', 'web')?.item ?? expect.unreachable();
+const stored = mesh.app('shop', 'web')?.item ?? expect.unreachable();
+const web = { ...stored, ...mesh.appHealth(stored) };
 
 const overlaps = (a: Box, b: Box): boolean =>
   a.left < b.left + b.width && b.left < a.left + a.width && a.top < b.top + b.height && b.top < a.top + a.height;

@@ -60,7 +60,7 @@ describe('record kinds', () => {
 });
 
 describe('routes', () => {
-  const webhookRoutes = ['POST /v1/webhooks/:stack', 'POST /v1/webhooks/:stack/:definition'];
+  const webhookRoutes = ['POST /v1/webhooks/:webhook'];
   const signInRoutes = [
     'POST /v1/sessions',
     'POST /v1/sessions/invitation',

@@ -11,7 +11,7 @@ const exempt: Record<string, string> = {
   'deleted/apps': 'It is written once',
   secrets: 'A deletion is undone if an app turns out to use the secret',
   machinepools: 'Users edit a pool and use its name again',
-  backups: 'It describes a finished backup, and follows what the target has',
+  drills: 'It lists the results of operations that have ended',
   deliveries: 'It is the current state of a channel, and never ends',
   floatingfailures: 'It is deleted when the failure ends, and the same failure may begin again',
   hiddenblobs: 'A blob can be stored again after its deletion',

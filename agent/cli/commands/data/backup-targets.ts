@@ -9,6 +9,7 @@ import { ask, canAsk } from '../../ask.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import type { Handle } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, isAgreed, withConfirmFlags } from '../../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { parseName } from '../../parse/values.ts';
 import { addFieldFlags, readFieldFlags } from '../../resources/field-flags.ts';
 import { resourcesOf } from '../../resources/item-commands.ts';
@@ -30,16 +31,27 @@ Another passphrase must already open the repository (see 'restic key add').
 Examples:
   ${backupTargets.examples?.join('\n  ')}`;
 
-/** Adds `backup target set`, which has questions to ask. The other subcommands follow from the declaration. */
+const MAINTENANCE = [
+  ['check', 'Download and verify all data of a backup target'],
+  ['prune', 'Free the space of deleted backups, without waiting for the daily run'],
+] as const;
+
+/** Adds `check`, `prune` and `set`, which has questions to ask. The other subcommands follow from the declaration. */
 export function addBackupTargets(backup: Command, handle: Handle): void {
-  const set = backup
-    .command('target')
-    .description('Manage the S3 buckets and SFTP servers for off-site backups')
+  const target = backup.command('target').description('Manage the S3 buckets and SFTP servers for off-site backups');
+  const set = target
     .command('set')
     .description('Create or update a backup target, and test it from every host')
     .argument('<backup-target>')
     .addHelpText('after', SET_HELP);
   handle(withConfirmFlags(addFieldFlags(set, fields, true)), setTarget);
+  for (const [kind, description] of MAINTENANCE) {
+    const command = target.command(kind).description(description).argument('<backup-target>');
+    handle(withDetachFlag(command), async (session, flags: DetachFlag, [name = '']) => {
+      const request = { params: { name: parseName(name, 'target') }, body: { kind } };
+      await followOperation(session, flags, await (await session.api()).send('maintainBackupTarget', request), 'done');
+    });
+  }
 }
 
 async function setTarget(session: Session, flags: AnyValues & ConfirmFlags, [text = '']: readonly string[]) {
@@ -59,7 +71,11 @@ async function setTarget(session: Session, flags: AnyValues & ConfirmFlags, [tex
   session.info('testing the target from every host');
   const body = { ...change, ...(hasPassphrase && { isPassphraseStored: true }) };
   const target = await resources.put(backupTargets, { name }, body);
-  const { unreachable } = await api.call('checkBackupHosts', { query: { target: name }, isTransfer: true });
+  const { unreachable } = await api.call('probeBackupTarget', {
+    isSafeToRetry: true,
+    body: { target: name },
+    isTransfer: true,
+  });
   const isCreated = target.isNewRepository && target.repositoryId !== before?.repositoryId;
   session.done(`target ${name} saved, with ${isCreated ? 'a new' : 'its existing'} repository`, {
     ...target,
@@ -74,8 +90,26 @@ async function setTarget(session: Session, flags: AnyValues & ConfirmFlags, [tex
         next: `fix that, then test again: shoal backup target set ${name}`,
       },
     );
-  if ((await api.call('getSettings'))['backup-schedule'] === undefined)
-    session.suggest('shoal setting set backup-schedule --schedule @daily');
+  await offerSchedule(session, name, before === undefined && !flags.yes && !session.options.json);
+}
+
+/** Offers to back up the mesh to a target that no schedule uses. The mesh's schedule keeps its other places. */
+async function offerSchedule(session: Session, name: string, canPrompt: boolean): Promise<void> {
+  const api = await session.api();
+  const schedules = (await api.list('listBackupSchedules')).filter(({ isEnabled }) => isEnabled);
+  if (schedules.some(({ places }) => places.includes(name))) return;
+  const current = schedules.find(({ stack }) => stack === undefined);
+  const places = [...(current?.places ?? []), name];
+  const question = current
+    ? `Also send the mesh's backups to ${name}?`
+    : `Back up the whole mesh to ${name} every day?`;
+  if (canPrompt && (await isAgreed(session, question))) {
+    const body = { isEnabled: true, places, schedule: current?.schedule ?? { expression: '@daily' } };
+    const { nextAt = 'the end of the pause' } = await api.call('setBackupSchedule', { body });
+    return session.info(`the next backup is at ${nextAt}; to take one now: shoal backup create`);
+  }
+  session.info(`no schedule backs up to ${name} yet`);
+  session.suggest(`shoal backup schedule ${places.flatMap((place) => ['--to', place]).join(' ')}`);
 }
 
 /** Returns the keys that the flags lack, or that they give in another form. */
@@ -101,7 +135,7 @@ async function askForKeys(session: Session, given: Change, before: BackupTarget 
 
 /** Returns the server's key if it has the expected fingerprint, or if the user accepts it. --yes does not. */
 async function pinHostKey(session: Session, address: string, expected: string | undefined): Promise<string> {
-  const { hostKey, fingerprint } = await (await session.api()).call('scanBackupHostKey', {
+  const { hostKey = '', fingerprint } = await (await session.api()).call('probeBackupTarget', {
     body: { address },
     isSafeToRetry: true,
   });

@@ -1,206 +1,157 @@
-import { type BackupSummary, encryptBackup, PASSPHRASE_LENGTH_MIN } from '../../../../protocol/backup-file.ts';
+import { type Command, Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import type { BackupOptions } from '../../../../protocol/schemas/data/backup.ts';
-import { ask, canAsk } from '../../ask.ts';
-import { CliError, usageError } from '../../cli-error.ts';
-import { type CommandModule, positionals } from '../../command-module.ts';
+import { backupIdOf } from '../../../../protocol/ids.ts';
+import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
+import { CliError } from '../../cli-error.ts';
+import { fetchBackups } from '../../client/backups.ts';
+import type { CommandModule, Handle } from '../../command-module.ts';
+import { type PreparationFlags, preparationOf, withPreparationFlags } from '../../flags/backup.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
-import { readText, systemReason } from '../../local-file.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import { repeatable } from '../../flags/option.ts';
+import { parseBackupId } from '../../parse/backup.ts';
+import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
-import { printable } from '../../view/format.ts';
-import { PAUSED_WORK, RESUME_HINT } from '../../view/restore-pause.ts';
-import { followRestore, printRestoreReport } from '../../view/restore-report.ts';
+import { withExamples } from '../../short-help.ts';
+import { backedUpVolumeColumns, backupNotes, leftOutText, pastTimeText } from '../../view/backups.ts';
+import { formatAge, formatBytes, printableLine } from '../../view/format.ts';
+import { fetchProblems, problemLines } from '../../view/problems.ts';
 import { fieldLines } from '../../view/table.ts';
-import { toCliError } from '../foundation/agent.ts';
-import { saveFile } from '../storage/volume-snapshots.ts';
-import { addOffsiteBackups } from './backup-offsite.ts';
-import {
-  isOffsiteAddress,
-  type OffsiteFlags,
-  readKeys,
-  refuseOffsiteFlags,
-  restoreFromTarget,
-  withOffsiteFlags,
-} from './restore-offsite.ts';
+import { formatPause, volumeName } from '../../view/volumes.ts';
+import { addDrillCommand } from './backup-drill.ts';
+import { addFileCommands } from './backup-files.ts';
+import { addScheduleCommand } from './backup-schedule.ts';
+import { addBackupTargets } from './backup-targets.ts';
+import { addTransferCommands } from './backup-transfer.ts';
 
-const PASSPHRASE_MAX_BYTES = 4_096;
-const passphraseFlag = [
-  '--passphrase-file <file>',
-  "Read the passphrase from a file, or '-' for standard input (default: ask)",
-] as const;
-
-interface PassphraseFlag {
-  readonly passphraseFile?: string;
+interface CreateFlags extends PreparationFlags, DetachFlag {
+  readonly only?: string[];
+  readonly volumes: boolean;
+  readonly to?: string[];
 }
 
 export const backupCommands: CommandModule = {
-  add(program, handle) {
-    const backup = program.command('backup').description('Back up the mesh to S3, SFTP or a file, and restore it');
-    const save = backup
-      .command('save', { isDefault: true })
-      .description("Save the mesh's catalog and keys to an encrypted file; 'save' is optional")
-      .argument('<file>')
-      .option('--images', 'Include pushed images')
-      .option('--snapshots', 'Include volume snapshots')
-      .option(...passphraseFlag);
-    handle(save, saveBackup);
-    addOffsiteBackups(backup, handle);
-    const restore = backup.command('restore').description('Restore a backup as a new mesh');
-    const from = restore
-      .command('from', { isDefault: true })
-      .description(
-        "Create a new mesh on this fresh host ('install.sh --restore' does this for you); 'from' is optional",
-      )
-      .argument('<source>', 'A backup file, or the address of an off-site target (s3:... or sftp:...)')
-      .option(...passphraseFlag)
-      .option('--check', 'Only check the backup and the passphrase')
-      .option('--name <name>', 'Name of this host (default: its hostname)')
-      .option('--advertise <address>', 'Address at which other hosts reach this one')
-      .option('--data-dir <dir>', "The agent's data directory (default: /var/lib/shoal)");
-    handle(withOffsiteFlags(from), restoreBackup);
-    handle(
-      restore
-        .command('show')
-        .description('Show what a restored mesh still lacks, and the DNS records to change')
-        .option('--wait', 'After a restore from a target: first wait until all that fits has started'),
-      showStatus,
-    );
-    const resuming = restore
-      .command('resume')
-      .description('Stop waiting for old hosts, or end the pause that follows a restore from an off-site backup');
-    handle(withConfirmFlags(resuming), resume);
-  },
+  add: addBackup,
+  listings: [{ command: 'backup ls', collections: ['backups'], completes: ['backup'] }],
 };
 
-async function readPassphrase(
-  session: Session,
-  { passphraseFile }: PassphraseFlag,
-  prompt = 'Passphrase: ',
-): Promise<string> {
-  if (passphraseFile !== undefined)
-    return (await readText(session.io.in, passphraseFile, PASSPHRASE_MAX_BYTES)).replace(/\r?\n$/, '');
-  if (!canAsk(session)) throw usageError('a passphrase is required', 'use --passphrase-file FILE');
-  return ask(session, prompt, { isHidden: true });
+function addBackup(program: Command, handle: Handle): void {
+  const backup = program
+    .command('backup')
+    .description("Back up stacks or the mesh, and get files from backups; see also 'shoal restore'");
+  const create = backup
+    .command('create')
+    .description('Back up a stack with its linked databases, with a short pause of its apps')
+    .argument('[stack]', 'Default: the whole mesh')
+    .addOption(repeatable('--only <name>', 'Back up only this volume, database or app'))
+    .addOption(new Option('--no-volumes', 'Back up only the configuration and the images').conflicts('only'))
+    .addOption(repeatable('--to <place>', "'mesh' or a backup target (default: the places of the schedule)"));
+  withExamples(create, [
+    'shoal backup create shop',
+    "shoal backup create shop --only cache --exec 'redis-cli save'",
+    'shoal backup create --to mesh --to main',
+  ]);
+  handle(withDetachFlag(withPreparationFlags(create)), createBackup);
+  const list = backup.command('ls').description('List backups, newest first');
+  handle(list.argument('[stack]', 'Only those with data of this stack, even if it was removed'), listBackups);
+  handle(backup.command('show').description('Show what a backup has and lacks').argument('<backup>'), showBackup);
+  const remove = backup.command('rm').description('Delete a backup from all its places').argument('<backup>');
+  handle(withConfirmFlags(remove), removeBackup);
+  addFileCommands(backup, handle);
+  addTransferCommands(backup, handle);
+  addScheduleCommand(backup, handle);
+  addDrillCommand(backup, handle);
+  addBackupTargets(backup, handle);
 }
 
-async function saveBackup(
-  session: Session,
-  flags: BackupOptions & PassphraseFlag,
-  args: readonly string[],
-): Promise<void> {
-  const [file] = positionals(args);
-  const passphrase = await readPassphrase(session, flags);
-  if (passphrase.length < PASSPHRASE_LENGTH_MIN)
-    throw usageError(`the passphrase must have at least ${PASSPHRASE_LENGTH_MIN} characters`);
-  if (flags.passphraseFile === undefined && passphrase !== (await readPassphrase(session, flags, 'Repeat it: ')))
-    throw usageError('the passphrases do not match');
-  const query = { images: flags.images, snapshots: flags.snapshots };
-  const response = await (await session.api()).download('exportBackup', { query });
-  let summary: BackupSummary = { records: 0, blobs: 0, missingBlobs: 0 };
-  // An earlier backup in this file may have the only copy of what is missing now.
-  const finalPath = () => (summary.missingBlobs > 0 ? `${file}.incomplete` : file);
-  try {
-    const encrypted = await encryptBackup(ReadableStream.from(response), passphrase, (last) => {
-      summary = last;
-    });
-    await saveFile(encrypted, file, finalPath);
-  } catch (cause) {
-    response.destroy();
-    if (session.signal.aborted) throw cause;
-    throw new CliError(exitCodes.failed, `cannot back up to ${file}: ${systemReason(cause)}`, { cause });
-  }
-  const { records, blobs, missingBlobs } = summary;
-  if (missingBlobs > 0)
-    throw new CliError(
-      exitCodes.failed,
-      `${missingBlobs} layers or snapshots were unavailable, so the backup was saved as ${finalPath()}`,
-      {
-        next: "check 'shoal host ls' and the agent's log, then back up again",
-      },
-    );
-  session.done(`saved ${records} records and ${blobs} blobs to ${file}`, { file, ...summary });
+async function createBackup(session: Session, flags: CreateFlags, [name]: readonly string[]): Promise<void> {
+  const stack = name === undefined ? undefined : parseName(name, 'stack');
+  const body = { stack, places: flags.to, only: flags.volumes ? flags.only : [], ...preparationOf(flags) };
+  const response = await (await session.api()).send('createBackup', { body });
+  const id = backupIdOf(response.body.id);
+  await followOperation(session, flags, response, 'backup taken', { extra: { backup: id } });
+  if (flags.detach) return;
+  if (session.options.quiet && !session.options.json) session.print(id);
+  session.suggest(`shoal backup show ${id}`);
 }
 
-interface RestoreFlags extends PassphraseFlag, OffsiteFlags {
-  readonly check?: boolean;
-  readonly name?: string;
-  readonly advertise?: string;
-  readonly dataDir?: string;
-}
-
-async function restoreBackup(session: Session, flags: RestoreFlags, args: readonly string[]): Promise<void> {
-  const [file] = positionals(args);
-  const keys = isOffsiteAddress(file) ? await readKeys(session, file, flags) : refuseOffsiteFlags(flags);
-  const passphrase = await readPassphrase(session, flags);
-  try {
-    if (keys !== undefined) return await restoreFromTarget(session, { ...keys, passphrase }, flags);
-    const daemon = await import('../../../daemon/main.ts');
-    if (flags.check === true) {
-      const found = await daemon.checkBackup(file, passphrase);
-      return session.done(
-        printable(`intact backup of ${found.backedUpAt}: ${found.records} records, ${found.blobs} blobs`),
-        found,
-      );
-    }
-    const mesh = await daemon.restoreAgent(daemon.readConfig(session.io.env, flags), file, passphrase);
-    session.done(printable(`restored the backup of ${mesh.backedUpAt} as mesh ${mesh.meshId}`), mesh);
-    session.info(printable(`nothing is scheduled until these hosts rejoin: ${mesh.missingHosts.join(', ')}`));
-    session.suggest('shoal backup restore show   (once the agent runs)');
-  } catch (error) {
-    throw toCliError(error);
-  }
-}
-
-async function showStatus(session: Session, flags: { readonly wait?: boolean }): Promise<void> {
+async function listBackups(session: Session, _flags: object, [name]: readonly string[]): Promise<void> {
+  const stack = name === undefined ? undefined : parseName(name, 'stack');
   const api = await session.api();
-  const { report: first, ...status } = await api.call('getRestore', { query: { report: true } });
-  const report = first && flags.wait ? await followRestore(session, api) : first;
-  if (session.options.json === true) return session.json({ ...status, ...(report && { report }) });
-  if (report !== undefined) printRestoreReport(session, report);
-  else if (status.state === 'none') session.info('this mesh was not restored from a backup');
-  if (status.state === 'none') return;
-  const fields = [
-    ['state', status.state],
-    ['backup of', status.backedUpAt ?? ''],
-    ['missing hosts', status.missingHosts.join(' ') || 'none'],
-    ['adopted containers', String(status.adopted)],
-  ] as const;
-  session.lines(fieldLines(fields, session.paint));
   session.table(
     [
-      { title: 'UNMATCHED CONTAINER', cell: ({ name }) => name },
-      { title: 'HOST', cell: ({ hostName }) => hostName },
-      { title: 'REASON', cell: ({ reason }) => reason },
-      { title: 'APP', cell: ({ stack, app, isAppPaused }) => `${stack}/${app}${isAppPaused ? ' (paused)' : ''}` },
+      { title: 'BACKUP', cell: ({ id }) => id },
+      { title: 'STACK', cell: (each) => each.stack ?? '(mesh)' },
+      { title: 'AGE', cell: ({ takenAt }) => formatAge(takenAt, Date.now()), isNumber: true },
+      { title: 'CAUSE', cell: ({ cause }) => cause },
+      { title: 'PLACES', cell: ({ places }) => places.join(',') },
+      { title: 'STATE', cell: ({ state }) => state, isState: true },
+      { title: 'SIZE', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
+      { title: 'PROVEN', cell: ({ provenAt }) => provenAt && `${formatAge(provenAt, Date.now())} ago` },
+      { title: 'NOTE', cell: backupNotes },
     ],
-    status.unmatched,
+    await fetchBackups(api, stack),
     ({ id }) => id,
-    'no unmatched containers',
+    `no backups; to take one: shoal backup create ${stack ?? 'STACK'}`,
   );
-  if (status.state === 'waiting' && status.missingHosts.length > 0) {
-    session.suggest('sudo sh /opt/shoal/current/install.sh --rejoin   (on each old host, with a join token)');
-    for (const name of status.missingWorkers ?? [])
-      session.suggest(`shoal host add --worker --name ${name}   (a worker rejoins only with this token)`);
-    session.suggest('shoal backup restore resume   (to stop waiting)');
-  } else if (status.unmatched.length > 0)
-    session.suggest('deploy these apps again, then: shoal container rm CONTAINER');
+  const problems = (await fetchProblems(api)).filter(
+    (each) => /^(backup|drill)\./.test(each.kind) && (stack === undefined || (each.stack ?? stack) === stack),
+  );
+  for (const line of problemLines(problems, session.paint)) session.info(line);
 }
 
-/** A mesh can both wait and be paused. Each has its own risk, so each takes its own call. */
-async function resume(session: Session, flags: ConfirmFlags): Promise<void> {
-  const api = await session.api();
-  const { state, missingHosts } = await api.call('getRestore');
-  const isPaused = (await api.call('getMesh')).pausedAt !== undefined;
-  if (state === 'waiting' || (state === 'finished' && !isPaused)) {
-    const risk = `The replicas of ${missingHosts.join(', ')} will start on other hosts, even if they still run there.`;
-    if (state === 'waiting' && missingHosts.length > 0) await confirm(session, flags, 'resume', printable(risk));
-    await api.call('resumeRestore', { body: { work: 'scheduling' } });
-    session.done('the restore is finished, and scheduling has resumed');
-    if (isPaused) session.suggest(RESUME_HINT);
-    return;
-  }
-  const risk = `This starts ${PAUSED_WORK}, and the apps that write to NFS or plugin volumes. If the old mesh still runs, both meshes do that work.`;
-  if (isPaused) await confirm(session, flags, 'resume', risk);
-  await api.call('resumeRestore', { body: { work: 'outside' } });
-  session.done(`resumed ${PAUSED_WORK}`);
+/** Returns a backup, and an item for each of its stacks that the user may see. */
+async function findBackup(session: Session, id: string): Promise<{ backup: Backup; stacks: Backup[] }> {
+  const items = await (await session.api()).list('listBackups', { query: { id: parseBackupId(id) } });
+  const backup = items.find(({ stack }) => stack === undefined) ?? items[0];
+  if (backup === undefined)
+    throw new CliError(exitCodes.notFound, `backup ${id} does not exist`, { next: 'shoal backup ls' });
+  return { backup, stacks: items.filter(({ stack }) => stack !== undefined) };
+}
+
+const subjectOf = ({ stack }: Backup): string => (stack === undefined ? 'the mesh' : `stack ${stack}`);
+
+async function showBackup(session: Session, _flags: object, [id = '']: readonly string[]): Promise<void> {
+  const { backup, stacks } = await findBackup(session, id);
+  const isOfMesh = backup.stack === undefined || backup.isOfMeshBackup;
+  if (session.options.json) return session.json({ ...backup, ...(isOfMesh && { stacks }) });
+  const leftOut = [backup, ...stacks].flatMap((each) => each.leftOut.map(leftOutText));
+  const failed = [backup, ...stacks].flatMap((each) =>
+    each.failed.map(({ stack, name, detail }) => `${stack ? `${stack}/` : ''}${name}: ${detail}`),
+  );
+  const proven = stacks.flatMap(({ stack, provenAt }) => (provenAt ? `${stack} at ${pastTimeText(provenAt)}` : []));
+  const fields = [
+    ['backup', backup.id],
+    [isOfMesh ? 'stacks' : 'stack', stacks.map(({ stack }) => stack).join(', ')],
+    ['state', backup.state],
+    ['taken', pastTimeText(backup.takenAt)],
+    ['cause', `${backup.cause}, by ${backup.createdBy}`],
+    ['deploy', backup.deploy?.number],
+    ['places', backup.places.join(', ')],
+    ['copies on', backup.hostNames.join(', ')],
+    ['size', `${formatBytes(backup.sizeBytes)}, and ${formatBytes(backup.addedBytes)} of new storage`],
+    ['pause', backup.pausedMs === undefined ? undefined : formatPause(backup.pausedMs)],
+    ['proven', proven.join(', ') || 'by no drill'],
+    ['note', backupNotes(backup)],
+    ...[...new Set(leftOut)].map((text) => ['left out', text] as const),
+    ...[...new Set(failed)].map((text) => ['failed', text] as const),
+    ...backup.hostPaths.map(
+      ({ hostName, path, sizeBytes }) => ['host path', `${hostName}:${path}, ${formatBytes(sizeBytes)}`] as const,
+    ),
+  ] as const;
+  session.lines([...fieldLines(fields, session.paint), '']);
+  session.table(
+    backedUpVolumeColumns,
+    stacks.flatMap(({ volumes }) => volumes),
+    volumeName,
+    'no volumes',
+  );
+}
+
+async function removeBackup(session: Session, flags: ConfirmFlags, [id = '']: readonly string[]): Promise<void> {
+  const { backup } = await findBackup(session, id);
+  const loss = `This permanently deletes the backup of ${subjectOf(backup)} from ${pastTimeText(backup.takenAt)}.`;
+  await confirm(session, flags, backup.stack ?? 'mesh', printableLine(loss));
+  await (await session.api()).call('deleteBackup', { params: { backup: id } });
+  session.done(`backup ${id} deleted`);
 }

@@ -1,22 +1,18 @@
 import { open } from 'node:fs/promises';
 import { PassThrough, pipeline, Readable } from 'node:stream';
-import { finished } from 'node:stream/promises';
 import type { Command } from 'commander';
-import { exitCodes } from '../../../../protocol/errors.ts';
 import { isSequential, type Operation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { ApiError, CliError, usageError } from '../../cli-error.ts';
+import { ApiError, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { systemReason } from '../../local-file.ts';
 import { parseDatabase } from '../../parse/values.ts';
+import { saveDownload, verifiedGzip } from '../../save-download.ts';
 import type { Session } from '../../session.ts';
 import { formatBytes } from '../../view/format.ts';
-import { LiveArea } from '../../view/live-area.ts';
 import { watchOperation } from '../../watch.ts';
-import { saveFile } from '../storage/volume-snapshots.ts';
 
-const PROGRESS_MS = 500;
 const CHUNK_BYTES = 64 * 1_024;
 const ignore = () => {};
 
@@ -42,53 +38,12 @@ async function dumpDatabase(
 ): Promise<void> {
   const [text] = positionals(args);
   const params = parseDatabase(text);
-  const { out, err } = session.io;
-  if (output === '-' && out.isTty) throw usageError('cannot write a dump to a terminal', 'use --output FILE');
+  if (output === '-' && session.io.out.isTty)
+    throw usageError('cannot write a dump to a terminal', 'use --output FILE');
   const response = await (await session.api()).download('dumpDatabase', { params });
-  let sizeBytes = 0;
-  const area = err.isTty && !session.options.quiet && !session.options.json ? new LiveArea(err) : undefined;
-  const progress = setInterval(() => area?.draw([`dumping ${text}: ${formatBytes(sizeBytes)}`]), PROGRESS_MS);
-  try {
-    const dump = verified(response, (count) => {
-      sizeBytes += count;
-    });
-    if (output !== '-') await saveFile(dump, output);
-    else {
-      for await (const chunk of dump) {
-        out.write(chunk);
-        await out.whenWritable?.();
-      }
-    }
-  } catch (cause) {
-    if (session.signal.aborted || cause instanceof CliError) throw cause;
-    throw new CliError(exitCodes.failed, `cannot write ${output}: ${systemReason(cause)}`, { cause });
-  } finally {
-    clearInterval(progress);
-    area?.release();
-  }
+  const sizeBytes = await saveDownload(session, verifiedGzip(response, 'dump'), output, `dumping ${text}:`);
   if (output !== '-')
     session.done(`${text} dumped to ${output} (${formatBytes(sizeBytes)})`, { file: output, sizeBytes });
-}
-
-/** Passes a gzip stream on, and fails unless it ends with its trailer. A proxy may hide that a response broke off. */
-async function* verified(bytes: AsyncIterable<Buffer>, onBytes: (count: number) => void): AsyncGenerator<Buffer> {
-  const gunzip = process.getBuiltinModule('node:zlib').createGunzip({ chunkSize: CHUNK_BYTES }).resume();
-  const checked = finished(gunzip);
-  checked.catch(ignore);
-  try {
-    for await (const chunk of bytes) {
-      await new Promise((resolve) =>
-        gunzip.once('close', resolve).write(chunk, () => resolve(gunzip.off('close', resolve))),
-      );
-      if (gunzip.destroyed) break;
-      onBytes(chunk.length);
-      yield chunk;
-    }
-    gunzip.end();
-    await checked;
-  } catch (cause) {
-    throw new CliError(exitCodes.failed, 'the dump broke off, and is incomplete', { cause, next: 'shoal event ls' });
-  }
 }
 
 async function importDump(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {

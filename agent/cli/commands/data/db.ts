@@ -3,6 +3,7 @@ import { databaseEngines } from '../../../../protocol/database-engines.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import type { Database, DatabaseEngine } from '../../../../protocol/schemas/data/database.ts';
 import { CliError } from '../../cli-error.ts';
+import { fetchLastBackup } from '../../client/backups.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
@@ -10,8 +11,10 @@ import { option, repeatable } from '../../flags/option.ts';
 import { parseConstraint } from '../../parse/container.ts';
 import { parseDatabase, parseMemory, parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
+import { lastBackupText } from '../../view/backups.ts';
 import { linkedTargetsOf } from '../../view/database-links.ts';
 import { formatAge } from '../../view/format.ts';
+import { fetchProblems, problemLines } from '../../view/problems.ts';
 import { fieldLines, tableLines } from '../../view/table.ts';
 import { execIn } from '../inspection/exec.ts';
 import { type StandbyFlags, standbyOfFlags, withStandbyFlags } from '../storage/volume-standbys.ts';
@@ -94,7 +97,8 @@ async function listDatabases(session: Session, _flags: object, [text]: readonly 
     [
       { title: 'DATABASE', cell: nameOf },
       { title: 'ENGINE', cell: ({ engine, version }) => `${engine} ${version}` },
-      { title: 'STATUS', cell: ({ status }) => status },
+      { title: 'STATE', cell: ({ health }) => health, isState: true },
+      { title: 'NOTE', cell: noteOf },
       {
         title: 'VOLUME',
         cell: ({ volume, keptVolumes: { length } }) => (length > 0 ? `${volume} (+${length} kept)` : volume),
@@ -120,17 +124,21 @@ async function showDatabase(
   }
   const database = await api.call('getDatabase', { params });
   const links = (await api.list('listDatabaseLinks')).filter((link) => nameOf(link.database) === nameOf(database));
-  if (session.options.json === true) return session.json({ ...database, links });
-  const { engine, version, status, operationId, keptVolumes } = database;
+  const problems = await fetchProblems(api, { stack: database.stack, app: database.name });
+  const lastBackup = await fetchLastBackup(api, database.stack, database.name);
+  if (session.options.json === true) return session.json({ ...database, links, problems, lastBackup });
+  const { engine, version, health, keptVolumes } = database;
   const fields = [
     ['database', nameOf(database)],
     ['engine', `${databaseEngines[engine].label} ${version} (${database.image})`],
-    ['status', operationId === undefined ? status : `${status} (${operationId})`],
+    ['state', health],
+    ['note', noteOf(database)],
     ['address', `${database.host}:${database.port}`],
     ['user', database.user],
     ['password', `in the secret ${database.stack}/${database.passwordSecret}`],
     ['database name', database.databaseName],
     ['volume', database.volume],
+    ['last backup', lastBackupText(lastBackup)],
     ['linked to', linkedTargetsOf(links) || undefined],
   ] as const;
   const kept = tableLines(
@@ -141,14 +149,20 @@ async function showDatabase(
     keptVolumes,
     session.paint,
   );
-  session.lines([...fieldLines(fields, session.paint), ...(keptVolumes.length === 0 ? [] : ['', ...kept])]);
+  session.lines([
+    ...problemLines(problems, session.paint),
+    ...fieldLines(fields, session.paint),
+    ...(keptVolumes.length === 0 ? [] : ['', ...kept]),
+  ]);
 }
 
 async function openShell(session: Session, _flags: object, [text = '', ...args]: readonly string[]): Promise<void> {
   const params = parseDatabase(text);
-  const { containerId, status, shellCommand } = await (await session.api()).call('getDatabase', { params });
+  const { containerId, health, shellCommand } = await (await session.api()).call('getDatabase', { params });
   if (containerId === undefined)
-    throw new CliError(exitCodes.conflict, `database ${text} is ${status}`, { next: `shoal db show ${text}` });
+    throw new CliError(exitCodes.conflict, `database ${text} has no reachable container; its state is ${health}`, {
+      next: `shoal db show ${text}`,
+    });
   const tty = session.io.in.isTTY === true && session.io.out.isTty;
   await execIn(session, containerId, [...shellCommand, ...args], { interactive: true, tty });
 }
@@ -190,3 +204,6 @@ async function removeDatabase(
   if (flags.volumes !== true && flags.detach !== true)
     session.suggest(`shoal db create ${text} --engine ${engine}   (or delete the data: shoal db rm ${text} --volumes)`);
 }
+
+const noteOf = ({ status, operationId }: Database): string | undefined =>
+  status === 'removed' ? 'removed, data kept' : operationId && `busy (${operationId})`;

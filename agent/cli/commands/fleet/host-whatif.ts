@@ -17,15 +17,15 @@ export function addWhatIf(host: Command, handle: Handle): void {
   handle(whatIf, showWhatIf);
 }
 
-/** Findings with the same remedy are listed together, so that each command appears once. */
-function findingLines(findings: readonly LossFinding[]): string[] {
-  const indent = ' '.repeat(12);
-  const remedyOf = ({ remedy, command }: LossFinding) =>
-    indent + printableLine(remedy.detail) + (command === undefined ? '' : `\n${indent}$ ${printableLine(command)}`);
-  return [...Map.groupBy(findings, remedyOf)].flatMap(([remedy, same]) => [
-    ...same.map(({ severity, detail }) => `  ${severity.padEnd(8)}  ${printableLine(detail)}`),
-    ...remedy.split('\n'),
+/** Lists the findings of one stack. Those with the same remedy are together, so that each advice and each command appears once. */
+function stackLines([stack, findings]: [string, LossFinding[]]): string[] {
+  const indent = ' '.repeat(14);
+  const lines = [...Map.groupBy(findings, ({ remedy }) => remedy.detail)].flatMap(([remedy, same]) => [
+    ...same.map(({ severity, detail }) => `    ${severity.padEnd(8)}  ${printableLine(detail)}`),
+    indent + printableLine(remedy),
+    ...new Set(same.flatMap(({ command }) => (command ? `${indent}$ ${printableLine(command)}` : []))),
   ]);
+  return [`  stack ${printableLine(stack)}`, ...lines];
 }
 
 function lossLines({ subject, hosts, isSurvivable, findings, omitted }: Loss, shown = findings.length): string[] {
@@ -38,7 +38,7 @@ function lossLines({ subject, hosts, isSurvivable, findings, omitted }: Loss, sh
       : isSurvivable
         ? `${verdict}: nothing would stop.`
         : `${verdict}: no host would be left.`,
-    ...findingLines(findings.slice(0, shown)),
+    ...[...Map.groupBy(findings.slice(0, shown), ({ stack }) => stack)].flatMap(stackLines),
     ...(more > 0 ? [`  and ${count(more, 'more finding')}`] : []),
   ];
 }

@@ -34,6 +34,7 @@ Commands:
     --release-key KEY      Minisign public key, or its file, that upgrades must be signed with
   join --token-file FILE   Join this host to the mesh that issued the token ("-" reads it from stdin)
   rejoin --token-file FILE Move this host, with its containers and data, into a restored mesh (stop the agent first)
+  restore FILE|ADDRESS     Create a new mesh from a backup (see "shoal agent restore --help")
   run                      Run the agent in the foreground
 
 "run" reads its settings from these environment variables: SHOAL_DOCKER_SOCKET, SHOAL_API_LISTEN, SHOAL_MESH_LISTEN,

@@ -13,7 +13,7 @@ export async function listMembers(session: Session): Promise<void> {
   session.table(
     [
       { title: 'HOST', cell: (member) => member.name },
-      { title: 'STATE', cell: hostStatusText, isState: true },
+      { title: 'AGENT', cell: hostStatusText, isState: true },
       { title: 'AGE', cell: (member) => formatAge(member.joinedAt, nowMs), isNumber: true },
       { title: 'ADDRESSES', cell: (member) => member.addresses.join(' ') },
       { title: 'ID', cell: (member) => member.hostId },

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
-import { hostProblems, isBehind } from '../../../../protocol/host-problems.ts';
+import { isBehind } from '../../../../protocol/is-behind.ts';
+import { maintenanceOf } from '../../../../protocol/maintenance-of.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { usageError, withNext } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
@@ -11,7 +12,7 @@ import { limitOrNull, parsePair, parsePrice } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { count, formatAge, formatBytes, formatCpu } from '../../view/format.ts';
 import { inventoryLines } from '../../view/host-inventory.ts';
-import { hostStatusText } from '../../view/host-status.ts';
+import { fetchProblems, problemLines } from '../../view/problems.ts';
 import { fieldLines } from '../../view/table.ts';
 import { addHostAdd } from '../fleet/host-add.ts';
 import { addHostPool } from '../fleet/host-pool.ts';
@@ -69,13 +70,15 @@ function addHost(program: Command, handle: Handle): void {
 const reservedMemory = ({ capacity }: Host): string =>
   `${formatBytes(capacity.promisedBytes)}/${formatBytes(capacity.allocatableBytes)}`;
 
-function stateOf(host: Host): string {
-  if (host.status !== 'alive' || host.isShuttingDown) return hostStatusText(host);
-  if (host.drainedBy !== undefined) return 'draining';
-  if (host.drainedAt !== undefined) return 'drained';
-  if (host.cordoned) return 'cordoned';
-  return hostProblems(host).length > 0 ? 'unhealthy' : host.status;
-}
+const faultTexts = {
+  lost: 'unreachable',
+  'shut-down': 'shut down',
+  'agent-down': 'only its agent is down',
+  'docker-down': 'Docker is down',
+  silent: 'not responding',
+} as const;
+
+const reasonOf = ({ fault, isShuttingDown }: Host) => (isShuttingDown ? 'shutting down' : fault && faultTexts[fault]);
 
 /** A worker never accepts a connection, so it does not check whether it is behind NAT. */
 const networkOf = ({ isBehindNat, worker }: Host): string =>
@@ -92,7 +95,9 @@ async function listHosts(session: Session): Promise<void> {
     [
       { title: 'HOST', cell: (host) => host.name + (host.isSelf ? ' *' : '') },
       ...(hosts.some(({ worker }) => worker) ? [{ title: 'ROLE', cell: roleOf }] : []),
-      { title: 'STATE', cell: stateOf, isState: true },
+      { title: 'STATE', cell: (host) => host.health, isState: true },
+      ...(hosts.some(reasonOf) ? [{ title: 'REASON', cell: reasonOf }] : []),
+      ...(hosts.some(maintenanceOf) ? [{ title: 'MAINTENANCE', cell: maintenanceOf, isState: true }] : []),
       { title: 'SINCE', cell: (host) => formatAge(host.since, nowMs), isNumber: true },
       { title: 'ZONE', cell: (host) => host.zone },
       { title: 'CLASS', cell: (host) => host.labels.class },
@@ -124,15 +129,17 @@ async function showHost(session: Session, _flags: object, args: readonly string[
   const api = await session.api();
   const host = await getHost(api, positionals(args)[0]);
   const containers = await api.list('listContainers', { query: { host: host.id } });
-  if (session.options.json === true) return session.json({ ...host, placed: containers });
+  const problems = await fetchProblems(api, { host: host.id });
+  if (session.options.json === true) return session.json({ ...host, placed: containers, problems });
   const { capacity } = host;
   const fields = [
     ['host', host.name],
     ['id', host.id],
     ['role', host.worker && roleOf(host)],
-    ['state', stateOf(host)],
+    ['state', host.health],
+    ['reason', reasonOf(host)],
+    ['maintenance', maintenanceOf(host)],
     ['state since', host.since],
-    ...hostProblems(host).map((problem) => ['problem', problem] as const),
     ['zone', host.zone],
     ['price per hour', host.pricePerHour?.toString()],
     [
@@ -159,7 +166,7 @@ async function showHost(session: Session, _flags: object, args: readonly string[
       host.unmanaged.length === 0 ? undefined : `${count(host.unmanaged.length, 'container')} not created by Shoal`,
     ],
   ] as const;
-  session.lines([...fieldLines(fields, session.paint), '']);
+  session.lines([...fieldLines(fields, session.paint), '', ...problemLines(problems, session.paint)]);
   if (host.inventory !== undefined) session.lines([...inventoryLines(host.inventory, session.paint), '']);
   containerTable(session, containers, 'no containers');
   const { images = [] } = host;

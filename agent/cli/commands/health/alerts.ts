@@ -1,28 +1,18 @@
 import type { Command } from 'commander';
-import type { Alert } from '../../../../protocol/schemas/health/alert.ts';
 import type { CommandModule, Handle } from '../../command-module.ts';
 import type { Session } from '../../session.ts';
-import { printableLine } from '../../view/format.ts';
+import { printProblems } from '../../view/problems.ts';
 import { addSilences } from './silences.ts';
 
 function addAlerts(notify: Command, handle: Handle): void {
-  handle(notify.command('alerts').description('List the current alerts, which need no channel'), listAlerts);
+  handle(notify.command('alerts').description('List the problems that channels get as alerts'), listAlerts);
 }
 
-const subjectOf = ({ stack, app, hostName }: Alert) => (app === undefined ? (stack ?? hostName) : `${stack}/${app}`);
-
 async function listAlerts(session: Session): Promise<void> {
-  const api = await session.api();
-  session.table(
-    [
-      { title: 'KIND', cell: ({ kind }) => kind },
-      { title: 'SUBJECT', cell: (alert) => subjectOf(alert) ?? 'mesh' },
-      { title: 'SILENCED UNTIL', cell: ({ silencedUntil }) => silencedUntil ?? '-' },
-      { title: 'MESSAGE', cell: ({ message }) => printableLine(message) },
-    ],
-    await api.list('listAlerts'),
-    ({ id }) => id,
-    'no alerts',
+  const problems = await (await session.api()).list('listProblems');
+  printProblems(
+    session,
+    problems.filter(({ severity }) => severity !== 'info'),
   );
 }
 

@@ -3,19 +3,15 @@ import { dirname } from 'node:path';
 import type { Command } from 'commander';
 import { apiPath } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import { isBehind } from '../../../../protocol/host-problems.ts';
+import { isBehind } from '../../../../protocol/is-behind.ts';
+import { needsAttention } from '../../../../protocol/problem-kinds.ts';
 import { isAwaitedRoute } from '../../../../protocol/route-ports.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { WAS_REACHABLE_LABEL } from '../../../../protocol/schemas/foundation/reachability.ts';
-import type { HostImageUsage } from '../../../../protocol/schemas/images/image.ts';
-import { PINNED_SHARE_MAX } from '../../../../protocol/schemas/images/image.ts';
-import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
-import type { DanglingReference } from '../../../../protocol/schemas/tenancy/dangling-reference.ts';
+import type { HealthProblem } from '../../../../protocol/schemas/health/health-problem.ts';
 import type { Certificate } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { IngressStatus } from '../../../../protocol/schemas/traffic/ingress.ts';
-import type { NetworkCheck } from '../../../../protocol/schemas/traffic/network.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
-import { backupChecks } from '../../backup-checks.ts';
 import { certificateWarningsOf } from '../../certificate-warnings.ts';
 import { CliError, nextStep } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
@@ -28,15 +24,11 @@ import { configureEngine, readIfExists } from '../../engine/configure.ts';
 import { readEngineInfo } from '../../engine/engine-info.ts';
 import type { MeshRegistry } from '../../engine/pull-path.ts';
 import { pullPathOf } from '../../engine/pull-path.ts';
+import { ignoreRefusal } from '../../ignore-refusal.ts';
 import type { Session } from '../../session.ts';
-import { storageProblems } from '../../storage-problems.ts';
-import { formatBytes, printableLine } from '../../view/format.ts';
-import { hostStatusText } from '../../view/host-status.ts';
-import { PAUSED_WORK, RESUME_HINT } from '../../view/restore-pause.ts';
-
-/** A host's image store is reported when its pinned images reach this share of their limit. */
-const ALMOST_FULL = 0.9;
-const CATALOG_ALMOST_FULL = 0.8;
+import { notBackedUp } from '../../view/backups.ts';
+import { count, printableLine } from '../../view/format.ts';
+import { fetchProblems, problemLines } from '../../view/problems.ts';
 
 /** The result of one check. */
 interface Check {
@@ -63,7 +55,9 @@ export const doctorCommands: CommandModule = { add: addDoctor };
 function addDoctor(program: Command, handle: Handle): void {
   const doctor = program
     .command('doctor')
-    .description('Diagnose the connection to the mesh, its hosts, the container network and the local Docker engine');
+    .description(
+      'List all problems, and probe the connection, the container network, DNS, backups and the local Docker engine',
+    );
   doctor.option(
     '--configure-engine',
     "Configure the local Docker engine so that 'docker pull' goes through the mesh (requires root)",
@@ -90,6 +84,7 @@ async function runDoctor(
   const api = await session.api();
   const { env } = session.io;
   const isOnWorker = isLocalWorker(env) && api.transport.target.urls.every((url) => localAgent(env).isOwn(url));
+  const { problems, probes } = isOnWorker ? { problems: [], probes: [] } : await examineMesh(api);
   const checks: Check[] = isOnWorker
     ? [ON_WORKER, ...portChecks(), ...(await memberChecks(api))]
     : [
@@ -97,21 +92,32 @@ async function runDoctor(
         ...portChecks(),
         ...(await engineChecks(session, flags.configureEngine === true)),
         ...(await memberChecks(api)),
-        ...(await meshChecks(api)),
+        ...probes,
       ];
   if (flags.bundle !== undefined)
-    return (await import('../../support-bundle.ts')).saveSupportBundle(session, flags.bundle, checks);
-  if (session.options.json === true) session.json(checks);
+    return (await import('../../support-bundle.ts')).saveSupportBundle(session, flags.bundle, [
+      ...checks,
+      ...problems.map(asCheck),
+    ]);
+  if (session.options.json === true) session.json({ problems, checks });
   else {
     for (const { ok, isWarning, what, next } of checks) {
       const passed = isWarning ? session.paint('busy', 'warn') : session.paint('good', 'ok  ');
       session.print(`${ok ? passed : session.paint('bad', 'FAIL')} ${printableLine(what)}`);
       if (!ok && next !== undefined) session.print(`     next: ${next}`);
     }
+    if (problems.length > 0) session.lines(['', ...problemLines(problems, session.paint)]);
   }
-  const failed = checks.filter((check) => !check.ok).length;
-  if (failed > 0) throw new CliError(exitCodes.failed, `${failed} of ${checks.length} checks failed`);
+  const [failed, found] = [checks.filter((check) => !check.ok).length, problems.filter(needsAttention).length];
+  const results = [
+    found > 0 && `found ${count(found, 'problem')}`,
+    failed > 0 && `${failed} of ${checks.length} checks failed`,
+  ];
+  if (failed + found > 0) throw new CliError(exitCodes.failed, results.filter(Boolean).join(', and '));
 }
+
+/** A bundle gets no evidence, which can have the output of apps. */
+const asCheck = (problem: HealthProblem): Check => ({ ok: !needsAttention(problem), what: problem.detail });
 
 function localChecks({ transport }: Api): Check[] {
   const { target } = transport;
@@ -191,29 +197,6 @@ async function memberChecks(api: Api): Promise<Check[]> {
   );
 }
 
-/** Checks a host's space for images. Without space, it cannot start containers whose images it does not have yet. */
-function storageChecks({ hostName, pinnedBytes, quotaBytes, diskFreeBytes }: HostImageUsage): Check[] {
-  if (diskFreeBytes === 0) {
-    return [
-      {
-        ok: false,
-        what: `host ${hostName} has no space for images: less than 1 GiB of disk is free`,
-        next: 'free disk space on that host',
-      },
-    ];
-  }
-  const limitBytes = quotaBytes * PINNED_SHARE_MAX;
-  if (pinnedBytes < limitBytes * ALMOST_FULL) return [];
-  const detail = `the image store of host ${hostName} is almost full: ${formatBytes(pinnedBytes)} of ${formatBytes(limitBytes)} pinned`;
-  return [
-    {
-      ok: false,
-      what: detail,
-      next: 'shoal image ls   (then remove images, or raise SHOAL_IMAGES_QUOTA on that host)',
-    },
-  ];
-}
-
 const behindCheck = ({ name, agentVersion }: Host): Check => ({
   ok: true,
   isWarning: true,
@@ -232,78 +215,50 @@ function natChecks({ name, isBehindNat, labels }: Host): Check[] {
   return [{ ok: true, isWarning: true, what }];
 }
 
-function catalogChecks(fullness = 0): Check[] {
-  if (fullness < CATALOG_ALMOST_FULL) return [];
-  const what = `the catalog is ${Math.round(fullness * 100)}% full: at 100%, new images and versions are refused`;
-  return [{ ok: false, what, next: 'shoal image ls   (then remove unused images and apps, or set retention rules)' }];
-}
-
-function volumeChecks({
-  stack,
-  name,
-  status,
-  standby,
-  detail = `volume ${stack}/${name} is ${status}`,
-}: Volume): Check[] {
-  const isUsable = status !== 'missing' && status !== 'unreachable';
-  const problems = [
-    ...(isUsable ? [] : [detail]),
-    ...(standby?.detail && standby.volumes[0] === name ? [standby.detail] : []),
-  ];
-  return problems.map((what) => ({ ok: false, what, next: `shoal volume show ${stack}/${name}` }));
-}
-
-const referenceCheck = ({ stack, app, kind, name }: DanglingReference): Check => ({
-  ok: false,
-  what: `app ${stack}/${app} refers to the missing ${kind} ${name}`,
-  next: `${kind === 'version' || kind === 'file' ? '' : `create the ${kind} again, or `}deploy a new version of ${stack}/${app}`,
-});
-
-/** Checks the proxies that have something to serve. A host that is down has already failed another check. */
-function ingressChecks({ hosts }: IngressStatus): Check[] {
-  const checks = hosts
+/** Asks each proxy that has something to serve. */
+const ingressChecks = ({ hosts }: IngressStatus): Check[] =>
+  hosts
     .filter(({ state }) => state === 'serving' || state === 'failed')
     .map(({ hostName, state, detail }) => ({
       ok: state === 'serving',
       what: `ingress on ${hostName}: ${detail ?? state}`,
       next: 'shoal route hosts',
     }));
-  for (const { detail } of hosts.flatMap(({ warnings = [] }) => warnings))
-    checks.push({ ok: false, what: detail, next: 'shoal cert ls' });
-  if (hosts.some(({ selected }) => selected)) return checks;
-  return [
-    ...checks,
-    { ok: false, what: 'no host matches the ingress selector', next: 'shoal setting set ingress --unset selector' },
-  ];
+
+const warning = (what: string): Check => ({ ok: true, isWarning: true, what });
+
+/** Reports a route whose port is closed, before visitors notice it. */
+function portCheck(route: Route): Check | [] {
+  const what = route.portWarning?.detail;
+  if (what === undefined || route.problem) return [];
+  return isAwaitedRoute(route) ? { ok: false, what, next: `shoal route show ${route.id}` } : warning(what);
 }
 
-/** Reports failing routes, closed ports, skipped replicas, and each way around an access policy once. */
-function routeChecks(routes: readonly Route[]): Check[] {
-  const warning = (what: string): Check => ({ ok: true, isWarning: true, what });
-  const bypasses = new Set(routes.flatMap(({ warnings = [] }) => warnings.map(({ detail }) => detail)));
-  const checks = routes.flatMap((route): Check[] => {
-    const { id, stack, app, problem, portWarning, endpointWarning } = route;
-    const failure = (what: string): Check => ({ ok: false, what, next: `shoal route show ${id}` });
-    const skipped = endpointWarning ? [failure(endpointWarning.detail)] : [];
-    if (problem) return [failure(`app ${stack}/${app} is degraded: ${problem.detail}`), ...skipped];
-    return portWarning ? [(isAwaitedRoute(route) ? failure : warning)(portWarning.detail), ...skipped] : skipped;
-  });
-  return [...checks, ...[...bypasses].map(warning)];
-}
-
-/** Fails only for a route whose ACME order has failed. Using the mesh's CA may be intended. */
+/** Names what browsers do not trust. Using the mesh's CA may be intended. */
 function certificateChecks(routes: readonly Route[], certificates: readonly Certificate[]): Check[] {
   const named = new Set(routes.map(({ certificateWarning }) => certificateWarning?.name));
   // The console's name and the wildcard of the ingress domain have no route.
   const others = certificates.filter(({ name, order }) => order?.detail && !named.has(name));
   return [
-    ...certificateWarningsOf(routes).map(({ kind, text: what }) =>
-      kind === 'order-failed'
-        ? { ok: false, what, next: 'fix the cause; to retry at once: shoal cert retry' }
-        : { ok: true, isWarning: true, what },
-    ),
-    ...others.map(({ name, order }) => ({ ok: true, isWarning: true, what: `${name}: ${order?.detail}` })),
+    ...certificateWarningsOf(routes).flatMap(({ kind, text }) => (kind.endsWith('failed') ? [] : warning(text))),
+    ...others.map(({ name, order }) => warning(`${name}: ${order?.detail}`)),
   ];
+}
+
+/** Asks every host whether it reaches the targets of the scheduled backups. */
+async function backupChecks(api: Api): Promise<Check[]> {
+  const schedules = await ifPermitted(api.list('listBackupSchedules'), []);
+  const checks = notBackedUp(schedules).map((text) => warning(text));
+  for (const { name: target } of await ifPermitted(api.list('listBackupTargets'), [])) {
+    const using = schedules.filter(({ isEnabled, places }) => isEnabled && places.includes(target));
+    if (using.length === 0) continue;
+    const [nextAt = 'paused'] = using.flatMap((each) => each.nextAt ?? []).sort();
+    const probe = api.call('probeBackupTarget', { body: { target }, isSafeToRetry: true, isTransfer: true });
+    checks.push({ ok: true, what: `next backup to ${target}: ${nextAt}` });
+    for (const { hostName, detail } of (await ifPermitted(probe, { unreachable: [] })).unreachable)
+      checks.push({ ok: false, what: `backups on ${hostName}: ${detail}` });
+  }
+  return checks;
 }
 
 /** Returns the detail of a problem document, or the start of any other response. */
@@ -318,68 +273,44 @@ function detailIn(text: string): string {
 }
 
 /** Skips a check that needs a mesh-wide role, so that the others still run. */
-async function ifPermitted<T>(response: Promise<T>, empty: NoInfer<T>): Promise<T> {
-  try {
-    return await response;
-  } catch (error) {
-    if (error instanceof CliError && ['forbidden', 'not-found'].includes(error.problem?.code ?? '')) return empty;
-    throw error;
-  }
-}
+const ifPermitted = async <T>(response: Promise<T>, empty: NoInfer<T>): Promise<T> =>
+  (await response.catch(ignoreRefusal)) ?? empty;
 
-/** Returns the probes of the connected host, and the problems that hosts report about themselves if no probe has named them. */
-function networkChecks(checks: readonly NetworkCheck[], hosts: readonly Host[]): Check[] {
-  const reported = hosts.flatMap(({ name, networkProblem: problem }) =>
-    problem === undefined || checks.some(({ hostName, detail }) => hostName === name && detail.includes(problem.detail))
-      ? []
-      : { ok: false, what: `network of ${name}: ${problem.detail}`, next: `on ${name}: journalctl -u shoal-network` },
-  );
+async function probeMesh(api: Api): Promise<Check[]> {
+  const [mesh, hosts] = await Promise.all([api.call('getMesh'), api.list('listHosts')]);
+  if (mesh.evicted) return [{ ok: false, what: `${mesh.hostName} was evicted`, next: nextStep('evicted') }];
+  const routes = await listWithPorts(api, {});
+  const found = await ifPermitted(api.call('checkMesh'), { controllers: [], network: [] });
+  const storage = await api.call('getImageStorage', { query: { bucket: true } }).catch(ignoreRefusal);
   return [
-    ...checks.map(({ ok, isWarning, detail }) => ({ ok, ...(isWarning && { isWarning }), what: detail })),
-    ...reported,
+    ...hosts.flatMap(natChecks),
+    ...hosts.filter((host) => isBehind(host, hosts)).map(behindCheck),
+    ...found.controllers.map(({ hostName, detail }) => ({
+      ok: false,
+      what: detail,
+      next: `on ${hostName}: journalctl -u shoal`,
+    })),
+    ...(storage?.bucket?.problems ?? []).map(({ detail }) => ({ ok: false, what: detail, next: 'shoal image df' })),
+    ...(await backupChecks(api)),
+    ...found.network.map(({ ok, isWarning, detail }) => ({ ok, ...(isWarning && { isWarning }), what: detail })),
+    ...ingressChecks(await api.call('getIngress')),
+    ...(await dnsChecks(api)),
+    ...routes.flatMap(portCheck),
+    ...certificateChecks(routes, await ifPermitted(api.list('listCertificates'), [])),
   ];
 }
 
-async function meshChecks(api: Api): Promise<Check[]> {
+/** Returns the list of problems, and the results of the probes that add something to it. */
+async function examineMesh(api: Api): Promise<{ problems: readonly HealthProblem[]; probes: Check[] }> {
+  let problems: readonly HealthProblem[] = [];
   try {
-    const [mesh, hosts] = await Promise.all([api.call('getMesh'), api.list('listHosts')]);
-    if (mesh.evicted) return [{ ok: false, what: `${mesh.hostName} was evicted`, next: nextStep('evicted') }];
-    const routes = await listWithPorts(api, {});
-    const found = await ifPermitted(api.call('checkMesh'), { controllers: [], network: [], references: [] });
-    return [
-      ...hosts.map((host) => ({
-        ok: host.status === 'alive' && host.engine.state === 'ready',
-        what: `host ${host.name}: ${hostStatusText(host)}${host.status === 'left' ? '' : `, engine ${host.engine.state}`}`,
-        next: `shoal host show ${host.name}`,
-      })),
-      ...hosts.flatMap(natChecks),
-      ...hosts.filter((host) => isBehind(host, hosts)).map(behindCheck),
-      ...found.controllers.map(({ hostName, detail }) => ({
-        ok: false,
-        what: detail,
-        next: `on ${hostName}: journalctl -u shoal`,
-      })),
-      ...(mesh.pausedAt ? [{ ok: false, what: `${PAUSED_WORK} are paused since the restore`, next: RESUME_HINT }] : []),
-      ...catalogChecks(mesh.catalogFullness),
-      ...(await ifPermitted(api.call('getImageStorage'), { hosts: [] })).hosts.flatMap(storageChecks),
-      ...(await storageProblems(api)).map((problem) => ({ ok: false, ...problem })),
-      ...(await backupChecks(api)),
-      ...networkChecks(found.network, hosts),
-      ...ingressChecks(await api.call('getIngress')),
-      ...(await dnsChecks(api)),
-      ...routeChecks(routes),
-      ...certificateChecks(routes, await ifPermitted(api.list('listCertificates'), [])),
-      ...(await api.list('listVolumes')).flatMap(volumeChecks),
-      ...found.references.map(referenceCheck),
-    ];
+    problems = await fetchProblems(api);
+    const listed = problems.flatMap((each) => [each, ...each.effects]).map((each) => (each.evidence ?? each).detail);
+    const probes = await probeMesh(api);
+    return { problems, probes: probes.filter(({ ok, what }) => ok || !listed.some((text) => what.endsWith(text))) };
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    return [
-      {
-        ok: false,
-        what: `cannot query the mesh: ${error.message}`,
-        ...(error.next === '' ? {} : { next: error.next }),
-      },
-    ];
+    const what = `cannot query the mesh: ${error.message}`;
+    return { problems, probes: [{ ok: false, what, ...(error.next !== '' && { next: error.next }) }] };
   }
 }

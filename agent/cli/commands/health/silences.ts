@@ -58,7 +58,9 @@ async function addSilence(session: Session, flags: SilenceFlags): Promise<void> 
     body: { durationMs, reason, team, stack: stackName, app, host, alertKind },
   });
   session.done(`silenced until ${created.expiresAt}: ${scopeOf(created) || 'all alerts'}`, created);
-  const silenced = (await api.list('listAlerts')).filter(({ silencedUntil }) => silencedUntil !== undefined);
+  const silenced = (await api.list('listProblems'))
+    .flatMap((each) => [each, ...each.effects])
+    .filter(({ silencedUntil }) => silencedUntil !== undefined);
   session.info(`current alerts that are silenced: ${silenced.length}`);
   session.suggest(`to end it early: shoal notify silence rm ${created.id}`);
 }

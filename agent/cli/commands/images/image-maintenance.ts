@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import type { UnusedImage } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { usageError } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
@@ -37,6 +38,8 @@ export function addImageMaintenance(image: Command, handle: Handle): void {
     'Instead, give up previous image buckets that are gone, and the images that only they have',
   );
   withConfirmFlags(gc.addOption(forget.conflicts(['host', 'grace', 'detach'])));
+  const dryRun = new Option('--dry-run', 'Only list the unused images that stacks have built, which it will delete');
+  gc.addOption(dryRun.conflicts(['host', 'grace', 'detach', 'forgetBuckets']));
   handle(
     withDetachFlag(
       withHostFlag(gc).addOption(
@@ -75,9 +78,19 @@ async function verifyImages(session: Session, flags: HostFlags & { readonly buck
 
 async function collectImages(
   session: Session,
-  flags: HostFlags & ConfirmFlags & { readonly grace?: number; readonly forgetBuckets?: boolean },
+  flags: HostFlags &
+    ConfirmFlags & { readonly grace?: number; readonly forgetBuckets?: boolean; readonly dryRun?: boolean },
 ): Promise<void> {
   const api = await session.api();
+  if (flags.dryRun) {
+    const { unused = [] } = await api.call('getImageStorage', { query: { unused: true } });
+    const nameOf = ({ repository, tag }: UnusedImage) => `${repository}:${tag}`;
+    const columns = [
+      { title: 'IMAGE', cell: nameOf },
+      { title: 'BUILT BY', cell: ({ builtBy }: UnusedImage) => builtBy },
+    ];
+    return session.table(columns, unused, nameOf, 'no image that a stack has built is unused');
+  }
   if (flags.forgetBuckets) {
     await confirm(session, flags, 'bucket', 'Images that only a previous bucket has can then no longer be pulled.');
     await api.call('forgetImageBuckets');

@@ -3,11 +3,9 @@ import { deployedApps, deployKeyOf, refPatterns } from '../../../../protocol/bui
 import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import { usageError } from '../../cli-error.ts';
 import { findBuild } from '../../client/find-build.ts';
-import { publicUrl } from '../../client/public-url.ts';
 import type { Handle, Handler } from '../../command-module.ts';
 import { applyFlags, type DefinitionFlags, withDefinitionFlags } from '../../flags/build-definition.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
-import { printWebhook, type WebhookFlags, withWebhookFlags } from '../../flags/webhook.ts';
 import { parseDefinition, parseStackOrDefinition } from '../../parse/build-name.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
@@ -21,7 +19,7 @@ export function addBuildDefinitions(build: Command, handle: Handle): void {
   handle(
     withDefinitionFlags(named('set', 'Create or update a definition of how a git repository is built')).addHelpText(
       'after',
-      "\nOther settings are kept. To reset one, pass an empty value: --poll ''. A repeatable flag replaces its whole list.",
+      "\nOther settings are kept. To reset one, pass an empty value: --branch ''. A repeatable flag replaces its whole list.\nFor its webhook, use: shoal stack webhook STACK/NAME",
     ),
     set,
   );
@@ -38,7 +36,6 @@ export function addBuildDefinitions(build: Command, handle: Handle): void {
     show,
   );
   handle(withConfirmFlags(named('rm', 'Delete a build definition and its builds; images are kept')), remove);
-  handle(withWebhookFlags(named('webhook', "Show a definition's webhook and its latest deliveries")), webhook);
 }
 
 const set: Handler<DefinitionFlags> = async (session, flags, [name = '']) => {
@@ -48,13 +45,17 @@ const set: Handler<DefinitionFlags> = async (session, flags, [name = '']) => {
   if (before === undefined && !flags.git)
     throw usageError(`--git is required, because build definition ${name} does not exist yet`);
   const body = applyFlags(name, flags, before?.spec);
-  reportSaved(session, await api.call('putBuildDefinition', { params, body, ifMatch }), before && deployKeyOf(before));
+  reportSaved(
+    session,
+    await api.call('putBuildDefinition', { params, body, ifMatch }),
+    before && deployKeyOf(before.spec.git),
+  );
 };
 
 function reportSaved(session: Session, definition: BuildDefinition, knownKey?: string): void {
   const name = `${definition.stack}/${definition.name}`;
   session.done(`build definition ${name} saved (revision ${definition.revision})`, definition);
-  const key = deployKeyOf(definition);
+  const key = deployKeyOf(definition.spec.git);
   if (key !== undefined && key !== knownKey && session.options.json !== true) {
     session.info('add this read-only deploy key to the git repository:');
     session.print(printableLine(key));
@@ -76,7 +77,7 @@ const list: Handler<object> = async (session, _flags, [stack]) => {
     [
       { title: 'NAME', cell: nameOf },
       { title: 'GIT', cell: ({ spec }) => spec.git.url },
-      { title: 'REFS', cell: ({ spec }) => refPatterns(spec) },
+      { title: 'REFS', cell: ({ spec }) => refPatterns(spec.git) || 'default branch' },
       { title: 'REPOSITORY', cell: ({ spec }) => spec.repository },
       { title: 'DEPLOYS TO', cell: ({ spec }) => deployedApps(spec.deploy).join(', ') },
       { title: 'LAST BUILD', cell: (each) => latest(each)?.state, isState: true },
@@ -123,18 +124,4 @@ const remove: Handler<ConfirmFlags> = async (session, flags, [name = '']) => {
   );
   await (await session.api()).call('deleteBuildDefinition', { params });
   session.done(`build definition ${name} deleted`);
-};
-
-const webhook: Handler<WebhookFlags> = async (session, flags, [name = '']) => {
-  const params = parseDefinition(name);
-  const api = await session.api();
-  if (flags.disable) {
-    await api.call('setBuildWebhook', { params, body: { isEnabled: false } });
-    return session.done(`webhook of ${name} disabled`);
-  }
-  const origin = await publicUrl(api);
-  const hook = flags.enable
-    ? await api.call('setBuildWebhook', { params, body: { isEnabled: true } })
-    : (await api.call('getBuildDefinition', { params })).webhook;
-  printWebhook(session, hook, origin ?? '', `shoal build webhook ${name}`);
 };

@@ -14,9 +14,9 @@ import { printableLine } from '../../view/format.ts';
 import { fieldChangeLines } from '../../view/stack-review.ts';
 
 type PlanFlags = ConfirmFlags & DetachFlag & { readonly dryRun?: boolean };
-type DiffFlags = { readonly exitCode?: boolean; readonly revision?: number };
+type DiffFlags = { readonly exitCode?: boolean; readonly deploy?: number };
 
-/** Adds the commands that compare stacks, and those that deploy a stored revision. */
+/** Adds the commands that compare stacks, and those that repeat a stored deploy. */
 export function addStackReview(stack: Command, handle: Handle): void {
   const planned = (name: string, description: string) =>
     withConfirmFlags(withDetachFlag(stack.command(name).description(description).argument('<stack>'))).option(
@@ -24,9 +24,13 @@ export function addStackReview(stack: Command, handle: Handle): void {
       'Show the plan without deploying',
     );
   handle(
-    planned('rollback', 'Deploy an earlier revision again')
+    planned('rollback', 'Return to an earlier deploy; data and passwords stay as they are')
       .addOption(
-        option('--to <revision>', 'Revision number (default: the previous one)', wholeNumber('revision', 1, 1e9)),
+        option(
+          '--to <deploy>',
+          "As listed by 'shoal stack history' (default: the last good one)",
+          wholeNumber('deploy', 1, 1e9),
+        ),
       )
       .addOption(healthyDeadlineOption()),
     rollBack,
@@ -41,10 +45,10 @@ export function addStackReview(stack: Command, handle: Handle): void {
   handle(
     stack
       .command('diff')
-      .description('Compare two stacks, or a revision with the previous one')
+      .description('Compare two stacks, or a deploy with the one before it')
       .argument('<stack>')
       .argument('[other]', 'The stack to compare it with')
-      .addOption(option('--revision <number>', 'Show what this revision has changed', wholeNumber('revision', 1, 1e9)))
+      .addOption(option('--deploy <number>', 'Show what this deploy has changed', wholeNumber('deploy', 1, 1e9)))
       .option('--exit-code', 'Exit with 1 if there are differences'),
     diff,
   );
@@ -69,9 +73,9 @@ async function rollBack(
   const api = await session.api();
   const plan = await api.call('planStackRollback', { params, body, isSafeToRetry: true });
   if (!show(session, flags, plan)) return;
-  const confirmed = { to: plan.revision, acceptedRisks: await confirmPlan(session, flags, params.stack, plan) };
+  const confirmed = { to: plan.deploy, acceptedRisks: await confirmPlan(session, flags, params.stack, plan) };
   const response = await api.send('rollbackStack', { params, body: { ...body, ...confirmed } });
-  await followOperation(session, flags, response, `stack ${params.stack} rolled back`);
+  await followOperation(session, flags, response, `stack ${params.stack} rolled back to deploy ${plan.deploy}`);
 }
 
 async function reset(
@@ -93,9 +97,9 @@ async function reset(
 }
 
 async function diff(session: Session, flags: DiffFlags, [from = '', to = '']: readonly string[]): Promise<void> {
-  if (Boolean(to) === (flags.revision !== undefined))
-    throw usageError('name another stack, or give --revision', `shoal stack show ${from}`);
-  const query = { to: to ? parseName(to, 'stack') : undefined, revision: flags.revision?.toString() };
+  if (Boolean(to) === (flags.deploy !== undefined))
+    throw usageError('name another stack, or give --deploy', `shoal stack show ${from}`);
+  const query = { to: to ? parseName(to, 'stack') : undefined, deploy: flags.deploy?.toString() };
   const result = await (await session.api()).call('diffStacks', { params: { stack: parseName(from, 'stack') }, query });
   const lines = [
     ...fieldChangeLines(result.changes, session.paint),
@@ -105,5 +109,5 @@ async function diff(session: Session, flags: DiffFlags, [from = '', to = '']: re
   if (session.options.json) return session.json(result);
   if (lines.length > 0) session.lines(to ? [`--- ${from}`, `+++ ${to}`, ...lines] : lines);
   else if (to) session.info(`stacks ${from} and ${to} have no differences`);
-  else session.info(`revision ${flags.revision} has not changed the source of stack ${from}`);
+  else session.info(`deploy ${flags.deploy} has not changed the source of stack ${from}`);
 }

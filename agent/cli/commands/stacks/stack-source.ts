@@ -16,6 +16,7 @@ import {
 } from '../../flags/stack.ts';
 import { parseName, wholeNumber } from '../../parse/values.ts';
 import { applyRequest } from '../../stack/apply-request.ts';
+import { offerUndelete } from '../../stack/offer-undelete.ts';
 import { changeVariables, type EnvFlags, listVariables, setVariables } from '../../stack/stack-env.ts';
 
 const nameOf = (args: readonly string[]) => parseName(positionals(args)[0], 'stack');
@@ -25,14 +26,15 @@ const set: Handler<EnvFlags> = (session, flags, args) => setVariables(session, f
 const remove: Handler<EnvFlags> = (session, flags, args) =>
   changeVariables(session, flags, nameOf(args), { unset: args.slice(1) });
 
-const promote: Handler<ApplyFlags & ComposeFlags & SettingsFlags & { readonly revision?: number }> = async (
+const promote: Handler<ApplyFlags & ComposeFlags & SettingsFlags & { readonly deploy?: number }> = async (
   session,
   flags,
   args,
 ) => {
-  const { revision, file, envFile } = flags;
+  const { deploy, file, envFile } = flags;
+  await offerUndelete(session, flags, nameOf(args.slice(1)));
   await applyRequest(session, flags, nameOf(args.slice(1)), {
-    promote: { from: nameOf(args), ...(revision && { revision }) },
+    promote: { from: nameOf(args), ...(deploy && { deploy }) },
     compose: {
       ...settingsOf(flags, session.io.env),
       ...(await readVariables(session, envFile)),
@@ -71,9 +73,7 @@ export function addSourceCommands(stack: Command, handle: Handle): void {
   handle(withEnvFlags(named(env, 'rm', 'Remove variables and deploy the change').argument('<variable...>')), remove);
   const promotion = named(stack, 'promote', "Deploy a stack's files and image digests to another stack")
     .argument('<target>', 'Keeps its variables, secrets, routes and replica counts; created if it does not exist')
-    .addOption(
-      option('--revision <number>', 'Revision to promote (default: what runs now)', wholeNumber('revision', 1, 1e9)),
-    )
+    .addOption(option('--deploy <number>', 'Deploy to promote (default: what runs now)', wholeNumber('deploy', 1, 1e9)))
     .addOption(
       repeatable('-f, --file <file>', 'Stored Compose file of either stack to use (default: those of the first)'),
     )

@@ -3,7 +3,9 @@ import { Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
+import { deployStatusOf } from '../../../../protocol/stack-parts.ts';
 import { CliError } from '../../cli-error.ts';
+import { fetchLastBackup } from '../../client/backups.ts';
 import type { CommandModule, Handle, Handler } from '../../command-module.ts';
 import { positionals } from '../../command-module.ts';
 import type { ConfigFlags, StackDeployFlags } from '../../flags/stack.ts';
@@ -17,35 +19,41 @@ import { withShortHelp } from '../../short-help.ts';
 import { applyRequest } from '../../stack/apply-request.ts';
 import { fetchLinks } from '../../stack/fetch-links.ts';
 import { chooseTemplate, hasUpdate, installedTemplateOf } from '../../stack/fetch-template.ts';
+import { offerUndelete } from '../../stack/offer-undelete.ts';
+import { lastBackupText } from '../../view/backups.ts';
 import { linkedDatabasesOf } from '../../view/database-links.ts';
+import { deployColumns, deployRemarks, holdText } from '../../view/deploys.ts';
 import { forkFields } from '../../view/forks.ts';
 import { formatAge } from '../../view/format.ts';
-import { commitColumn, gitColumns, pushLines, repositoryFields } from '../../view/git-stacks.ts';
+import { gitColumns, repositoryFields } from '../../view/git-stacks.ts';
+import { fetchProblems, problemLines } from '../../view/problems.ts';
 import { overrideLines } from '../../view/stack-review.ts';
 import { stackAppLines } from '../../view/stacks.ts';
 import { fieldLines, tableLines } from '../../view/table.ts';
 import { addForkCommands } from '../data/stack-forks.ts';
 import { addPreviewCommands } from '../data/stack-previews.ts';
+import { addRenameCommand } from '../data/stack-rename.ts';
 import type { LogFlags } from '../inspection/logs.ts';
 import { printLogs, withLogFlags } from '../inspection/logs.ts';
 import { containerTable } from '../workloads/container.ts';
 import { addGitCommands } from './stack-git.ts';
-import { addRemoveCommand } from './stack-remove.ts';
+import { addRemoveCommands, listBin } from './stack-remove.ts';
 import { addStackReview } from './stack-review.ts';
 import { addSettingsCommands, settingsFields } from './stack-settings.ts';
-import { addStackSnapshotCommands } from './stack-snapshots.ts';
 import { addSourceCommands } from './stack-source.ts';
 import { addTemplateCommands } from './stack-templates.ts';
+import { addTransferCommand } from './stack-transfer.ts';
 
 export const stackCommands: CommandModule = {
   add: addStack,
   listings: [{ command: 'stack ls', collections: ['stacks'], completes: ['stack'] }],
 };
 
+const DEPLOYS_SHOWN = 5;
 const DEFAULT_NAME = "Stack name (default: the file's 'name', or the name of its directory)";
 
 // The Compose loader is large, so only these handlers load it.
-const deploy: Handler<StackDeployFlags> = async (session, flags, [name]) =>
+const deployFiles: Handler<StackDeployFlags> = async (session, flags, [name]) =>
   (await import('../../stack/deploy-stack.ts')).deployStack(session, flags, name);
 const config: Handler<ConfigFlags> = async (session, flags, [name]) =>
   (await import('../../stack/show-config.ts')).showConfig(session, flags, name);
@@ -57,7 +65,9 @@ const deployNamed: Handler<GitDeployFlags & { readonly template?: string }> = as
   const params = paramsOf(args);
   if (flags.template !== undefined) return deployTemplate(session, flags, params.stack, flags.template);
   const { item: git } = await (await session.api()).find('getGitStack', { params });
-  if (git === undefined && GIT_FLAGS.every((flag) => flags[flag] === undefined)) return deploy(session, flags, args);
+  if (git === undefined && GIT_FLAGS.every((flag) => flags[flag] === undefined))
+    return deployFiles(session, flags, args);
+  await offerUndelete(session, flags, params.stack);
   return (await import('../../stack/deploy-git.ts')).deployGit(session, flags, params.stack, git);
 };
 
@@ -65,6 +75,7 @@ const deployNamed: Handler<GitDeployFlags & { readonly template?: string }> = as
 async function deployTemplate(session: Session, flags: StackDeployFlags, stack: string, given: string) {
   const compose = { ...settingsOf(flags, session.io.env), ...(await readVariables(session, flags.envFile)) };
   const template = await chooseTemplate(session, given, (await installedTemplateOf(session, stack))?.id);
+  await offerUndelete(session, flags, stack);
   session.info(`using template ${template.id}`);
   await applyRequest(session, flags, stack, { template, compose });
   if (flags.dryRun || flags.detach || session.exitCode !== exitCodes.ok) return;
@@ -101,7 +112,7 @@ const DEPLOY_HELP: ShortHelp = {
 
 function addStack(program: Command, handle: Handle): void {
   const up = program.command('up').description("Deploy the current directory's Compose file as a stack");
-  handle(withStackDeployFlags(withShortHelp(up, UP_HELP).argument('[stack]', DEFAULT_NAME)), deploy);
+  handle(withStackDeployFlags(withShortHelp(up, UP_HELP).argument('[stack]', DEFAULT_NAME)), deployFiles);
   const stack = program.command('stack').description('Manage stacks, which are named sets of apps');
   const named = (name: string, description: string) => stack.command(name).description(description).argument('<stack>');
   handle(
@@ -122,16 +133,18 @@ function addStack(program: Command, handle: Handle): void {
       .option('--show-secrets', 'Include the values of secrets in the document that --json prints'),
     config,
   );
-  handle(stack.command('ls').description('List stacks'), listStacks);
-  handle(named('show', "Show a stack's apps, URLs, overrides, revisions and pushes"), showStack);
+  handle(stack.command('ls').description('List stacks').option('--bin', 'List the stacks in the bin'), listStacks);
+  handle(named('show', "Show a stack's apps, URLs, overrides and latest deploys"), showStack);
+  handle(named('history', "List a stack's deploys, with their causes, commits, changes and results"), showHistory);
   handle(named('ps', "List a stack's containers"), listContainers);
   handle(withLogFlags(named('logs', "Show the logs of a stack's apps").argument('[app...]', 'Default: all')), showLogs);
   addSourceCommands(stack, handle);
   addStackReview(stack, handle);
+  addTransferCommand(stack, handle);
   addForkCommands(stack, handle);
-  addStackSnapshotCommands(stack, handle);
+  addRenameCommand(stack, handle);
   addSettingsCommands(stack, handle);
-  addRemoveCommand(stack, handle);
+  addRemoveCommands(stack, handle);
   addGitCommands(named, handle);
   addTemplateCommands(stack, handle);
   addPreviewCommands(stack, handle);
@@ -142,14 +155,16 @@ const getStack = async (session: Session, args: readonly string[]) =>
   (await session.api()).call('getStack', { params: paramsOf(args) });
 const ageOf = ({ createdAt }: { readonly createdAt: string }): string => formatAge(createdAt, Date.now());
 
-async function listStacks(session: Session): Promise<void> {
+async function listStacks(session: Session, flags: { readonly bin?: boolean }): Promise<void> {
+  if (flags.bin) return listBin(session);
   const stacks = await (await session.api()).list('listStacks');
   session.table(
     [
       { title: 'STACK', cell: ({ name }) => name },
-      { title: 'STATUS', cell: ({ status }) => status, isState: true },
+      { title: 'STATE', cell: ({ health }) => health, isState: true },
+      { title: 'LAST DEPLOY', cell: deployStatusOf, isState: true },
       { title: 'APPS', cell: ({ apps }) => apps.length, isNumber: true },
-      { title: 'REVISION', cell: ({ revisions }) => revisions.at(-1)?.number, isNumber: true },
+      { title: 'DEPLOY', cell: ({ deploy }) => deploy?.number, isNumber: true },
       { title: 'AGE', cell: ageOf, isNumber: true },
       { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
       ...(stacks.some(({ fork }) => fork) ? [{ title: 'FORK OF', cell: ({ fork }: Stack) => fork?.source }] : []),
@@ -162,6 +177,8 @@ async function listStacks(session: Session): Promise<void> {
     ({ name }) => name,
     'no stacks; to create one: shoal stack deploy NAME --git URL, or shoal up',
   );
+  const { length } = await (await session.api()).list('listStacks', { query: { bin: true } });
+  if (length > 0) session.info(`${length} in the bin; to list them: shoal stack ls --bin`);
 }
 
 async function showStack(session: Session, _flags: object, args: readonly string[]): Promise<void> {
@@ -171,46 +188,71 @@ async function showStack(session: Session, _flags: object, args: readonly string
   const installed = stack.hasSource && !git ? await installedTemplateOf(session, stack.name) : undefined;
   const template = installed && { id: installed.id, hasUpdate: await hasUpdate(session, installed) };
   const links = await fetchLinks(session, stack.name);
+  const problems = await fetchProblems(api, params);
+  const lastBackup = await fetchLastBackup(api, stack.name);
   if (session.options.json === true)
     return session.json({
       ...stack,
       template,
+      problems,
+      lastBackup,
       ...(links.length > 0 && { links }),
       git: git && { ...stack.git, ...git },
     });
   const { paint } = session;
   const fields = {
     stack: stack.name,
-    status: stack.status,
+    state: stack.health,
+    'last deploy': deployStatusOf(stack),
+    'last backup': lastBackupText(lastBackup),
     ...settingsFields(stack),
     operation: stack.operationId,
-    expires: stack.expiresAt,
+    expires: stack.bin?.expiresAt ?? stack.expiresAt,
     ...(stack.fork && forkFields(stack.fork)),
     databases: databasesOf(stack, links).join(', ') || undefined,
     ...(git && repositoryFields(git, stack.preview ? undefined : git.webhook)),
+    rollback: holdText(stack),
     ...(template && { template: template.id }),
     'accepted needs': stack.acceptedNeeds?.join(', '),
   };
-  const revisions = tableLines(
-    [
-      { title: 'REVISION', cell: ({ number }) => number },
-      { title: 'AGE', cell: ageOf, isNumber: true },
-      { title: 'CREATED BY', cell: ({ createdBy }) => createdBy },
-      ...(stack.revisions.some(({ commit }) => commit) ? [commitColumn] : []),
-    ],
-    stack.revisions,
-    paint,
-  );
+  const { deploys = [] } = stack;
+  const shown = deploys.filter(({ number }, index) => index < DEPLOYS_SHOWN || number === stack.deploy?.number);
+  // The reason of an automatic rollback is in the deploy that it has undone.
+  const remarks = shown
+    .filter(({ id, undoneBy }, index) => index === 0 || id === git?.push?.id || undoneBy === deploys[0]?.number)
+    .flatMap((deploy) =>
+      deployRemarks(
+        stack.name,
+        deploy,
+        problems.some(({ id }) => id.endsWith(deploy.id)),
+      ),
+    );
   session.lines([
+    ...problemLines(problems, paint),
     ...fieldLines(Object.entries(fields), paint),
     ...(stack.apps.length > 0 ? ['', ...stackAppLines(stack, paint)] : []),
     ...overrideLines(stack.overrides ?? [], paint),
-    ...(stack.revisions.length > 0 ? ['', ...revisions] : []),
-    ...(git ? ['', ...pushLines(git, Date.now(), paint)] : []),
+    ...(shown.length > 0 ? ['', ...tableLines(deployColumns(stack, Date.now()), shown, paint)] : []),
+    ...(remarks.length > 0 ? ['', ...remarks] : []),
+    ...(git && !git.push ? ['', `no commit is deployed yet; to deploy one: shoal stack deploy ${stack.name}`] : []),
   ]);
+  if (stack.bin) session.info(`it is in the bin; to bring it back: shoal stack undelete ${stack.name}`);
   if (template?.hasUpdate)
     session.info(`the template has changed; to take it: shoal stack deploy ${stack.name} --template ${template.id}`);
   if (stack.overrides?.length) session.info(`to undo an override: shoal stack reset ${stack.name} APP FIELD`);
+}
+
+async function showHistory(session: Session, _flags: object, args: readonly string[]): Promise<void> {
+  const stack = await getStack(session, args);
+  const { name, deploys = [] } = stack;
+  session.table(
+    deployColumns(stack, Date.now()),
+    deploys,
+    ({ number }) => String(number),
+    `stack ${name} has no deploys`,
+  );
+  const remarks = deploys.flatMap((deploy) => (deploy.state === 'superseded' ? [] : deployRemarks(name, deploy)));
+  if (remarks.length > 0 && !session.options.json && !session.options.quiet) session.lines(['', ...remarks]);
 }
 
 /** Lists the databases that are in a stack or linked to it. */

@@ -9,6 +9,7 @@ import { parseAppName, parseDuration } from '../../parse/values.ts';
 import { parseVolumeName } from '../../parse/volume.ts';
 import type { Session } from '../../session.ts';
 import { formatAge } from '../../view/format.ts';
+import { stillRespondsWarning } from '../../view/volumes.ts';
 
 export interface StandbyFlags {
   /** The interval in milliseconds, or false for `--no-standby`. */
@@ -40,12 +41,13 @@ async function failOver(session: Session, flags: ConfirmFlags & DetachFlag, args
   const [text] = positionals(args);
   const params = parseVolumeName(text);
   const api = await session.api();
-  const { standby, status, hostName } = await api.call('getVolume', { params });
+  const volume = await api.call('getVolume', { params });
+  const { standby, status, hostName } = volume;
   // Otherwise the agent refuses, and says what to do.
   if (standby?.takenAt !== undefined) {
     const names = standby.volumes.map((name) => `${params.stack}/${name}`).join(', ');
     const taken = `${standby.takenAt} (${formatAge(standby.takenAt, Date.now())} ago)`;
-    const consequence = `This starts the apps of ${names} on the standby on ${standby.hostName}. They lose the writes after ${taken}, which stay in the old copy on ${hostName}.`;
+    const consequence = `This starts the apps of ${names} on the standby on ${standby.hostName}. They lose the writes after ${taken}, which stay in the old copy on ${hostName}.${stillRespondsWarning(volume)}`;
     if (status === 'ready' && flags.yes !== true && flags.confirm === undefined)
       throw usageError(
         `${text} is available on ${hostName}, so a failover would lose data needlessly`,

@@ -1,23 +1,32 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { limits } from '../../../../protocol/limits.ts';
 import type { NfsShare, Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import type { PluginRequest } from '../../../../protocol/schemas/storage/volume-plugin.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
 import { isRemote, parseDriverOptions } from '../../../../protocol/volume-mounts.ts';
 import { usageError } from '../../cli-error.ts';
+import { fetchLastBackup } from '../../client/backups.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { option, repeatable } from '../../flags/option.ts';
 import { readLocal } from '../../local-file.ts';
+import { parseBackupCommand } from '../../parse/backup.ts';
 import { parseApp, parseName } from '../../parse/values.ts';
 import { parseNfs, parseVolumeName } from '../../parse/volume.ts';
 import type { Session } from '../../session.ts';
-import { formatAge, formatBytes, printableLine } from '../../view/format.ts';
+import { lastBackupText } from '../../view/backups.ts';
+import { formatAge, formatBytes } from '../../view/format.ts';
 import { fieldLines } from '../../view/table.ts';
-import { formatPause, standbyText, volumeLocation, volumeName, volumeProblems } from '../../view/volumes.ts';
-import type { ScheduleFlags } from './volume-snapshots.ts';
-import { addSnapshotCommands, changeSchedule, scheduleText, withScheduleFlags } from './volume-snapshots.ts';
+import {
+  formatPause,
+  standbyText,
+  stillRespondsWarning,
+  volumeLocation,
+  volumeName,
+  volumeProblems,
+} from '../../view/volumes.ts';
+import { addTarCommands } from '../data/backup-files.ts';
 import {
   addStandbyCommands,
   convertOldCopy,
@@ -31,6 +40,8 @@ interface SettingFlags extends StandbyFlags {
   readonly multiWriter?: boolean;
   readonly failover?: boolean;
   readonly backup?: boolean;
+  readonly backupMode?: Volume['backupMode'];
+  readonly backupCommand?: string[];
 }
 
 interface DriverFlags {
@@ -54,10 +65,28 @@ export const volumeCommands: CommandModule = {
 
 const withSettingFlags = (command: Command): Command =>
   withStandbyFlags(command)
-    .option('--backup', 'Include it in off-site backups, even if a Compose file says otherwise')
-    .option('--no-backup', 'Leave it out of off-site backups')
+    .option('--backup', 'Include it in backups, even if a Compose file says otherwise')
+    .option('--no-backup', 'Leave it out of backups')
+    .addOption(
+      new Option(
+        '--backup-mode <mode>',
+        "What a backup does to its containers; 'live' is not safe for a database",
+      ).choices(['pause', 'stop', 'live']),
+    )
+    .addOption(
+      option(
+        '--backup-command <command>',
+        "Run this in its container before each backup; '' means none",
+        parseBackupCommand,
+      ),
+    )
     .option('--multi-writer', 'The data is safe for several writers, so a replica may overlap with its replacement')
     .option('--failover', 'NFS, plugins: replace a writer whose host is unreachable, although it may still be running');
+
+function settingsOf(flags: SettingFlags) {
+  const { multiWriter, failover, backup, backupMode, backupCommand } = flags;
+  return { multiWriter, failover, backup, backupMode, backupCommand, ...standbyOfFlags(flags) };
+}
 
 function addVolume(program: Command, handle: Handle): void {
   const volume = program.command('volume').description('Manage volumes');
@@ -65,10 +94,7 @@ function addVolume(program: Command, handle: Handle): void {
     volume.command(name).description(description).argument('<stack/volume>');
   const list = volume.command('ls').description('List volumes').argument('[stack]');
   handle(list.option('--app <stack/app>', 'Filter by app').option('--host <host>', 'Filter by host'), listVolumes);
-  handle(
-    subcommand('show', 'Show a volume, the apps that use it, its snapshot schedule and its old copies'),
-    showVolume,
-  );
+  handle(subcommand('show', 'Show a volume, the apps that use it, its last backup and its old copies'), showVolume);
   const create = subcommand('create', 'Create a volume, adopt a Docker volume, or add an NFS share or a plugin volume')
     .option('--host <host>', 'Host for the data (default: the host of the first replica that mounts it)')
     .option('--adopt <docker-volume>', 'Use an existing Docker volume on --host')
@@ -89,12 +115,12 @@ function addVolume(program: Command, handle: Handle): void {
     String,
   );
   handle(withDetachFlag(create.addOption(fromOldCopy.conflicts(others))), createVolume);
-  const set = withSettingFlags(subcommand('set', "Change a volume's settings or its snapshot schedule"))
+  const set = withSettingFlags(subcommand('set', "Change a volume's settings"))
     .option('--no-standby', 'Delete the standby')
     .option('--no-auto-failover', 'Fail over only with `shoal volume failover`')
     .option('--no-multi-writer', 'Stop a replica before its replacement starts')
     .option('--no-failover', "NFS, plugins: wait for a writer's host to return");
-  handle(withScheduleFlags(set), setVolume);
+  handle(set, setVolume);
   const move = subcommand('move', 'Move a volume and its replicas; they stop only while the last changes are copied');
   handle(withDetachFlag(move.requiredOption('--to <host>', 'Host to move to')), moveVolume);
   const reset = subcommand('reset', 'Replace a volume with an empty one, so that replicas can start without its data');
@@ -106,14 +132,14 @@ function addVolume(program: Command, handle: Handle): void {
   );
   handle(withConfirmFlags(remove), removeVolume);
   addStandbyCommands(volume, handle);
-  addSnapshotCommands(volume, handle);
+  addTarCommands(volume, handle);
 }
 
 const sizeOf = ({ sizeBytes }: Pick<Volume, 'sizeBytes'>): string | undefined =>
   sizeBytes === undefined ? undefined : formatBytes(sizeBytes);
 
-const lastSnapshotOf = ({ lastSnapshotAt }: Volume): string =>
-  lastSnapshotAt === undefined ? 'never' : `${formatAge(lastSnapshotAt, Date.now())} ago`;
+const lastBackupOf = ({ lastBackupAt }: Volume): string =>
+  lastBackupAt === undefined ? 'never' : `${formatAge(lastBackupAt, Date.now())} ago`;
 
 async function listVolumes(
   session: Session,
@@ -127,11 +153,11 @@ async function listVolumes(
   session.table(
     [
       { title: 'VOLUME', cell: volumeName },
-      { title: 'STATUS', cell: ({ status }) => status, isState: true },
+      { title: 'STATUS', cell: ({ status, isInBin }) => (isInBin ? `${status}, in the bin` : status), isState: true },
       { title: 'HOST', cell: volumeLocation },
       { title: 'SIZE', cell: sizeOf, isNumber: true },
       { title: 'USED BY', cell: ({ users }) => [...new Set(users.map(({ app }) => app))].join(',') || '-' },
-      { title: 'LAST SNAPSHOT', cell: lastSnapshotOf },
+      { title: 'LAST BACKUP', cell: lastBackupOf },
       ...(volumes.some(({ standby }) => standby) ? [{ title: 'STANDBY', cell: standbyText }] : []),
     ],
     volumes,
@@ -152,8 +178,8 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
   const params = parseVolumeName(positionals(args)[0]);
   const api = await session.api();
   const volume = await api.call('getVolume', { params });
-  const [snapshotSchedule] = await api.list('listSnapshotSchedules', { query: params });
-  if (session.options.json === true) return session.json({ ...volume, snapshotSchedule });
+  const lastBackup = await fetchLastBackup(api, params.stack, params.volume);
+  if (session.options.json === true) return session.json({ ...volume, lastBackup });
   const { stack, nfs, plugin, image, standby } = volume;
   const fields = [
     ['volume', volumeName(volume)],
@@ -168,7 +194,7 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
     ['sharing', volume.sharing],
     ['multi-writer', volume.multiWriter === true ? 'yes' : 'no'],
     ['failover', isRemote(volume) ? (volume.failover === true ? 'yes' : 'no') : undefined],
-    ['off-site backup', volume.backup === undefined ? undefined : volume.backup ? 'yes' : 'no'],
+    ['backup', volume.backup === undefined ? undefined : volume.backup ? 'yes' : 'no'],
     ['created for', image && `VOLUME ${image.path} in the image of ${stack}/${image.app}`],
     ...volume.users.map(
       ({ app, target, readOnly }) =>
@@ -180,8 +206,9 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
     ['standby problem', standby?.detail],
     ['auto-failover', standby && (standby.autoFailover ? 'yes' : 'no')],
     ['fails over with', standby?.volumes.filter((name) => name !== volume.name).join(', ') || undefined],
-    ['snapshot schedule', snapshotSchedule && scheduleText(snapshotSchedule)],
-    ['last snapshot', lastSnapshotOf(volume)],
+    ['backup mode', volume.backupMode],
+    ['backup command', volume.backupCommand?.join(' ')],
+    ['last backup', lastBackupText(lastBackup)],
     ...volume.oldCopies.map((copy) => ['old copy', oldCopyText(copy)] as const),
     ['created', volume.createdAt],
   ] as const;
@@ -210,39 +237,28 @@ async function createVolume(session: Session, flags: CreateFlags, args: readonly
   const [text] = positionals(args);
   const { stack, volume } = parseVolumeName(text);
   if (flags.fromOldCopy !== undefined) return convertOldCopy(session, text, flags.fromOldCopy);
-  const { host, adopt, nfsOption, multiWriter, failover, backup } = flags;
+  const { host, adopt, nfsOption, failover } = flags;
   if (adopt !== undefined && host === undefined) throw usageError('--adopt requires --host');
   const plugin = pluginOfFlags(flags);
   if (flags.nfs === undefined && nfsOption !== undefined) throw usageError('--nfs-option requires --nfs');
   if ((flags.nfs ?? plugin) === undefined && failover) throw usageError('--failover requires --nfs or --driver');
   const options = nfsOption === undefined ? {} : { options: nfsOption.flatMap((list) => list.split(',')) };
   const nfs = flags.nfs && { ...flags.nfs, ...options };
-  const body = { name: volume, host, adopt, nfs, plugin, multiWriter, failover, backup, ...standbyOfFlags(flags) };
+  const body = { name: volume, host, adopt, nfs, plugin, ...settingsOf(flags) };
   const response = await (await session.api()).send('createVolume', { params: { stack }, body });
   const { operationId } = response.body;
   await followOperation(session, flags, { ...response, operationId }, `volume ${text} created`);
 }
 
-async function setVolume(
-  session: Session,
-  flags: SettingFlags & ScheduleFlags,
-  args: readonly string[],
-): Promise<void> {
+async function setVolume(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
   const params = parseVolumeName(text);
-  const { multiWriter, failover, backup } = flags;
-  const body = { multiWriter, failover, backup, ...standbyOfFlags(flags) };
-  const hasSettings = Object.values(body).some((value) => value !== undefined);
-  const snapshotSchedule = await changeSchedule(session, flags, params);
-  if (!hasSettings && flags.schedule === undefined)
-    throw usageError(
-      'specify --[no-]schedule, --[no-]backup, --[no-]standby, --[no-]auto-failover, --[no-]multi-writer or --[no-]failover',
-    );
-  // A schedule outlives its volume, so the volume may not exist.
-  const volume = hasSettings ? await (await session.api()).call('updateVolume', { params, body }) : undefined;
-  session.done(`volume ${text} updated`, { ...volume, snapshotSchedule });
-  if (snapshotSchedule) session.info(printableLine(`snapshot schedule: ${scheduleText(snapshotSchedule)}`));
-  const standby = volume?.standby;
+  const body = settingsOf(flags);
+  if (Object.values(body).every((value) => value === undefined))
+    throw usageError('specify a setting to change', 'shoal volume set --help');
+  const volume = await (await session.api()).call('updateVolume', { params, body });
+  session.done(`volume ${text} updated`, volume);
+  const { standby } = volume;
   if (flags.standby) session.suggest(`shoal volume show ${text}   (shows when the first copy has finished)`);
   else if (standby && (flags.standby === false || (flags.autoFailover === false && standby.autoFailover)))
     session.info(`warning: it stays on, because it is also set on one of these volumes: ${standby.volumes.join(', ')}`);
@@ -267,16 +283,14 @@ async function resetVolume(
   const [text] = positionals(args);
   const params = parseVolumeName(text);
   const api = await session.api();
-  const last = (await api.list('listSnapshots', { query: params })).at(-1);
-  const snapshots =
-    last === undefined
-      ? 'It has no snapshots.'
-      : 'Its snapshots are kept. A schedule still deletes old ones, but not the last one from before the reset.';
-  const consequence = `This replaces ${text} with an empty volume. Its apps start without their data. ${snapshots}`;
-  await confirm(session, flags, text, consequence);
+  const last = await fetchLastBackup(api, params.stack, params.volume);
+  const backups = last ? 'Its last backup from before the reset is kept.' : 'It has no backups.';
+  const consequence = `This replaces ${text} with an empty volume. Its apps start without their data. ${backups}`;
+  const { item: volume } = await api.find('getVolume', { params });
+  await confirm(session, flags, text, consequence + stillRespondsWarning(volume));
   const response = await api.send('resetVolume', { params, body: { to: flags.to } });
   await followOperation(session, flags, response, `volume ${text} reset`);
-  if (last !== undefined) session.info(snapshots);
+  if (last !== undefined) session.info(backups);
 }
 
 async function removeVolume(
@@ -292,7 +306,7 @@ async function removeVolume(
   const { nfs, plugin, hostName, dockerName } = await api.call('getVolume', { params });
   const consequence =
     nfs === undefined
-      ? `This permanently deletes ${text} and its data${hostName === undefined ? '' : ` on ${hostName}`}. Its snapshots are kept.`
+      ? `This permanently deletes ${text} and its data${hostName === undefined ? '' : ` on ${hostName}`}. Its backups are kept.`
       : `This removes ${text}. The data on the NFS server is kept.`;
   const kept = plugin && `Its data is kept, and so is the Docker volume ${dockerName} on the hosts that used it.`;
   await confirm(session, flags, text, kept ? `This removes ${text}. ${kept}` : consequence);

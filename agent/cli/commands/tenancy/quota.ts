@@ -30,7 +30,7 @@ export function withQuotaFlags(command: Command): Command {
     .addOption(option('--images <size>', "Image storage in all of the team's namespaces", parseQuota))
     .addOption(option('--volumes <number>', 'Number of volumes', orNone(wholeNumber('number of volumes', 0, 1e6))))
     .addOption(option('--volume-storage <size>', 'Data in local volumes at which no volume can be added', parseQuota))
-    .addOption(option('--snapshots <size>', 'Size of all snapshots, after compression', parseQuota))
+    .addOption(option('--backups <size>', 'Size of backups in the mesh, after compression', parseQuota))
     .addOption(
       option(
         '--builds <number>',
@@ -75,7 +75,7 @@ export type QuotaFlags = {
     | 'images'
     | 'volumes'
     | 'volumeStorage'
-    | 'snapshots'
+    | 'backups'
     | 'builds'
     | 'defaultMemory'
     | 'defaultCpu']?: Limit;
@@ -95,7 +95,7 @@ const totals = [
   ['IMAGES', 'imageBytes', formatBytes],
   ['VOLUMES', 'volumes', String],
   ['VOLUME STORAGE', 'volumeBytes', formatBytes],
-  ['SNAPSHOTS', 'snapshotBytes', formatBytes],
+  ['BACKUPS', 'backupBytes', formatBytes],
   ['BUILDS', 'builds', String],
 ] as const;
 
@@ -147,7 +147,7 @@ export async function setQuota(session: Session, flags: QuotaFlags, team: string
     imageBytes: flags.images,
     volumes: flags.volumes,
     volumeBytes: flags.volumeStorage,
-    snapshotBytes: flags.snapshots,
+    backupBytes: flags.backups,
     builds: flags.builds,
     defaultMemoryBytes: flags.defaultMemory,
     defaultCpuMilli: flags.defaultCpu,
@@ -182,7 +182,7 @@ async function reportUsage(
     { title: 'CPU h', cell: (row) => row.cpuHours.toFixed(3), isNumber: true },
     { title: 'IMAGES GiB-d', cell: (row) => row.storageGibDays.toFixed(3), isNumber: true },
     { title: 'VOLUMES GiB-d', cell: (row) => row.volumeGibDays?.toFixed(3) ?? '-', isNumber: true },
-    { title: 'SNAPSHOTS GiB-d', cell: (row) => row.snapshotGibDays?.toFixed(3) ?? '-', isNumber: true },
+    { title: 'BACKUPS GiB-d', cell: (row) => row.backupGibDays?.toFixed(3) ?? '-', isNumber: true },
     { title: 'BUILDS h', cell: (row) => row.buildHours?.toFixed(3) ?? '-', isNumber: true },
     {
       title: `COST ${report.prices.currency ?? ''}`.trim(),

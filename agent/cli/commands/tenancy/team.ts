@@ -63,7 +63,7 @@ function addTeam(program: Command, handle: Handle): void {
   handle(
     team
       .command('transfer')
-      .description('Give a stack, namespace, cluster, network or domain to a team, or reserve a free name for it')
+      .description('Give a namespace, cluster, network or domain to a team, or reserve a free name, also for a stack')
       .addArgument(new Argument('<kind>', 'What the name refers to').choices(ownedKinds))
       .argument('<name>')
       .argument('[team]')

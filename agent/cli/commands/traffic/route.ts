@@ -19,7 +19,7 @@ import type { PolicyFlags } from '../../flags/policy.ts';
 import { changePolicies, hasPolicyFlags, withPolicyFlags } from '../../flags/policy.ts';
 import { routeRequest } from '../../parse/route.ts';
 import { parseApp, parseName } from '../../parse/values.ts';
-import { warnOfBypasses } from '../../route-warnings.ts';
+import { printWarnings } from '../../route-warnings.ts';
 import type { Session } from '../../session.ts';
 import type { ShortHelp } from '../../short-help.ts';
 import { withShortHelp } from '../../short-help.ts';
@@ -180,7 +180,7 @@ async function listRoutes(session: Session, _flags: object, [scope]: readonly st
   session.table(routeColumns, routes, ({ id }) => id, 'no routes; to add one: shoal route add STACK/APP PORT');
   const missing = new Set(routes.flatMap(({ stats }) => stats?.missing ?? []));
   if (missing.size > 0) session.info(`traffic is incomplete: no response from ${[...missing].join(', ')}`);
-  if (session.options.json !== true && session.options.quiet !== true) warnOfBypasses(session, routes);
+  if (session.options.json !== true && session.options.quiet !== true) printWarnings(session, routes);
   noteCertificates(
     session,
     routes.filter(({ certificateWarning }) => certificateWarning?.kind !== 'not-ordered'),
@@ -261,7 +261,7 @@ async function addRoute(
   if (status === 201) await waitForIngress(session, [body]);
   session.done(`route ${body.id} of ${app} ${status === 201 ? 'added' : 'updated'}`, body);
   if (session.options.json !== true) session.lines(session.options.quiet === true ? [body.id] : body.urls);
-  warnOfBypasses(session, [body]);
+  printWarnings(session, [body]);
   await noteDomain(session, body);
   noteCertificates(session, [body]);
 }
@@ -271,7 +271,7 @@ async function putPolicies(session: Session, route: Route, policies: RoutePolicy
   const body = { protocol, host, path, port, targetPort, internal, options: { policies } };
   const changed = await (await session.api()).call('addRoute', { params: { stack, app }, body });
   session.done(`policy of route ${routeText(route)} ${result}`, changed);
-  warnOfBypasses(session, [changed]);
+  printWarnings(session, [changed]);
 }
 
 async function setPolicy(

@@ -11,8 +11,8 @@ import { isJob } from '../../../../protocol/run-state.ts';
 import { upcomingTick } from '../../../../protocol/schedule.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AlertThresholds } from '../../../../protocol/schemas/health/alert.ts';
-import type { App, HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
-import { isAsleep, sleepStatusOf } from '../../../../protocol/sleep.ts';
+import type { App, AppItem, HostLossPolicy } from '../../../../protocol/schemas/workloads/app.ts';
+import { isAsleep } from '../../../../protocol/sleep.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
@@ -29,16 +29,17 @@ import { formatPolicy, policyOf, withClusterFlag, withRolloutFlags } from '../..
 import type { SelectorFlags } from '../../flags/selector.ts';
 import { sleepAfterOption } from '../../flags/sleep.ts';
 import { FIRST_COMMAND } from '../../help.ts';
+import { ignoreRefusal } from '../../ignore-refusal.ts';
 import type { CronSettings } from '../../parse/cron.ts';
 import { shortImage } from '../../parse/image.ts';
 import { parseApp, parseDuration, parseReplicas, wholeNumber } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
-import { ignoreRefusal } from '../../storage-problems.ts';
 import { nextTickText } from '../../view/cron.ts';
 import { skippedText } from '../../view/decision.ts';
 import { count, formatAge, printableLine } from '../../view/format.ts';
+import { fetchProblems, problemLines } from '../../view/problems.ts';
 import { fieldLines } from '../../view/table.ts';
-import { volumeLocation, volumeName, volumeProblems } from '../../view/volumes.ts';
+import { volumeLocation, volumeName } from '../../view/volumes.ts';
 import { relatedVolumes } from '../../volume-notes.ts';
 import { runTable } from '../inspection/job.ts';
 import { autoscaleFields } from '../stacks/autoscale.ts';
@@ -150,7 +151,7 @@ const readyCount = (app: App, cluster: string, containers: readonly Container[])
   countReadyReplicas(containers.filter((c) => c.appUid === app.uid && c.cluster === cluster));
 
 /** Summarizes an app's deployments. The ready count is shown only if some replicas are not ready. */
-const deploymentsText = (app: App, containers: readonly Container[]): string =>
+const deploymentsText = (app: AppItem, containers: readonly Container[]): string =>
   app.deployments
     .map((deployment) => {
       const { cluster, version, replicas, rollout, skipped } = deployment;
@@ -161,7 +162,9 @@ const deploymentsText = (app: App, containers: readonly Container[]): string =>
       const { finished, failed } = endedOf(deployment);
       return [
         `${app.mode === 'global' ? 'one per host: ' : ''}${replicas} of v${version} in ${cluster}${rolling}`,
-        ...(ready + finished.length < replicas ? [sleepStatusOf(app) ?? `${ready} ready`] : []),
+        ...(ready + finished.length < replicas && !isAsleep(app)
+          ? [app.health === 'unknown' ? `${replicas - ready} not reporting` : `${ready} ready`]
+          : []),
         ...(finished.length > 0 ? [`${finished.length} finished`] : []),
         ...(failed.length > 0 ? [`${failed.length} out of restarts`] : []),
         ...(skipped === undefined ? [] : [`${count(skipped.length, 'host')} skipped`]),
@@ -182,7 +185,7 @@ async function imagesOf(api: Api, app: App, containers: readonly Container[]): P
 }
 
 /** Prints a table of apps and their deployments. */
-async function appTable(session: Session, apps: readonly App[], stack: string | undefined, empty: string) {
+async function appTable(session: Session, apps: readonly AppItem[], stack: string | undefined, empty: string) {
   const nowMs = Date.now();
   const api = await session.api();
   const query = { stack };
@@ -193,16 +196,15 @@ async function appTable(session: Session, apps: readonly App[], stack: string | 
   const routesOf = (app: App) =>
     routes.filter((route) => route.stack === app.stack && route.app === app.name && route.state === 'active');
   const urlsOf = (app: App) => namedFirst(routesOf(app)).flatMap((route) => mainUrl(route) ?? []);
-  const stateText = (app: App) =>
-    `${deploymentsText(app, containers) || 'none'}${routesOf(app).some(({ problem }) => problem) ? ', degraded' : ''}`;
   const images = new Map<string, readonly string[]>();
   for (const app of isTable ? apps : []) images.set(app.uid, await imagesOf(api, app, containers));
   session.table(
     [
       { title: 'APP', cell: (app) => `${app.stack}/${app.name}` },
+      { title: 'STATE', cell: (app) => app.health, isState: true },
       {
         title: 'DEPLOYMENTS',
-        cell: (app) => (app.state === 'deleting' ? 'being removed' : stateText(app)),
+        cell: (app) => (app.state === 'deleting' ? 'being removed' : deploymentsText(app, containers) || 'none'),
       },
       { title: 'LATEST', cell: (app) => (app.latestVersion === 0 ? '' : `v${app.latestVersion}`) },
       { title: 'IMAGE', cell: (app) => [...new Set(images.get(app.uid)?.map(shortImage))].join(', ') },
@@ -215,7 +217,7 @@ async function appTable(session: Session, apps: readonly App[], stack: string | 
     empty,
   );
   for (const { problem } of apps.flatMap(routesOf))
-    if (problem) session.info(session.paint('busy', `degraded: ${printableLine(problem.detail)}`));
+    if (problem) session.info(session.paint('busy', `problem: ${printableLine(problem.detail)}`));
 }
 
 async function listApps(session: Session, flags: SelectorFlags, args: readonly string[]): Promise<void> {
@@ -233,7 +235,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
   const containers = await api.list('listContainers', { query: name });
   const routes = await api.list('listRoutes', { query: name });
   const urls = namedFirst(routes).flatMap((route) => route.urls);
-  const problems = routes.flatMap(({ problem }) => problem ?? []);
+  const problems = await fetchProblems(api, name);
   const [appAddress] = (await api.list('listAppAddresses', { query: name }).catch(ignoreRefusal)) ?? [];
   const volumes = await relatedVolumes(session, name);
   const isAutoscaled = app.deployments.some(({ autoscale }) => autoscale);
@@ -245,16 +247,10 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     return session.json({ ...app, urls, ...(problems.length > 0 && { problems }), ...related });
   }
   const loss = app.onHostLoss;
-  const isDegraded =
-    !isAsleep(app) && app.deployments.some(({ cluster, replicas }) => readyCount(app, cluster, containers) < replicas);
-  const [warning] = isDegraded
-    ? await api.list('listEvents', { query: { ...name, kind: 'app.unplaced', limit: 1 } })
-    : [];
   const fields = [
     ['app', `${app.stack}/${app.name}`],
     ['description', app.description],
-    ['state', app.state],
-    ...problems.map(({ detail }) => ['degraded', detail] as const),
+    ['state', app.state === 'deleting' ? `${app.health} (being removed)` : app.health],
     ...urls.map((url) => ['url', url] as const),
     ['deployments', deploymentsText(app, containers) || 'none'],
     ...(await autoscaleFields(api, autoscalers ?? [])),
@@ -263,8 +259,6 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ['next run', app.cron && nextTickText(app.cron)],
     ['runs kept', runs && (app.history ?? limits.runHistory)],
     ...app.deployments.flatMap(({ skipped = [] }) => skipped.map((host) => ['skipped', skippedText(host)] as const)),
-    ['warning', warning && `${formatAge(warning.at, Date.now())} ago: ${warning.message}`],
-    ...volumeProblems(volumes).map((problem) => ['warning', problem] as const),
     ...volumes.map(
       (volume) => ['volume', `${volumeName(volume)} on ${volumeLocation(volume) ?? 'no host yet'}`] as const,
     ),
@@ -278,7 +272,7 @@ async function showApp(session: Session, _flags: object, args: readonly string[]
     ['rollout policy', app.rollout && formatPolicy(app.rollout)],
     ['created', app.createdAt],
   ] as const;
-  session.lines([...fieldLines(fields, session.paint), '']);
+  session.lines([...fieldLines(fields, session.paint), '', ...problemLines(problems, session.paint)]);
   if (runs !== undefined) runTable(session, runs);
   else
     containerTable(

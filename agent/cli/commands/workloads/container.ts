@@ -92,7 +92,8 @@ function describeExtra({ name, phase, exitCode, restarts }: ExtraState): string 
 function noteOf(container: Container): string {
   if (container.hostStatus === 'left') return 'host has shut down';
   const why = staleReason(container);
-  if (why !== undefined) return why === 'host-lost' ? 'host is unreachable' : 'Docker engine is not responding';
+  if (why !== undefined)
+    return why === 'host-lost' ? "the host's agent is not responding" : 'Docker engine is not responding';
   if (container.phase === 'pulling' && container.pull !== undefined) {
     return amount(container.pull) + sources(container.pull);
   }

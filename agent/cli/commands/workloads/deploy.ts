@@ -17,9 +17,10 @@ import { readVersionSource, type VersionSource, withSpecFlags } from '../../flag
 import { FIRST_COMMAND } from '../../help.ts';
 import type { CronSettings } from '../../parse/cron.ts';
 import { type AppName, parseApp, parseMode, parseName, parseReplicas, parseVersion } from '../../parse/values.ts';
-import { warnOfBypasses } from '../../route-warnings.ts';
+import { printWarnings } from '../../route-warnings.ts';
 import type { Session } from '../../session.ts';
 import { type ShortHelp, withShortHelp } from '../../short-help.ts';
+import { offerUndelete } from '../../stack/offer-undelete.ts';
 import { nextTickText } from '../../view/cron.ts';
 import { planLines, planSummary } from '../../view/plan.ts';
 import { routeText } from '../../view/routes.ts';
@@ -32,6 +33,7 @@ interface DeployFlags extends VersionSource, CronSettings, RolloutFlags, RouteFl
   readonly skipReleaseCommand?: boolean;
   readonly sleepAfter?: number;
   readonly dryRun?: boolean;
+  readonly yes?: boolean;
   /** `--no-supersede` sets this to false. */
   readonly supersede: boolean;
 }
@@ -112,6 +114,7 @@ function addDeploy(program: Command, handle: Handle): void {
     .addOption(option('--version <number>', 'Deploy an existing version unchanged', parseVersion))
     .option('--no-supersede', 'Fail instead of replacing a running operation of this app')
     .option('--skip-release-command', "Change the app's image without running its release command")
+    .option('-y, --yes', 'Undelete the stack if it is in the bin')
     .option('--dry-run', 'Show the planned placement and any refusals without deploying');
   withShortHelp(deploy, SHORT_HELP);
   handle(withDetachFlag(deploy), runDeploy);
@@ -137,6 +140,7 @@ async function runDeploy(session: Session, flags: DeployFlags, args: readonly st
   }
   const cluster = parseName(flags.cluster ?? source.cluster ?? 'default', 'cluster');
   const routes = requestedRoutes(flags, source);
+  await offerUndelete(session, flags, name.stack);
   const routePlan = await planRoutes(session, name, routes, source.spec);
   if (source.spec === undefined) await requireApp(api, name);
   const body: ApiBody<'deploy'> = {
@@ -176,7 +180,7 @@ function showPlan(session: Session, app: string, plan: DeploymentPlan, routes: r
       ...planLines(app, plan, session.paint),
       ...routes.map((route) => `route ${routeText(route)}: ${route.urls.join(' ')}`),
     ]);
-  warnOfBypasses(session, routes);
+  printWarnings(session, [...routes, plan]);
   session.info(planSummary(plan));
 }
 

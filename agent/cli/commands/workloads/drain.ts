@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { hasCode, withNext } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { lostNameServersWarning } from '../../dns-checks.ts';
@@ -33,7 +34,7 @@ export function addDrain(host: Command, handle: Handle): void {
     .argument('<host>');
   handle(
     withConfirmFlags(remove)
-      .option('--force', 'Remove the host even if it is not drained; its containers are lost')
+      .option('--force', 'Remove the host even if it is not drained; its containers and volumes are lost')
       .option('--reason <text>', 'Record why the host is removed. Implies --force'),
     removeHost,
   );
@@ -104,16 +105,17 @@ async function removeHost(
     });
   } catch (error) {
     // If the request went to the host being removed, its response may be lost. The retry then finds no such host.
-    if (!hasCode(error, 'not-found'))
-      throw withNext(
-        error,
-        'conflict',
-        host.status === 'alive' ? `shoal host drain ${host.name} --wait` : `shoal host rm ${host.name} --force`,
-      );
+    if (!hasCode(error, 'not-found')) throw withNext(error, 'conflict', stepBeforeRemoval(host));
   }
   session.done(`host ${host.name} removed`, { hostId: host.id });
   if ((flags.force === true || flags.reason !== undefined) && host.worker === undefined)
     session.suggest(rotateKeysAdvice(host.name));
+}
+
+/** Only a host that no longer serves should be removed by force. */
+function stepBeforeRemoval({ name, fault }: Host): string {
+  if (fault === 'lost' || fault === 'shut-down') return `shoal host rm ${name} --force   (loses all data on ${name})`;
+  return fault === undefined ? `shoal host drain ${name} --wait` : `shoal host show ${name}`;
 }
 
 async function runRebalance(

@@ -20,7 +20,7 @@ import { actOnSelection, hasSelector, type SelectorFlags, withSelectorFlags } fr
 import { readVersionSource, type VersionSource, withSpecFlags } from '../../flags/spec.ts';
 import { formatTraffic, trafficOf, withTrafficFlags } from '../../flags/traffic.ts';
 import { type AppName, parseApp, parseReplicas, parseVersion } from '../../parse/values.ts';
-import { warnOfBypasses } from '../../route-warnings.ts';
+import { printWarnings } from '../../route-warnings.ts';
 import type { Session } from '../../session.ts';
 import { type ShortHelp, withShortHelp } from '../../short-help.ts';
 import { count } from '../../view/format.ts';
@@ -235,7 +235,7 @@ async function runRollback(
     throw withNext(error, 'not-found', `shoal app version ls ${text}`);
   });
   // The earlier version may publish a port.
-  warnOfBypasses(session, await (await session.api()).list('listRoutes', { query: parseApp(text) }).catch(() => []));
+  printWarnings(session, await (await session.api()).list('listRoutes', { query: parseApp(text) }).catch(() => []));
   await followOperation(session, flags, response, `${text} already runs that version`);
 }
 

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import manifest from '../../../../package.json' with { type: 'json' };
+import { deployOfVersion } from '../../../../protocol/deploy-history.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { usageError } from '../../cli-error.ts';
 import type { CommandModule, Handle } from '../../command-module.ts';
@@ -71,23 +72,29 @@ async function showRelease(session: Session): Promise<void> {
 /** A version with the clusters in which it is deployed. */
 interface ListedVersion extends Version {
   readonly deployedIn: readonly string[];
+  readonly deploy?: number;
 }
 
 async function listVersions(session: Session, _flags: object, args: readonly string[]): Promise<void> {
   const name = parseApp(positionals(args)[0]);
   const api = await session.api();
-  const [app, versions] = await Promise.all([
+  const [app, versions, { item: stack }] = await Promise.all([
     api.call('getApp', { params: name }),
     api.list('listVersions', { params: name }),
+    api.find('getStack', { params: { stack: name.stack } }),
   ]);
   const rows = versions.map((version): ListedVersion => {
     const deployments = app.deployments.filter((deployment) => deployment.version === version.number);
-    return { ...version, deployedIn: deployments.map(({ cluster }) => cluster) };
+    const deploy = deployOfVersion(stack?.deploys ?? [], name.app, version)?.number;
+    return { ...version, deployedIn: deployments.map(({ cluster }) => cluster), ...(deploy && { deploy }) };
   });
   const nowMs = Date.now();
   session.table(
     [
       { title: 'VERSION', cell: (version) => version.number, isNumber: true },
+      ...(rows.some(({ deploy }) => deploy)
+        ? [{ title: 'STACK DEPLOY', cell: ({ deploy }: ListedVersion) => deploy }]
+        : []),
       { title: 'DEPLOYED IN', cell: (version) => version.deployedIn.join(',') },
       { title: 'IMAGE', cell: (version) => version.spec.image },
       { title: 'DIGEST', cell: (version) => shortHex(version.resolvedImage?.split(':').at(-1)) },

@@ -99,7 +99,7 @@ async function readApp(app: App, stack: Stack, mesh: Mesh): Promise<Live<AppValu
     const reason = mode === 'job' ? 'applying a job would run it' : 'it is not deployed';
     return { names, values, only: [], omissions: [`all of it, because ${reason}`] };
   }
-  const isOfDatabase = isOwnPart(stack, 'database', name);
+  const isOfDatabase = isOwnPart(stack, 'database', name) && (await isExportedApp(stack, name, mesh));
   if (!isOfDatabase && !stack.apps.some((each) => each.name === name && each.isFromSource))
     return { names, values, only: [] };
   const isExported = (field: string) =>
@@ -201,7 +201,8 @@ const apps: Kind = defineKind({
       (field === 'spec' && isSameSpec) ||
       (field === 'autoscale' && isSamePolicy(values.autoscale, before?.autoscale)) ||
       (field === 'replicas' && (values.autoscale === undefined ? before : values)?.autoscale);
-    const warnings = plan?.fits === false ? ['it does not fit on the current hosts'] : [];
+    const warnings = (plan?.warnings ?? []).map(({ detail }) => detail);
+    if (plan?.fits === false) warnings.push('it does not fit on the current hosts');
     return { notes: [...notes, ...warnings], changed: Object.keys(change).filter((field) => !isKept(field)) };
   },
   async put(update, mesh, runner) {
@@ -227,7 +228,7 @@ const apps: Kind = defineKind({
 
 /** Checks whether an export has an app, so that it can also have its routes and addresses. */
 async function isExportedApp(stack: Stack, name: string, mesh: Mesh): Promise<boolean> {
-  if (!isOwnPart(stack, 'app', name)) return true;
+  if (!isOwnPart(stack, 'app', name) && !isOwnPart(stack, 'database', name)) return true;
   const isJob = stack.apps.some((app) => app.name === name && app.mode === 'job');
   return !isJob && (await runningVersionOf(stack.name, name, mesh)) !== undefined;
 }

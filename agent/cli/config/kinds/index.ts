@@ -1,5 +1,6 @@
 import type { Kind } from '../kind.ts';
 import { appKinds } from './apps.ts';
+import { backupKinds } from './backups.ts';
 import { hostKinds, sharedKinds } from './infrastructure.ts';
 import { declaredKinds } from './resources.ts';
 import { sourceKind } from './source.ts';
@@ -21,6 +22,7 @@ export const entryKinds: readonly Kind[] = [
   ...appKinds,
   ...volumeKinds.afterApps,
   ...stackParts.afterApps,
+  ...backupKinds,
   ...declaredKinds.atTheEnd,
 ];
 

@@ -91,8 +91,8 @@ function kindOf(resource: ResourceKind, isOfTeams: boolean): Kind {
   };
 }
 
-/** These settings name items of collections, or get their certificate through a DNS zone. */
-const AFTER_COLLECTIONS = ['console', 'backup-schedule'];
+/** These settings get their certificate through a DNS zone. */
+const AFTER_COLLECTIONS = ['console'];
 /** These can end the caller's own session. */
 const AT_THE_END = ['oidc', 'sign-in-policy'];
 

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import Type from 'typebox';
+import { deployKeyOf } from '../../../../protocol/build-summary.ts';
 import { formatNotice } from '../../../../protocol/compose/format-notice.ts';
 import { hashedName } from '../../../../protocol/compose/mapping/names.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
@@ -17,7 +18,6 @@ import type {
   StackVariable,
 } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { CliError, usageError } from '../../cli-error.ts';
-import { publicKeyOf } from '../../view/git-stacks.ts';
 import { defineKind, type Live, type Review, type Runner, STORED, type Update } from '../kind.ts';
 import { isOwnPart, type Mesh } from '../mesh.ts';
 import { isSameSetting, partAt } from '../values.ts';
@@ -194,7 +194,7 @@ async function pushOutcome(
       async run() {
         const { settings } = await api.call('connectStack', { ...request, body: { ...body, deploy: false } });
         throw new CliError(exitCodes.denied, 'add this read-only deploy key to the git repository:', {
-          lines: [publicKeyOf(settings) ?? ''],
+          lines: [deployKeyOf(settings) ?? ''],
         });
       },
     };
@@ -202,10 +202,10 @@ async function pushOutcome(
   return {
     changed,
     plan: checkPlan(planned.plan),
-    notes: [`it ${body.keepCommit ? 'keeps' : 'deploys'} commit ${planned.commit.slice(0, 7)}`],
+    notes: [`it ${body.head ? 'deploys' : 'keeps'} commit ${planned.commit.slice(0, 7)}`],
     async run(runner) {
       const acceptedRisks = await runner.accept(stack, planned.plan);
-      const [push] = (await api.call('connectStack', { ...request, body: { ...body, acceptedRisks } })).pushes;
+      const { push } = await api.call('connectStack', { ...request, body: { ...body, acceptedRisks } });
       if (push) await runner.followPush(stack, push, planned);
     },
   };
@@ -219,11 +219,11 @@ async function deployOutcome(
 ): Promise<Outcome> {
   const request = { params: { stack }, body, isSafeToRetry: true };
   const plan = await mesh.api.call('planStack', request);
-  const { sourceChanges, rolledBackRevision } = plan;
-  if (rolledBackRevision !== undefined)
+  const { sourceChanges, rolledBackDeploy } = plan;
+  if (rolledBackDeploy !== undefined)
     return {
       changed: [],
-      notes: [`its rollback holds; to undo it: shoal stack rollback ${stack} --to ${rolledBackRevision}`],
+      notes: [`its rollback holds; to undo it: shoal stack rollback ${stack} --to ${rolledBackDeploy}`],
     };
   const changed = [
     ...(sourceChanges ?? ['files']),
@@ -242,9 +242,9 @@ async function deployOutcome(
 }
 
 /** Checks whether a push that this caller has asked for still has to be deployed. */
-function hasOpenPush({ git, hasSource, revisions }: Stack, { me }: Mesh): boolean {
-  const { state, createdBy, createdAt = '' } = git?.push ?? {};
-  const isLatest = createdAt > (revisions.at(-1)?.createdAt ?? '');
+function hasOpenPush({ git, hasSource, deploy }: Stack, { me }: Mesh): boolean {
+  const { state, createdBy, number = 0 } = git?.push ?? {};
+  const isLatest = number > (deploy?.number ?? 0);
   return !hasSource || ((state === 'failed' || state === 'waiting') && createdBy === me.id && isLatest);
 }
 
@@ -260,20 +260,20 @@ async function gitOutcome(update: Update<SourceValues>, settings: StackSettings,
     ...Object.fromEntries(sent.map((field) => [field, partAt(git, field) ?? null])),
   };
   const changed = fields.map((field) => `git.${withoutUnit(field)}`);
-  if (stack === undefined || fields.includes('url') || fields.includes('branch'))
-    return pushOutcome(name, body, changed, mesh);
+  if (stack === undefined || ['url', 'branch', 'tag'].some((field) => fields.includes(field)))
+    return pushOutcome(name, { ...body, head: true }, changed, mesh);
   if (hasOpenPush(stack, mesh)) {
-    const keepCommit = stack.git?.push?.trigger === 'variables';
-    return pushOutcome(name, { ...body, keepCommit }, [...changed, 'its last push was not deployed'], mesh);
+    const head = stack.git?.push?.trigger !== 'settings' && stack.git?.hold === undefined;
+    return pushOutcome(name, { ...body, head }, [...changed, 'its last push was not deployed'], mesh);
   }
   const own = hasItems(settings)
-    ? await deployOutcome({ name, status: 'running' }, { compose: settings }, mesh)
+    ? await deployOutcome({ name, status: 'deployed' }, { compose: settings }, mesh)
     : { changed: [] };
   if (fields.length === 0 && !own.plan?.builds?.length) return own;
   const kept = own.run
     ? body
     : { ...body, set: {}, unset: [], routes: [], removeRoutes: [], profiles: [], removeProfiles: [] };
-  return pushOutcome(name, { ...kept, keepCommit: true }, [...changed, ...(own.changed ?? [])], mesh);
+  return pushOutcome(name, kept, [...changed, ...(own.changed ?? [])], mesh);
 }
 
 /** Saves the variables and options of a stack that has no files yet. */

@@ -2,7 +2,6 @@ import Type from 'typebox';
 import { databaseEngines } from '../../../../protocol/database-engines.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { type DatabaseEngine, DatabaseName, DatabaseRequest } from '../../../../protocol/schemas/data/database.ts';
-import { DrillScheduleRequest } from '../../../../protocol/schemas/data/drill.ts';
 import { PreviewsChange, previewDefaults, StackForgeChange } from '../../../../protocol/schemas/data/preview.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
@@ -40,7 +39,7 @@ export const stackKind = defineKind({
   name: Name,
   schema: StackChange,
   resets: { description: '', defaultMemoryBytes: null, defaultMemoryReservationBytes: null },
-  deletion: 'Its apps, databases, secrets and stored variables are deleted.',
+  deletion: 'It goes to the bin, and is deleted after 7 days.',
   needs: 'stack.put',
   routes: ['setStack', 'deleteStack'],
   isAlwaysReviewed: true,
@@ -66,9 +65,7 @@ export const stackKind = defineKind({
   async remove({ names: [stack = ''] }, mesh, runner) {
     // A volume that was created since the plan has not been confirmed.
     const volumes = (await stackData(stack, mesh)) === undefined ? undefined : true;
-    await runner.follow(
-      await mesh.api.send('deleteStack', { params: { stack }, query: { volumes, others: 'remove' } }),
-    );
+    await runner.follow(await mesh.api.send('deleteStack', { params: { stack }, query: { volumes } }));
   },
 });
 
@@ -107,9 +104,10 @@ const secrets = defineKind({
       query: { dryRun: true },
       body: { valueBase64: values.value },
     } as const;
-    const { isUnchanged, apps } = await api.call('setSecret', request);
+    const { isUnchanged, apps, warnings = [] } = await api.call('setSecret', request);
     if (isUnchanged) return { changed: [] };
-    return { changed: ['value'], notes: apps.length > 0 ? [`this restarts ${apps.join(', ')}`] : [] };
+    const restarts = apps.length > 0 ? [`this restarts ${apps.join(', ')}`] : [];
+    return { changed: ['value'], notes: [...restarts, ...warnings.map(({ detail }) => detail)] };
   },
   async put({ names: [stack = '', secret = ''], values }, { api }, runner) {
     const body = { valueBase64: values.value, restart: true };
@@ -144,8 +142,15 @@ const databases = defineKind({
   routes: ['createDatabase', 'deleteDatabase'],
   read: (mesh) =>
     mesh.fromItems(mesh.list('listDatabases'), async ({ stack, name, engine, image, status }) => {
-      const running = status === 'removed' ? undefined : await runningVersionOf(stack, name, mesh);
-      if (running === undefined) return undefined;
+      if (status === 'removed') return undefined;
+      const running = await runningVersionOf(stack, name, mesh);
+      if (running === undefined)
+        return {
+          names: [stack, name],
+          values: { engine },
+          only: [],
+          omissions: ['all of it, because it is not deployed'],
+        };
       const prefix = officialPrefix(engine);
       const { memoryBytes, constraints } = running.version.spec;
       const values = {
@@ -197,13 +202,17 @@ const links = defineKind({
   routes: ['linkDatabase', 'unlinkDatabase'],
   read: (mesh) =>
     mesh.fromItems(mesh.list('listDatabaseLinks'), async ({ stack, app, env, database }) => {
-      const isRemoved = (await mesh.list('listDatabases')).some(
-        (each) => each.stack === database.stack && each.name === database.name && each.status === 'removed',
-      );
+      const { status, health } =
+        (await mesh.list('listDatabases')).find(
+          (each) => each.stack === database.stack && each.name === database.name,
+        ) ?? {};
+      const isLeftOut =
+        status === 'removed' ||
+        (status === 'active' && health === 'stopped' && !(await runningVersionOf(database.stack, database.name, mesh)));
       return {
         names: [stack, app ? `${app}/${env}` : env],
         values: { database: database.stack === stack ? database.name : `${database.stack}/${database.name}` },
-        ...(isRemoved && { only: [], omissions: ['all of it, because its database was removed'] }),
+        ...(isLeftOut && { only: [], omissions: ['all of it, because its database is not deployed'] }),
       };
     }),
   review: async ({ names: [stack], values, before }) =>
@@ -286,21 +295,8 @@ const previews = defineKind({
   },
 });
 
-const drills = defineKind({
-  noun: 'drill schedule of stack',
-  path: 'stacks/*/drills',
-  schema: DrillScheduleRequest,
-  resets: { secrets: undefined, healthyDeadlineMs: undefined, allowMissing: undefined },
-  needs: 'drill.schedule',
-  routes: ['putDrillSchedule', 'deleteDrillSchedule'],
-  read: (mesh) =>
-    mesh.fromItems(mesh.list('listDrills'), ({ stack, schedule }) => schedule && { names: [stack], values: schedule }),
-  put: ({ names: [stack = ''], values }, { api }) => api.call('putDrillSchedule', { params: { stack }, body: values }),
-  remove: ({ names: [stack = ''] }, { api }) => api.call('deleteDrillSchedule', { params: { stack } }),
-});
-
 /** What a stack's apps need before they start, and what needs them. */
 export const stackParts: Readonly<Record<'beforeApps' | 'afterApps', readonly Kind[]>> = {
   beforeApps: [secrets, databases, links],
-  afterApps: [buildDefinitions, forges, previews, drills],
+  afterApps: [buildDefinitions, forges, previews],
 };

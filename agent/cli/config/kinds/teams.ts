@@ -132,8 +132,13 @@ const teamEgress = defineKind({
     api.call('setEgress', { params: { type: 'team', name: team }, body: values }),
 });
 
-const assign = ({ api }: Mesh, kind: OwnedKind, name: string, team: string): Promise<unknown> =>
-  api.call('setOwner', { params: { kind, name }, body: { team } });
+/** Gives a name to a team, or with null to the mesh admins. */
+async function assign({ api }: Mesh, kind: OwnedKind, name: string, team: string | null): Promise<unknown> {
+  if (kind === 'stack' && (await api.find('getStack', { params: { stack: name } })).item)
+    return api.call('transferStack', { params: { stack: name }, body: { team } });
+  const params = { kind, name };
+  return team === null ? api.call('deleteOwner', { params }) : api.call('setOwner', { params, body: { team } });
+}
 
 /** A team can own a name that nothing has. Naming it in its own section would create the thing. */
 async function isReserved({ kind, name }: Ownership, mesh: Mesh): Promise<boolean> {
@@ -150,7 +155,7 @@ const ownersOf = (kind: OwnedKind): Kind =>
     scalar: 'team',
     isOfMeshAdmins: true,
     needs: 'owner.claim',
-    routes: ['setOwner', 'deleteOwner'],
+    routes: ['setOwner', 'deleteOwner', 'transferStack'],
     async read(mesh) {
       const stacks = kind === 'stack' ? await mesh.list('listStacks') : [];
       const networks = kind === 'network' ? await mesh.list('listNetworks') : [];
@@ -166,7 +171,7 @@ const ownersOf = (kind: OwnedKind): Kind =>
       );
     },
     put: ({ names: [name = ''], values }, mesh) => assign(mesh, kind, name, values.team),
-    remove: ({ names: [name = ''] }, { api }) => api.call('deleteOwner', { params: { kind, name } }),
+    remove: ({ names: [name = ''] }, mesh) => assign(mesh, kind, name, null),
   });
 
 const unreserved = (texts: readonly string[], team: string, mesh: Mesh) =>
@@ -198,7 +203,7 @@ const reservedNames = defineKind({
   },
 });
 
-/** Users, teams, and what teams own. A name gets its owner before the thing is created. */
+/** Users, teams, and what teams own. A name gets its owner before the thing is created, and a stack before the names that it takes along. */
 export const teamKinds: readonly Kind[] = [
   users,
   teams,
@@ -206,6 +211,6 @@ export const teamKinds: readonly Kind[] = [
   members,
   quotas,
   teamEgress,
-  ...(['cluster', 'network', 'namespace', 'stack', 'domain'] as const).map(ownersOf),
+  ...(['cluster', 'stack', 'network', 'namespace', 'domain'] as const).map(ownersOf),
   reservedNames,
 ];

@@ -1,9 +1,9 @@
 import Type from 'typebox';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
-import { SnapshotScheduleRequest } from '../../../../protocol/schemas/storage/snapshot.ts';
 import { type Volume, VolumeChange, VolumeRequest } from '../../../../protocol/schemas/storage/volume.ts';
 import { defineKind, type Kind, type Live, refuseChange } from '../kind.ts';
 import { isOwnPart, type Mesh } from '../mesh.ts';
+import { runningVersionOf } from './apps.ts';
 
 type Names = readonly string[];
 
@@ -51,13 +51,22 @@ const ofDatabase: Place = {
   path: 'stacks/*/databases/*/volume',
   async nameOf(volume, _, mesh) {
     const database = await databaseOf(volume, mesh);
-    return database?.volume === volume.name && database.status !== 'removed' ? database.name : undefined;
+    if (database?.volume !== volume.name) return undefined;
+    // A database that is not deployed is left out as a whole.
+    return (await runningVersionOf(database.stack, database.name, mesh)) && database.name;
   },
   volumeOf: async ([stack = '', database = ''], { api }) =>
     (await api.call('getDatabase', { params: { stack, database } })).volume,
 };
 
-const SETTING_RESETS = { standbyIntervalMs: 0, autoFailover: false, multiWriter: false, failover: false };
+const SETTING_RESETS = {
+  standbyIntervalMs: 0,
+  autoFailover: false,
+  multiWriter: false,
+  failover: false,
+  backupMode: 'pause',
+  backupCommand: [],
+};
 const SETTING_NAMES = Object.keys(VolumeChange.properties);
 
 const paramsOf = async (place: Place, names: Names, mesh: Mesh) => ({
@@ -85,41 +94,12 @@ const settingsIn = (place: Place): Kind =>
       mesh.api.call('updateVolume', { params: await paramsOf(place, names, mesh), body: change }),
   });
 
-const schedulesIn = (place: Place): Kind =>
-  defineKind({
-    noun: `snapshot schedule of ${place.noun}`,
-    path: `${place.path}/snapshots`,
-    schema: SnapshotScheduleRequest,
-    resets: { stop: undefined, live: undefined, exec: undefined },
-    needs: 'snapshot.schedule',
-    routes: ['setSnapshotSchedule', 'deleteSnapshotSchedule'],
-    read: (mesh) =>
-      mesh.fromItems(mesh.list('listSnapshotSchedules'), async (schedule, stack) => {
-        const volumes = await mesh.list('listVolumes');
-        const volume = volumes.find((each) => each.stack === stack.name && each.name === schedule.volume);
-        if (volume === undefined) return undefined;
-        const name = await place.nameOf(volume, stack, mesh);
-        // A schedule that is written under `volumes` is also found if the source has created its volume.
-        if (name === undefined && place === ofStack)
-          return { names: [stack.name, volume.name], values: schedule, only: [] };
-        const only = isLeftOver(place, volume) ? [] : undefined;
-        return name === undefined ? undefined : { names: [stack.name, name], values: schedule, only };
-      }),
-    put: async ({ names, values }, mesh) =>
-      mesh.api.call('setSnapshotSchedule', { params: await paramsOf(place, names, mesh), body: values }),
-    remove: async ({ names }, mesh) =>
-      mesh.api.call('deleteSnapshotSchedule', { params: await paramsOf(place, names, mesh) }),
-  });
-
 async function volumeOmissions(volume: Volume, of: Stack, mesh: Mesh): Promise<string[]> {
-  const { stack, name } = volume;
   const database = await databaseOf(volume, mesh);
-  if (database && (database.status === 'removed' || database.volume !== name))
+  if (database && (database.status === 'removed' || database.volume !== volume.name))
     return [`all of it, because it has the old data of database ${database.name}`];
-  const hasSchedule = (await mesh.list('listSnapshotSchedules')).some(
-    (each) => each.stack === stack && each.volume === name,
-  );
-  const hasSettings = volume.backup !== undefined || volume.standbyIntervalMs || hasSchedule;
+  const { backup, backupMode, backupCommand, standbyIntervalMs } = volume;
+  const hasSettings = (backup ?? backupMode ?? backupCommand) !== undefined || standbyIntervalMs;
   if (hasSettings && isLeftOver(ofSource, volume) && (await ofSource.nameOf(volume, of, mesh)))
     return ['its settings, because a source has created it and no app uses it'];
   return isGenerated(volume) && hasSettings ? ['its settings, because a replica or an image has created it'] : [];
@@ -168,5 +148,5 @@ const volumes = defineKind({
 /** The volumes that apps need, and the settings of those that something else creates. */
 export const volumeKinds: Readonly<Record<'beforeApps' | 'afterApps', readonly Kind[]>> = {
   beforeApps: [volumes],
-  afterApps: [settingsIn(ofSource), settingsIn(ofDatabase), ...[ofStack, ofSource, ofDatabase].map(schedulesIn)],
+  afterApps: [settingsIn(ofSource), settingsIn(ofDatabase)],
 };

@@ -1,104 +1,79 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
-import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
-import { drillLimits } from '../../../../protocol/schemas/data/drill.ts';
-import { NoRequest } from '../../../../protocol/schemas/foundation/request.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
-import type { Resource } from '../../../foundation/catalog/core/permission.ts';
-import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
+import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { checkResumed } from '../../../foundation/hosts/core/outside-pause.ts';
+import { problemCheck, timedProblemCheck } from '../../../foundation/hosts/extension-points.ts';
+import type { Result } from '../../../foundation/lib/controllers/controller.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
+import { operationKind } from '../../../foundation/operations/extension-points.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
-import { backupsOf } from '../stacks/core/saved-stack.ts';
-import type { StackBackupsModuleDeps } from '../stacks/deps.ts';
-import type { DrillsApi } from './api.ts';
-import { cancelDrill, setSchedule, startDrill, turnOff } from './core/decisions.ts';
-import { drilledStacks, drillProblems, nextDrillMs, visibleDrillsOf } from './core/history.ts';
-import { DRILLS_STEWARD_KEY, drillRecords, drillScheduleRecords } from './records.ts';
-import { drillRoutes } from './routes.ts';
-import { runDrills } from './run-drills.ts';
+import { scheduleKeyOf, scheduleRecords, stackIn } from '../schedules/records.ts';
+import { drillOperation, isCopyName, runningDrillsOf, sourceOfLeftover, startDrill } from './core/decisions.ts';
+import { nextDrillMs } from './core/results.ts';
+import { backupToProve, type DrillsDeps, defineDrill, drillAdmin } from './drill.ts';
+import { findFailedDrills, findMissedDrills } from './problems.ts';
+import { DRILLS_STEWARD_KEY, drillRecords } from './records.ts';
 
-type OnStack = { readonly stack: string };
+const REMOVAL_RETRY_MS = 5 * 60_000;
 
-/** A drill is a fork, so it needs the same permission. */
-const onStack = (kind: string, describe: (stack: string) => Message) => ({
-  action: 'stack.fork' as const,
-  resource: ({ stack }: OnStack): Resource => ({ type: 'stack', stack }),
+const startCommand = defineCommand('drill.start', {
+  action: 'backup.restore',
+  resource: ({ stack }) => ({ type: 'stack', stack }),
   stewardKey: () => DRILLS_STEWARD_KEY,
-  references: ({ stack }: OnStack) => [stackRecords.key(stack), drillScheduleRecords.key(stack)],
-  event: ({ stack }: OnStack) => ({ kind, message: describe(stack), stack }),
+  references: ({ stack }) => [stackRecords.key(stack), scheduleKeyOf(stack)],
+  decide: startDrill,
+  event: ({ stack }) => ({ kind: 'drill.requested', message: msg('drills.event-started', { stack }), stack }),
 });
 
-const commands = [
-  defineCommand('drill.start', {
-    ...onStack('drill.requested', (stack) => msg('drills.event-started', { stack })),
-    decide: startDrill,
-  }),
-  defineCommand('drill.cancel', {
-    route: {
-      id: 'cancelDrill',
-      at: 'POST /v1/stacks/:stack/drills/cancel',
-      on: 'stack',
-      tag: 'backups',
-      summary: 'Cancel a drill',
-      body: NoRequest,
-    },
-    ...onStack('drill.cancelled', (stack) => msg('drills.event-cancelled', { stack })),
-    decide: cancelDrill,
-  }),
-  defineCommand('drill.schedule', {
-    ...onStack('drill.scheduled', (stack) => msg('drills.event-scheduled', { stack })),
-    decide: setSchedule,
-  }),
-  defineCommand('drill.unschedule', {
-    route: {
-      id: 'deleteDrillSchedule',
-      at: 'DELETE /v1/stacks/:stack/drills/schedule',
-      on: 'stack',
-      tag: 'backups',
-      summary: 'Turn drills off',
-      description: 'Removes the schedule, and ends the incident of a failed drill.',
-    },
-    ...onStack('drill.unscheduled', (stack) => msg('drills.event-unscheduled', { stack })),
-    decide: turnOff,
-  }),
-];
-
 export const drillsModule = {
-  records: [drillScheduleRecords, drillRecords],
-  commands,
-  routes: [drillRoutes],
-  adds: { backupExists: commandCheck('drill.start') },
+  records: [drillRecords],
+  commands: [startCommand],
+  adds: { problemCheck, timedProblemCheck, backupExists: commandCheck('drill.start'), drill: operationKind('drill') },
 };
 
-/** Creates the controller that proves backups by restoring them. */
-export function createDrillsModule(base: StackBackupsModuleDeps) {
+/** Starts the drills that are due, and removes the copies that drills have left, as after a partition. */
+function runDrills({ controllers, catalog, records, runningOperations, commands, runner, clock }: DrillsDeps): void {
+  const isWanted = (stack: string) => isCopyName(stack) || records.get(scheduleKeyOf(stack))?.drill !== undefined;
+  controllers.define({
+    name: 'drills',
+    watches: [
+      // A failed removal changes the record of its copy, and must not be repeated at once.
+      watchRecords(catalog, [scheduleRecords, stackRecords], (key) =>
+        records.get(scheduleKeyOf(stackIn(key)))?.drill ? [stackIn(key)] : [],
+      ),
+      runningOperations.watch(drillOperation.is, ({ state }) => (state === 'running' ? [] : 'all')),
+    ],
+    keys: () => catalog.keys(stackRecords.prefix()).map(stackIn).filter(isWanted),
+    stewardKey: () => DRILLS_STEWARD_KEY,
+    requires: ['synced', 'majority', 'resumed'],
+    async reconcile(stack, signal): Promise<Result> {
+      const context = { actor: drillAdmin, isAutomatic: true, signal };
+      if (sourceOfLeftover(records, stack) !== undefined) {
+        await runner.run({ kind: 'stack.delete', stack, volumes: true }, context);
+        return { requeueAfterMs: REMOVAL_RETRY_MS };
+      }
+      const leftMs = nextDrillMs(records, stack) - clock.nowMs();
+      if (leftMs > 0) return { requeueAfterMs: leftMs };
+      if (runningDrillsOf(records).every((drill) => drill.stack !== stack))
+        await commands.run({ kind: 'drill.start', stack }, context);
+    },
+  });
+}
+
+/** Creates the operation that proves backups by restoring them, and its schedule. */
+export function createDrillsModule(base: Omit<DrillsDeps, 'records'>) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
-  const { records, clock, meshId } = deps;
   runDrills(deps);
-  const drills: DrillsApi['drills'] = {
-    stacks: () => drilledStacks(records),
-    of(stack) {
-      const [schedule, nextMs] = [records.get(drillScheduleRecords.key(stack)), nextDrillMs(records, stack)];
-      return {
-        stack,
-        ...(schedule && { schedule }),
-        ...(nextMs < Infinity && { nextAt: timestamp({ nowMs: nextMs }) }),
-        drills: visibleDrillsOf(records, stack).reverse(),
-        problems: drillProblems(records, stack, clock.nowMs()).map(({ kind, message }) => ({
-          kind,
-          ...toDetail(message, drillLimits.detailLength),
-        })),
-      };
-    },
-  };
   const adds: Implementations<typeof drillsModule.adds> = {
-    backupExists: ({ stack }) => {
-      checkResumed(records);
-      if (backupsOf(records, { stack, meshId }, { id: '', role: 'member' }).next().done)
-        throw new ShoalError('not-found', msg('stack-backups.not-found', { stack }));
+    problemCheck: findFailedDrills,
+    timedProblemCheck: findMissedDrills,
+    backupExists(command) {
+      checkResumed(deps.records);
+      backupToProve(deps.records, command.stack, command);
     },
+    drill: defineDrill(deps),
   };
-  return { api: { drills }, adds };
+  return { adds };
 }

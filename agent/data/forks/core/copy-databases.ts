@@ -6,10 +6,12 @@ import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { withoutHostAccess } from '../../../stacks/deploys/core/fork-document.ts';
+import type { Recreation } from '../../../stacks/deploys/core/plan-apps.ts';
 import { type DraftedApp, draftApp } from '../../../stacks/deploys/core/plan-apps.ts';
 import { avoidWorkers } from '../../../stacks/deploys/core/preview-document.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
-import { deployedVersionOf, fullNameOf, passwordSecretOf } from '../../databases/core/databases.ts';
+import { fullNameOf, passwordSecretOf } from '../../databases/core/databases.ts';
+import { serverFor } from '../../databases/core/saved-server.ts';
 import { isolated, withData } from '../../databases/core/specs.ts';
 import type { CopiedLink } from './links.ts';
 
@@ -18,7 +20,7 @@ export interface DatabaseReader {
   readonly records: CatalogView;
   /** Returns the password of a database, encrypted as that of its copy. */
   passwordFor(source: DatabaseRecord, secret: string): string;
-  readFile(source: DatabaseRecord, sha256: string): string;
+  deployOf(source: CopiedLink['source']): Recreation | undefined;
   filterEnv(env: Readonly<Record<string, string>>): Record<string, string>;
 }
 
@@ -29,13 +31,7 @@ function specOf(
   copy: DatabaseRecord,
   stored: VersionSpec,
 ): VersionSpec {
-  const {
-    networkMode: _,
-    files,
-    secrets = [],
-    env = {},
-    ...server
-  } = isolated(withoutHostAccess(stored), source.volume);
+  const { networkMode: _, secrets = [], env = {}, ...server } = isolated(withoutHostAccess(stored), source.volume);
   const spec = {
     ...server,
     env: reader.filterEnv(env),
@@ -43,43 +39,44 @@ function specOf(
     secrets: secrets.flatMap((secret) =>
       secret.name === source.passwordSecret ? { ...secret, name: copy.passwordSecret } : [],
     ),
-    ...(files && {
-      files: files.map(({ sha256 = '', ...file }) => ({ ...file, contentBase64: reader.readFile(source, sha256) })),
-    }),
   };
   return withData(spec, copy, { ...copy, image: stored.image });
 }
 
-/** Gives a fork a database for each one that is linked to its source, and the same links. Errors are reported to the draft. */
-export function draftDatabases(draft: Draft, links: readonly CopiedLink[], reader: DatabaseReader) {
+/** Gives a fork a database for each one of its source, and the same links. Errors are reported to the draft. */
+export function draftDatabases(
+  draft: Draft,
+  pairs: readonly Pick<CopiedLink, 'database' | 'source'>[],
+  links: readonly CopiedLink[],
+  reader: DatabaseReader,
+) {
   const [objects, starts]: [Command[], Command[]] = [[], []];
   /** By the full name of the source's volume. */
   const copies = new Map<string, { readonly volume: string; readonly drafted: DraftedApp }>();
   for (const {
-    stack,
-    database: { name },
+    database: { stack, name },
     source: id,
-  } of new Map(links.map((link) => [link.database.name, link])).values()) {
-    const [source, deployed] = [readDatabase(reader.records, id.stack, id.name), deployedVersionOf(reader.records, id)];
+  } of new Map(pairs.map((pair) => [pair.database.name, pair])).values()) {
+    const [source, deployed] = [readDatabase(reader.records, id.stack, id.name), reader.deployOf(id)];
     if (source === undefined || deployed === undefined) {
       draft.report('error', msg('links.database-removed', { database: fullNameOf(id) }));
       continue;
     }
-    const { version, deployment } = deployed;
+    const { spec: saved, cluster, resolvedImage, platforms } = serverFor(deployed, source, source);
     const encryptedPassword = reader.passwordFor(source, passwordSecretOf(name));
     const create: Command = {
       kind: 'database.create',
       stack,
       database: name,
       engine: source.engine,
-      image: version.spec.image,
+      image: saved.image,
       encryptedPassword,
     };
     const copy = draft.apply(create) && readDatabase(draft.view, stack, name);
     if (copy === undefined) continue;
-    const spec = avoidWorkers(draft.view, stack, specOf(reader, source, copy, version.spec), deployment.cluster);
-    const images = withoutUndefined({ resolvedImage: version.resolvedImage, platforms: version.platforms });
-    const drafted = draftApp(draft, stack, { name, spec, images, cluster: deployment.cluster });
+    const spec = avoidWorkers(draft.view, stack, specOf(reader, source, copy, saved), cluster);
+    const images = withoutUndefined({ resolvedImage, platforms });
+    const drafted = draftApp(draft, stack, { name, spec, images, cluster });
     if (drafted === undefined) continue;
     objects.push(create);
     starts.push({ ...drafted.deploy, spec });

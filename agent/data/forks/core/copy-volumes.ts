@@ -1,12 +1,15 @@
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
+import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import type { ForkVolume, StoredData } from '../../../stacks/deploys/core/fork-changes.ts';
+import type { ForkVolume } from '../../../stacks/deploys/core/fork-changes.ts';
 import { hostPathsOf } from '../../../stacks/deploys/core/fork-document.ts';
-import { fullNameOf, stackDataOf } from '../../../stacks/deploys/snapshots/core/stack-data.ts';
-import { baseName, replicaMounts } from '../../../storage/volumes/core/mounts.ts';
+import { fullNameOf, stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
+import { baseName, replicaMounts, workloadsOf } from '../../../storage/volumes/core/mounts.ts';
 
 interface Copied {
   readonly source: string;
@@ -14,37 +17,34 @@ interface Copied {
   /** The source's apps, as they run. */
   readonly apps: readonly StackApp[];
   /** The fork's databases and their volumes, by the full name of the source's volume. */
-  readonly databases: ReadonlyMap<string, { readonly name: string; readonly volume: string }>;
+  readonly databases: ReadonlyMap<string, { readonly volume: string }>;
   /** Absent if the data comes from the running stack. */
-  readonly dataOf:
-    | ((volume: { readonly stack: string; readonly volume: string }) => StoredData | undefined)
-    | undefined;
+  readonly backup: BackupRecord | undefined;
 }
 
 /**
- * Lists the volumes whose data a fork gets, each with the replica that mounts it, and the data that cannot be copied.
+ * Lists the volumes whose data a fork gets, and the data that cannot be copied.
  *
  * @param view the catalog that has the source
  */
-export function volumesToCopy(view: CatalogView, { source, stack, apps, databases, dataOf }: Copied) {
+export function volumesToCopy(view: CatalogView, { source, stack, apps, databases, backup }: Copied) {
   const { volumes: all, leftOut } = stackDataOf(view, source);
-  const users = apps.map((app) => ({
-    app,
-    names: replicaMounts(view, { stack: source, name: app.name }, app.spec).map(({ name }) => name),
-  }));
+  const mounted = apps
+    .flatMap(({ name, spec }) => replicaMounts(view, { stack: source, name }, spec))
+    .map(({ name }) => name);
   const uncopied = [
-    ...leftOut.flatMap(({ type, name }) => (type === 'host-path' ? [] : name)),
+    ...leftOut.flatMap(({ reason, stack, name }) =>
+      reason === 'nfs' || reason === 'plugin' ? `${stack}/${name}` : [],
+    ),
     ...apps.flatMap(({ spec }) => fromAllContainers<VersionSpec, ExtraSpec, string>(spec, hostPathsOf)),
   ];
   const volumes = all.flatMap(({ volume: { name, sharing, multiWriter, image }, copy }) => {
     const from = fullNameOf(copy);
     const database = databases.get(from);
-    const user = users.find(({ names }) => copy.stack === source && names.includes(baseName(name)))?.app;
-    const app = database?.name ?? user?.name;
     // The stack keeps the volumes of apps that it no longer has.
-    if (app === undefined) return [];
-    const data = dataOf?.(copy);
-    if (dataOf && data === undefined) {
+    if (database === undefined && !(copy.stack === source && mounted.includes(baseName(name)))) return [];
+    const data = backup && dataIn(backup, from);
+    if (backup && data === undefined) {
       uncopied.push(from);
       return [];
     }
@@ -57,22 +57,29 @@ export function volumesToCopy(view: CatalogView, { source, stack, apps, database
       settings,
       ...(data && { data }),
     };
-    // A global app has one volume for each host, which stays there.
-    return {
-      volume,
-      app: user?.mode === 'global' ? undefined : app,
-      replica: /[@.](\d+)$/.exec(name.slice(baseName(name).length))?.[1] ?? '0',
-    };
+    return { volume, sizeBytes: (data ?? copy).sizeBytes ?? 0 };
   });
   return { volumes, uncopied: [...new Set(uncopied)] };
 }
 
-/** Puts each volume on the host that the plan has chosen for its replica. */
-export const placeVolumes = (
-  volumes: ReturnType<typeof volumesToCopy>['volumes'],
+/** Returns where a backup has the data of a volume, given as `STACK/VOLUME`. */
+export function dataIn({ volumes }: BackupRecord, from: string): StoredData | undefined {
+  const found = volumes.find(({ stack, name }) => `${stack}/${name}` === from);
+  return found && { refs: found.refs, sizeBytes: found.sizeBytes, addedBytes: found.addedBytes };
+}
+
+/** Returns the host that the plan of a stack has chosen for the replica that mounts a volume. That of a global app stays on its host. */
+export function plannedHostOf(
+  view: CatalogView,
+  planned: string,
   hosts: ReadonlyMap<string, Host>,
-): ForkVolume[] =>
-  volumes.map(({ volume, app, replica }) => {
-    const host = app === undefined ? undefined : (hosts.get(`${app}@${replica}`) ?? hosts.get(app));
-    return { ...volume, hostId: host?.id ?? volume.hostId };
-  });
+  { stack, volume, settings }: Pick<ForkVolume, 'stack' | 'volume' | 'settings'>,
+): HostId | undefined {
+  const user = workloadsOf(view, stack).find(
+    ({ app, mounts }) => app.name === settings?.image?.app || mounts.some(({ name }) => name === baseName(volume)),
+  )?.app;
+  if (user === undefined || user.mode === 'global') return undefined;
+  const app = stack === planned ? user.name : `${stack}/${user.name}`;
+  const replica = /[@.](\d+)$/.exec(volume.slice(baseName(volume).length))?.[1] ?? '0';
+  return (hosts.get(`${app}@${replica}`) ?? hosts.get(app))?.id;
+}

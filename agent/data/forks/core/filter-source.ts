@@ -1,12 +1,12 @@
 import { rawEntriesOf } from '../../../../protocol/compose/loader/read-env-files.ts';
 import type { StoredFile } from '../../../../protocol/compose/source/stack-source.ts';
 import { mapExtras } from '../../../../protocol/extra-containers.ts';
+import type { NamedValue } from '../../../../protocol/looks-secret.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { mainSitesOf } from '../../../../protocol/templates/main-sites.ts';
 import type { StoredSource } from '../../../stacks/deploys/core/change-set.ts';
 import { siteLabelOf } from '../../../stacks/deploys/core/preview-names.ts';
-import type { NamedValue } from './secret-filter.ts';
 
 /** Returns the value that the fork gets. */
 export type Filter = (named: NamedValue) => string;

@@ -39,7 +39,7 @@ import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { forkActorIdOf, isBusy } from './leftovers.ts';
 
-/** Takes the snapshot of a fork's source, and empties the fork. */
+/** Takes the backup of a fork's source, and empties the fork. */
 export function forkActorOf(view: CatalogView, stack: string): Actor {
   const [id, team] = [forkActorIdOf(stack), ownerOf(view, 'stack', stack)];
   return team === undefined ? { id, role: 'admin' } : { id, role: 'member', teams: [{ team, role: 'developer' }] };
@@ -61,7 +61,7 @@ export function refuseName(
     (previewParentOf(view, name) === source ? !isBusy(view, name) : !isInUse(view, 'stack', name)) &&
     (deployStateOf(view, name) ?? view.get(gitStackRecords.key(name))) === undefined &&
     view.list(networkRecords.prefix()).every(({ value }) => !isPreviewNetwork(name, value.name));
-  return isOwn && isEmpty ? undefined : refuseField('conflict', '/name', msg('forks.name-taken', { name }));
+  return isOwn && isEmpty ? undefined : refuseField('conflict', '/as', msg('forks.name-taken', { name }));
 }
 
 /** Returns the write that creates a fork, with its limits and the settings of its source. */
@@ -78,11 +78,12 @@ export function stackWrite(view: CatalogView, name: string, fork: ForkOrigin, no
 
 /** Creates a fork and starts its first deploy, in one write. So nothing of a fork ever exists without its limits. */
 export function startFork(command: CommandOf<'stack.fork'>, view: CatalogView, context: DecideContext): Verdict {
-  const { kind: _, origin, team, ...fields } = command;
+  const { kind: _, origin, team, backup, ...fields } = command;
   const { stack, digest } = fields;
   const deploy = (on: CatalogView) =>
-    deployStack({ ...fields, kind: 'stack.deploy', isRollback: false }, on, context, 'stack-fork', {
+    deployStack({ ...fields, kind: 'stack.deploy', cause: 'fork' }, on, context, 'stack-fork', {
       copiesData: true,
+      ...(backup && { backup }),
     });
   if (runningOperationOf(view, stack)?.input.digest === digest) return deploy(view);
   // The source of a stored stack may no longer exist.

@@ -3,10 +3,11 @@
 import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { KeyPrefix } from '../../../foundation/catalog/core/record-kind.ts';
+import { projectOfStack } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { manifestRecords, repositoryRecords } from '../../../images/registry/records.ts';
 import { buildRecords, definitionRecords } from '../../../stacks/builds/records.ts';
-import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
+import { backupRecords, seedRecords } from '../../../storage/archives/records.ts';
 import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { storedLinksOf } from '../../../traffic/network/core/database-links.ts';
@@ -40,41 +41,34 @@ export function workloadDeletions(view: CatalogView, stack: string, apps: readon
   ];
 }
 
-/** Marks the snapshot that a fork takes of its source. */
+/** Marks the backup that a fork takes of its source. */
 export const forkActorIdOf = (stack: string): string => `fork:${stack}`;
 
-export const snapshotDeletions = (
-  view: CatalogView,
-  stack: string,
-  source: string,
-): CommandOf<'stack-snapshot.delete'>[] =>
-  valuesOf(view, stackSnapshotRecords.prefix(source))
+/** Returns the commands that delete the backup which a fork has taken of its source. */
+export const sourceBackupDeletions = (view: CatalogView, stack: string, source: string): CommandOf<'backup.delete'>[] =>
+  valuesOf(view, backupRecords.prefix(source))
     .filter(
       ({ createdBy }) =>
         createdBy === forkActorIdOf(stack) && ownerOf(view, 'stack', source) === ownerOf(view, 'stack', stack),
     )
-    .map(({ id: snapshot }) => ({ kind: 'stack-snapshot.delete', stack: source, snapshot }));
+    .map(({ id: backup }) => ({ kind: 'backup.delete', stack: source, backup }));
 
 export const objectDeletions = (view: CatalogView, stack: string): Command[] => [
   ...valuesOf(view, volumeRecords.prefix(stack)).map(
     ({ name: volume }): Command => ({ kind: 'volume.delete', stack, volume }),
   ),
-  ...valuesOf(view, stackSnapshotRecords.prefix(stack)).map(
-    ({ id: snapshot }): Command => ({ kind: 'stack-snapshot.delete', stack, snapshot }),
-  ),
-  ...valuesOf(view, snapshotRecords.prefix(stack)).map(
-    ({ id: snapshot }): Command => ({ kind: 'snapshot.delete', stack, snapshot }),
-  ),
+  ...valuesOf(view, seedRecords.prefix(stack)).map(({ id: seed }): Command => ({ kind: 'seed.delete', stack, seed })),
   ...valuesOf(view, secretRecords.prefix(stack))
     .filter(({ name }) => liveSecret(view, stack, name))
     .map(({ name: secret }): Command => ({ kind: 'secret.delete', stack, secret })),
 ];
 
 export function imageDeletions(view: CatalogView, stack: string): Command[] {
-  if (ownerOf(view, 'namespace', stack) !== ownerOf(view, 'stack', stack)) return [];
+  const namespace = projectOfStack(view, stack);
+  if (ownerOf(view, 'namespace', namespace) !== ownerOf(view, 'stack', stack)) return [];
   const names = new Set([
-    ...valuesOf(view, repositoryRecords.prefix(stack)).map(({ name }) => name),
-    ...valuesOf(view, manifestRecords.prefix(stack)).map(({ repository }) => repository),
+    ...valuesOf(view, repositoryRecords.prefix(namespace)).map(({ name }) => name),
+    ...valuesOf(view, manifestRecords.prefix(namespace)).map(({ repository }) => repository),
   ]);
   return [...names].map((repository) => ({ kind: 'repository.delete', repository }));
 }

@@ -1,12 +1,4 @@
-import { isRandomVariable } from '../../../../protocol/templates/magic-variables.ts';
-
-/** A named value of the source: a secret, a variable, or an entry of an env file or of a container's environment. */
-export interface NamedValue {
-  readonly name: string;
-  readonly value: string;
-  /** True if it is a secret whatever its name is. */
-  readonly isSecret?: boolean | undefined;
-}
+import { looksSecret, type NamedValue, URL_WITH_PASSWORD } from '../../../../protocol/looks-secret.ts';
 
 export interface SecretRules {
   readonly all: readonly NamedValue[];
@@ -17,24 +9,8 @@ export interface SecretRules {
   readonly randomBytes: (length: number) => Buffer;
 }
 
-const SECRET_NAME =
-  /(^|[_.-])(pass|pw|pwd|keys?|salt|dsn|credentials?|authorization|webhook)([_.-]|$)|password|passwd|passphrase|secret|token|apikey|privatekey/i;
-/** Names such as `TOKEN_TTL` and `PASSWORD_FILE` are about a secret, and hold none. */
-const ABOUT_SECRET =
-  /[_.-](file|path|dir|ttl|timeout|lifetime|expiry|expires?|expiration|length|size|name|header|prefix|type|algorithm|enabled?|host|port|endpoint)$/i;
-const SETTING = /^(\d{1,5}[a-z]{0,2}|true|false|yes|no|on|off|null|none|\/[\w./-]*\.\w+|\/run\/secrets\/.*)$/i;
-const URL_WITH_PASSWORD = /^([a-z][\w+.:-]*:\/\/[^/:@\s]*:)([^/\s]+)(@.*)$/is;
 /** A shorter value could be part of any text by chance. */
 const EMBEDDED_LENGTH_MIN = 8;
-
-/** Checks whether a variable looks like a secret. Most stacks keep theirs in ordinary variables, so only the name can tell. */
-export function looksSecret({ name, value, isSecret }: NamedValue): boolean {
-  // Other variables are filtered where they are defined.
-  if (value.trim() === '' || (!isSecret && /\$\{|\{\{link:/.test(value))) return false;
-  if (isSecret || URL_WITH_PASSWORD.test(value)) return true;
-  if (isRandomVariable(name)) return !/^SERVICE_(LOWERCASE)?USER_/.test(name);
-  return SECRET_NAME.test(name) && !ABOUT_SECRET.test(name) && !SETTING.test(value);
-}
 
 /** Returns a random value in the format of another, because many apps refuse to start with a key of the wrong length. */
 function placeholderOf(value: string, randomBytes: SecretRules['randomBytes']): string {

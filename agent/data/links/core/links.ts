@@ -18,6 +18,7 @@ import { brokenRuleOf, databaseKeyOf, storedLinksOf, targetOf } from '../../../t
 import { linkRecords } from '../../../traffic/network/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { noSuchStack, readStack } from '../../../workloads/apps/core/stacks.ts';
+import { refuseStopped } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { NAMES_LISTED_MAX } from '../../../workloads/secrets/core/usage.ts';
 import { clientsOf, deployedSpecsOf } from './clients.ts';
 
@@ -49,6 +50,8 @@ export function link(command: CommandOf<'database.link'>, view: CatalogView, con
     return refuseField('forbidden', '/stack', msg('links.other-team', { database: names.database, stack }));
   if (rule === 'preview') return refuseField('forbidden', '/stack', msg('links.outside-preview'));
   if (rule === 'fork') return refuseField('forbidden', '/stack', msg('forks.link-outside'));
+  const stopped = refuseStopped(view, database.stack);
+  if (stopped !== undefined) return stopped;
   if (app !== undefined && readDatabase(view, stack, app))
     return refuseField('invalid-request', '/app', msg('links.target-is-database', { target: names.target }));
 

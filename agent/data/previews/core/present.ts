@@ -46,7 +46,7 @@ export function publicReasonOf(view: CatalogView, stack: string, push: Push): Me
 /** Returns why no preview of a stack can be deployed, if that is so. */
 export function obstacleOf(view: CatalogView, stack: string): Message | undefined {
   if (readDomain(view) === undefined) return msg('previews.no-domain');
-  return deployStateOf(view, stack)?.revisions.length ? undefined : msg('previews.no-revision', { stack });
+  return deployStateOf(view, stack)?.retained.length ? undefined : msg('previews.no-deploy', { stack });
 }
 
 /** Returns the state of a pull request's latest commit, with a reason that may be published. */

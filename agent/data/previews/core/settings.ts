@@ -27,11 +27,10 @@ import { forgeRecords, previewRecords, pullRequestRecords } from '../records.ts'
 
 export const readDomain = (view: CatalogView): string | undefined => view.get(ingressSettingsRecord.key())?.domain;
 
-/** Returns a stack that follows a branch, unless it has changed owner since it was connected. */
+/** Returns a stack that follows a branch. */
 export function readParent(view: CatalogView, stack: string): GitStackRecord | undefined {
   const gitStack = view.get(gitStackRecords.key(stack));
-  const owner = ownerOf(view, 'stack', stack);
-  return gitStack?.pin === undefined && (gitStack?.team ?? owner) === owner ? gitStack : undefined;
+  return gitStack?.pin === undefined ? gitStack : undefined;
 }
 
 const readSettings = (view: CatalogView, stack: string): PreviewSettingsRecord =>
@@ -63,7 +62,7 @@ export function refuseParent(view: CatalogView, stack: string): Refused | undefi
   const gitStack = view.get(gitStackRecords.key(stack));
   if (gitStack === undefined) return refuse('not-found', msg('pushes.not-connected', { stack }));
   if (gitStack.pin) return refuse('conflict', msg('previews.is-a-preview', { stack, parent: gitStack.pin.parent }));
-  return readParent(view, stack) ? undefined : refuse('conflict', msg('pushes.owner-changed', { stack }));
+  return undefined;
 }
 
 const withoutNulls = <T>(values: Readonly<Record<string, T | null>>): Record<string, T> =>

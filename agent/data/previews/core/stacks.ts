@@ -16,7 +16,7 @@ import {
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { isPreviewHost, isPreviewNetwork, previewNameOf } from '../../../stacks/deploys/core/preview-names.ts';
 import { acquireName } from '../../../tenancy/teams/core/acquire-name.ts';
-import { isFree, isInUse, releaseWrites, usedNameWrite } from '../../../tenancy/teams/core/names.ts';
+import { isFree, isInUse, ownerWrite, releaseWrites, usedNameWrite } from '../../../tenancy/teams/core/names.ts';
 import { usedNameRecords } from '../../../tenancy/teams/records.ts';
 import { nameOf, readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
 import {
@@ -65,13 +65,15 @@ export function createStack(
   if (name === undefined) return refuse('conflict', msg('teams.name-taken', { kind: 'stack', name: plain }));
   const created = putStack({ kind: 'stack.put', stack: name }, view, context);
   if (!created.ok) return created;
-  // Without an owner, a team could claim the namespace before the first build, and read the images.
+  // The names belong to the parent even if it has no team, so that they follow a transfer on the other side of a partition.
   const owners: Write[] = team === undefined ? [usedNameWrite('namespace', name, team, context.nowMs)] : [];
-  for (const type of KINDS) {
+  for (const kind of KINDS) {
     const claim =
-      team === undefined ? undefined : acquireName({ kind: 'owner.claim', type, name, team }, view, context);
+      team === undefined
+        ? undefined
+        : acquireName({ kind: 'owner.claim', type: kind, name, team }, view, context, parent);
     if (claim?.ok === false) return claim;
-    owners.push(...(claim?.writes ?? []));
+    owners.push(...(claim?.writes ?? [ownerWrite({ kind, name, stack: parent, createdAt: timestamp(context) })]));
   }
   const value: StackRecord = {
     ...inheritedSettingsOf(model),
@@ -92,14 +94,12 @@ export function releaseStack(
   if (previewParentOf(view, stack) === undefined) return noSuchStack(stack);
   if (view.list(appRecords.prefix(stack)).length > 0) return refuse('conflict', msg('stacks.changed', { stack }));
   const networks = view.list(ownerRecords.prefix('network')).filter(({ value }) => isPreviewNetwork(stack, value.name));
+  const team = ownerOf(view, 'stack', stack);
   const released = [
     ...KINDS.flatMap((kind) => view.get(ownerRecords.key(kind, stack)) ?? []),
     ...networks.map(({ value }) => value),
   ]
-    .filter(
-      ({ kind, name, team }) =>
-        team === ownerOf(view, 'stack', stack) && (kind === 'stack' || !isInUse(view, kind, name)),
-    )
-    .flatMap((owned) => releaseWrites(view, owned, nowMs, owned.team));
+    .filter(({ kind, name }) => team === ownerOf(view, kind, name) && (kind === 'stack' || !isInUse(view, kind, name)))
+    .flatMap((owned) => releaseWrites(view, owned, nowMs, team));
   return accept({}, { key: stackRecords.key(stack), value: undefined }, ...released);
 }

@@ -1,5 +1,6 @@
 import { formatMessage, fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { pushesOf } from '../../../stacks/deploys/core/push-states.ts';
@@ -14,19 +15,22 @@ const DESCRIPTION_LENGTH_MAX = 140;
 
 export type WantedStatus = CommitStatus & Pick<SentStatus, 'version'>;
 
+/** A forge can require a status by its name, so a rename of the stack keeps that. */
+const contextOf = (view: CatalogView, stack: string): string => `shoal/${stackIdOf(view, stack)}`;
+
 function describe(message: Message): string {
   const text = formatMessage(message).replace(/[\s\p{C}\u{10000}-\u{10ffff}]+/gu, ' ');
   return text.length > DESCRIPTION_LENGTH_MAX ? `${text.slice(0, DESCRIPTION_LENGTH_MAX - 3)}...` : text;
 }
 
 function outcomeOf(view: CatalogView, stack: string, push: Push): readonly [CommitStatus['state'], Message] {
-  const { state, detail } = push;
+  const { state, detail, number } = push;
   // No user has read the plan of a push. The texts stay in the mesh, because they can name the app's data.
   const count = push.notices.filter(({ level }) => level === 'warning').length;
   if (state === 'succeeded')
     return [
       state,
-      count > 0 ? msg('forges.deployed-with-warnings', { stack, count }) : msg('forges.deployed', { stack }),
+      count > 0 ? msg('forges.deployed-with-warnings', { stack, count }) : msg('forges.deployed', { stack, number }),
     ];
   if (state === 'failed') return [state, publicReasonOf(view, stack, push)];
   if (state === 'waiting') return [state, detail ? fromDetail({ ...push, detail }) : msg('forges.waiting', { stack })];
@@ -45,7 +49,7 @@ const ofPushes = (view: CatalogView, stack: string): WantedStatus[] =>
       return {
         commit,
         ref,
-        context: `shoal/${stack}`,
+        context: contextOf(view, stack),
         state,
         description: describe(reason),
         version,
@@ -75,7 +79,7 @@ function ofPreviews(view: CatalogView, stack: string): WantedStatus[] {
       const description = describe(reason ?? (url ? msg('forges.preview-ready', { url }) : msg('forges.deploying')));
       return {
         commit,
-        context: `shoal/${stack}/preview`,
+        context: `${contextOf(view, stack)}/preview`,
         state: PREVIEW_STATES[state],
         description,
         version: hashHex(description),

@@ -142,7 +142,13 @@ const gitlab: Dialect = {
     target_url: url,
     ref: ref?.replace(/^refs\/heads\//, ''),
   }),
-  webhook: ({ url, secret: token }) => ({ url, token, push_events: true, merge_requests_events: true }),
+  webhook: ({ url, secret: token }) => ({
+    url,
+    token,
+    push_events: true,
+    tag_push_events: true,
+    merge_requests_events: true,
+  }),
 };
 
 export const dialects: Readonly<Record<ForgeType, Dialect>> = { github, gitlab, gitea };

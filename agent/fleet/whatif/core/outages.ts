@@ -53,6 +53,11 @@ function failOver(
   bids: Bids,
 ): Outage | Omit<Attempt, 'count'> {
   const { key, failover } = volume;
+  // A peer that returns with older data can make its cluster lose acknowledged writes.
+  if (workload.peers?.length && !failover?.isAutomatic)
+    return waits(msg('whatif.peer-waits', { volume: key }), {
+      text: msg('whatif.rely-on-peers', { apps: workload.peers }),
+    });
   // A standby is kept only on a host that could run the replicas.
   const canMove = scenario.survivors.some((host) => bids.of(workload, host).slots > 0);
   const enable = canMove ? remedies.autoFailover(volume, scenario) : remedies.makeRoom(workload, scenario);

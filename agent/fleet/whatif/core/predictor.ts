@@ -8,7 +8,15 @@ import * as remedies from './remedies.ts';
 import type { Finding, LocalVolume, MeshState, Outage, PublicName, Scenario, Workload } from './state.ts';
 
 const severities = ['critical', 'warning', 'info'];
-const kinds = ['app-stops', 'volume', 'replicas-missing', 'name', 'dependency-stops', 'schedule-stops'];
+const kinds = [
+  'peers-together',
+  'app-stops',
+  'volume',
+  'replicas-missing',
+  'name',
+  'dependency-stops',
+  'schedule-stops',
+];
 const lengths = ['replaced', 'failover', 'uncertain', 'host-returns'];
 
 const isLasting = ({ estimatedMs }: Outage): boolean => estimatedMs === undefined;
@@ -112,7 +120,7 @@ function volumeFinding(volume: LocalVolume, canMove: boolean, scenario: Scenario
   const { kind, takenAt } = newest;
   const copy = {
     standby: msg('whatif.copy-standby'),
-    snapshot: msg('whatif.copy-snapshot'),
+    'off-site': msg('whatif.copy-off-site'),
     backup: msg('whatif.copy-backup'),
   }[kind];
   const age = formatDuration(scenario.state.nowMs - Date.parse(takenAt));
@@ -144,6 +152,20 @@ export class Predictor {
           if (at !== undefined) this.#byHost.set(at, (this.#byHost.get(at) ?? new Set()).add(workload));
   }
 
+  /** Reports each clustered service that loses several peers at once. */
+  #peersTogether(stopped: readonly Stopped[], scenario: Scenario): Finding[] {
+    const keys = new Set(stopped.map(({ workload }) => workload.key));
+    return stopped.flatMap(({ workload, outage }) => {
+      const { key, app, peers = [] } = workload;
+      const apps = [key, ...peers].filter((each) => keys.has(each)).sort();
+      if (apps.length < 2 || apps.at(-1) !== key || scenario.survivors.length === 0) return [];
+      const others = peers.flatMap((peer) => this.#byApp.get(peer) ?? []);
+      const message = msg('whatif.peers-together', { apps, count: apps.length, total: peers.length + 1 });
+      const remedy = remedies.separatePeer(workload, others, scenario);
+      return { kind: 'peers-together', stack: app.stack, subject: key, message, ...during(outage), remedy };
+    });
+  }
+
   /** Returns the findings, the most severe first. It yields often, so that the caller can pause. */
   *predict(lost: ReadonlySet<HostId>): Generator<void, Finding[]> {
     const state = this.#state;
@@ -168,7 +190,7 @@ export class Predictor {
       }
       if (!stops || own.some((each) => each.outage.until !== outage.until)) findings.push(...missingReplicas(app, own));
     }
-    findings.push(...dependentsOf(outages, state));
+    findings.push(...dependentsOf(outages, state), ...this.#peersTogether(stopped, scenario));
     yield;
     for (const name of state.names) findings.push(...nameFindings(name, outages, scenario));
     for (const volume of state.volumes.values()) {
@@ -177,7 +199,7 @@ export class Predictor {
         replicas.some((r) => r.volumes.some(({ key }) => key === volume.key)),
       );
       const canMove = users.every((user) => survivors.some((host) => this.#bids.of(user, host).slots > 0));
-      findings.push(volumeFinding(volume, canMove, scenario));
+      findings.push(volumeFinding(volume, canMove && !users.some(({ peers }) => peers?.length), scenario));
       yield;
     }
     for (const { key, app } of scenario.hasMajority || survivors.length === 0 ? [] : affected) {

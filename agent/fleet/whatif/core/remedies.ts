@@ -64,6 +64,7 @@ export function addReplica(workload: Workload): Remedy {
   if (isSingleWriter) return { text: msg('whatif.single-writer') };
   const companion = companionOf(workload);
   if (companion !== undefined) return { text: msg('whatif.add-companion', { companion }) };
+  if (workload.tied?.length) return { text: msg('whatif.untie', { apps: workload.tied }) };
   const { cluster, replicas, autoscale } = deployment;
   const wanted = replicas + 1;
   const command = autoscale
@@ -73,6 +74,20 @@ export function addReplica(workload: Workload): Remedy {
     text: msg('whatif.add-replica'),
     command: cluster === 'default' ? command : `${command} --cluster ${cluster}`,
   };
+}
+
+/** Returns what takes an app to a host that has none of its peers. */
+export function separatePeer(workload: Workload, peers: readonly Workload[], { survivors }: Scenario): Remedy {
+  const { key, requirement, replicas } = workload;
+  const others = peers.flatMap((peer) => peer.replicas);
+  const own = replicas.flatMap(({ volumes }) => volumes.map((volume) => volume.key));
+  const host = survivors
+    .filter(({ id }) => others.every(({ hostId, volumeHost }) => (volumeHost ?? hostId) !== id))
+    .find((each) => bidOf(workload, requirement, each).slots > 0)?.name;
+  const isShared = others.some(({ volumes }) => volumes.some((volume) => own.includes(volume.key)));
+  if (host === undefined || isShared) return { text: msg('whatif.add-peer-host') };
+  const command = own[0] ? `shoal volume move ${own[0]} --to ${host}` : `shoal restart ${key}`;
+  return { text: msg('whatif.move-peer', { app: key, host }), command };
 }
 
 /** Returns what makes a volume fail over by itself. */
@@ -87,10 +102,10 @@ export function copyElsewhere(volume: LocalVolume, scenario: Scenario, canHaveSt
   const { key, failover } = volume;
   if (scenario.survivors.length === 0)
     return scenario.state.hasBackupTarget
-      ? { text: msg('whatif.back-up'), command: 'shoal backup run' }
+      ? { text: msg('whatif.back-up-off-site') }
       : { text: msg('whatif.add-target') };
   if (failover !== undefined || !canHaveStandby)
-    return { text: msg('whatif.snapshot'), command: `shoal volume snapshot create ${key}` };
+    return { text: msg('whatif.back-up'), command: `shoal backup create ${volume.stack}` };
   return scenario.hasMajority
     ? autoFailover(volume, scenario)
     : { text: msg('whatif.standby'), command: `shoal volume set ${key} --standby 1m` };

@@ -46,6 +46,10 @@ export interface Workload {
   readonly team: string | undefined;
   readonly deployment: Deployment;
   readonly isIdle: boolean;
+  /** The other apps of its clustered service, as `stack/name`. */
+  readonly peers?: readonly string[];
+  /** The apps of its stack whose host its replicas prefer. */
+  readonly tied?: readonly string[];
   /** A preview displaces nothing. */
   readonly isPreview?: boolean;
   readonly selector: readonly Constraint[];
@@ -60,7 +64,7 @@ export interface Workload {
 }
 
 export interface Copy {
-  readonly kind: 'standby' | 'snapshot' | 'backup';
+  readonly kind: 'standby' | 'backup' | 'off-site';
   readonly takenAt: string;
   /** The hosts that have it. Absent if it is outside the mesh. */
   readonly hostIds?: readonly HostId[];

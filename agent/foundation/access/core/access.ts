@@ -3,7 +3,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { upstreamOf } from '../../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import type { OwnedKind, TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
+import type { OwnedKind, OwnerRecord, Ownership, TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 import { parseCachedName } from '../../../../protocol/upstream-cache.ts';
 import type { Actor, Resource } from '../../catalog/core/permission.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
@@ -97,8 +97,22 @@ function decideByTeams(actor: Actor, action: AccessAction, resource: Resource, r
 export function ownerOf(records: Records, kind: OwnedKind, name: string): string | undefined {
   // A cache of upstream images cannot be acquired or transferred.
   if (kind === 'namespace' && upstreamOf(`${name}/`) !== undefined) return parseCachedName(`${name}/`)?.team;
-  return records.get(ownerRecords.key(kind, name))?.team;
+  return teamOfRecord(records, records.get(ownerRecords.key(kind, name)));
 }
+
+/** Returns the team of an owner record. The longest path to it is from a network, through a preview, to the preview's parent. */
+export function teamOfRecord(records: Records, record: OwnerRecord | undefined): string | undefined {
+  const follow = (from: OwnerRecord | undefined) =>
+    from?.stack === undefined ? from : records.get(ownerRecords.key('stack', from.stack));
+  return follow(follow(record))?.team;
+}
+
+/** Lists the things of one kind, or of all, that a team owns. */
+export const listOwners = (view: CatalogView, kind?: OwnedKind): Ownership[] =>
+  view.list(kind === undefined ? ownerRecords.prefix() : ownerRecords.prefix(kind)).flatMap(({ value }) => {
+    const team = teamOfRecord(view, value);
+    return team === undefined ? [] : { ...value, team };
+  });
 
 const roleIn = (actor: Actor, team: string | undefined): TeamRole | undefined =>
   actor.teams?.find((each) => each.team === team)?.role;

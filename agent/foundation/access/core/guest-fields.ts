@@ -6,33 +6,33 @@ import { optionsWhere } from '../../../../protocol/container-options.ts';
 const setOf = (...lists: string[]): ReadonlySet<string> => new Set(lists.join(' ').match(/\S+/g));
 
 const states = `accessLog actorRole alertKind breaker by cause change code crashes down endpointMode engine errorPercent event health
-  holds hostEngine hostStatus kind lastBefore level limits memoryPercent metric mode networkMode onFailure op origin outcome
+  holds hostEngine hostStatus kind lastBefore lastDeploy level limits memoryPercent metric mode networkMode onFailure op origin outcome
   overlap phase priority protocol reason replace restart result rule runState severity sharing sleep state status step strategy trigger
   type until wanted`;
 
 const names = `acceptedBy actor additionalApps address app appUid auctioneer author backup baseImage branch build buildCluster
-  cluster commit confirmedBy container copy createdBy database databaseName databaseSecrets definition deletedBy dependsOn
-  dockerName driver emptyVolumes failedApp field host hostName hosts id image instance label lanAddress missing missingVariables name
+  builtBy cluster commit confirmedBy container copy createdBy database databaseName databaseSecrets definition deletedBy dependsOn
+  dockerName driver emptyVolumes field host hostName hosts id image instance label lanAddress missing missingVariables name
   operation parent parentStack passwordSecret platforms previewOf privileges ref reference refs releaseCommandJob releaseCommandOf
-  repository resolvedImage revokedGrants role secrets service services snapshot stack steward subdomain tag team toHostName toImage
-  tokenSecret uid updatedBy version volume volumes withheldSecrets zone operationIds`;
+  repository resolvedImage revokedGrants role secrets service services stack steward subdomain tag team toHostName toImage
+  tokenSecret uid updatedBy version volume volumes withheldSecrets zone operationIds places only chosen hostNames`;
 
 const groups = `active additionalDeploys affinity alerts apps approval attempts auth autoscale awaitedMachines baseImages builds
-  bulkUpgrade certificateWarning changes constraints cookie cron decisions deliveries deploy deployments draft drills endpoints
+  bulkUpgrade certificateWarning changes constraints cookie cron decisions deliveries deploy deployments drills endpoints
   endpointWarning errors extraImages extraPlatforms extras failing failures fallback files fork forwardAuth git head header homes images
   initContainers items keptVolumes lastCrash macvlan maintenance members metrics networks nfs notes notices offers oldCopies onHostLoss
-  others overrides owner partOf parts paths paused placed plugin policies policy pollProblem ports portWarning preview probation problem
-  problems push pushes recipe records refusals remedy reset reusedFrom reverting revision revisions roles rollout schedule
+  others overrides owner parts paths paused placed plugin policies policy pollProblem ports portWarning preview probation problem
+  problems push deploys hold recipe records refusals remedy reset reusedFrom reverting revision roles rollout schedule
   schedules scratch settings sidecars skipped slowest source spec spread standby stats steps targets template traffic users variables
-  versionIds versions warnings writable children waiting`;
+  versionIds versions warnings writable children waiting effects evidence drill failed leftOut`;
 
 const details = `$.adopt $.allowList $.changedFiles $.command $.confinedTo $.description $.env $.from $.holders $.inheritedRules
-  $.options $.partial $.path $.profiles $.routes $.shellCommand $.standbys $.target $.to $.user allow at at.file auth.secret backup.target
+  $.options $.partial $.path $.profiles $.routes $.shellCommand $.standbys $.target $.to $.user allow at at.file auth.secret
   breakerStatuses changes.path composeFiles context copyHeaders dataSince day deny dockerfile earlierCrashes envFiles expression
   extraImages.* extraPlatforms.* failing.path $.files.path homes.* macvlan.gateway macvlan.range macvlan.subnet metrics.path
   nextCursor nfs.server pointer publicKey pullRequestUrl records.value repositoryDockerfile result.digest secrets.env since slowest.path
   subject template.digest timeZone title unsetEnv url urls versionIds.*
-  lostAfter push.options pushes.options silencedUntil`;
+  push.options deploy.options deploys.options silencedUntil $.next effects.next`;
 
 /** Options of a container that have a fixed notation, without room for other text. */
 const options = ['stopSignal', ...optionsWhere(({ isShownToGuests }) => isShownToGuests)];
@@ -65,10 +65,10 @@ const params = setOf(`
   platform platforms pointer pool pools port ports prefix priority privilege privileges profile program provider proxy purpose quota
   range record reference relay release replicas repository request requestId reservation reserve reserved resource restarts revision
   role route routes rules run score second seconds secret secrets section sent server servers service services set share shipped since
-  size snapshot stack standby status stored subject subnet syntax tag takenAt targetPort targets team teams there tick time timeZone
+  size stack standby status stored subject subnet syntax tag tags takenAt targetPort targets team teams there tick time timeZone
   total tunnel type unknown unmatched url used user users uses variable variables version versions victims volume volumes wait wanted
   way waysOut weight what window winner zone zones apps.target autoscaling.target autoscaling.value links.target offsite.target
-  storage.target autoscaling.to integrity.to placement.to stack-snapshots.to forks.source hosts.labels alerts.path placement.value`);
+  storage.target autoscaling.to integrity.to placement.to forks.source hosts.labels alerts.path placement.value`);
 
 /** Checks whether a guest sees a text parameter of a message. An entry above names it in all messages, or in those of one table. */
 export const isGuestParam = (code: string, name: string): boolean =>

@@ -31,7 +31,8 @@ interface Reader {
 export function hideConfig(body: unknown, reader: Reader): unknown {
   if (Array.isArray(body)) return body.map((item) => hideConfig(item, reader));
   if (!isObject(body)) return body;
-  const stack = 'revisions' in body ? body.name : body.stack;
+  const isStack = 'status' in body && 'apps' in body && !('stack' in body);
+  const stack = isStack ? body.name : body.stack;
   if (typeof stack === 'string') return reader.mayRead(stack) ? body : guestView(body);
   // A label or a parameter can be called `stack` too.
   const isLeaf = (key: string) => key === 'labels' || key === 'params';
@@ -91,7 +92,9 @@ function messagesOf(object: Fields): Fields {
   const entries = messageFields.flatMap(([textField, codedField]) => {
     const [detail, coded] = [object[textField], object[codedField]];
     if (typeof detail !== 'string') return [];
-    const shown = toDetail(messageView(fromDetail({ detail, codedDetail: isMessage(coded) ? coded : undefined })));
+    const shown = toDetail(
+      mapFreeText(fromDetail({ detail, codedDetail: isMessage(coded) ? coded : undefined }), () => HIDDEN),
+    );
     return [
       [textField, shown.detail],
       [codedField, shown.codedDetail],
@@ -100,11 +103,12 @@ function messagesOf(object: Fields): Fields {
   return Object.fromEntries(entries);
 }
 
-function messageView({ code, params }: Message): Message {
+/** Changes the parameters of a message that can quote a user or a program. Names, ids and numbers stay. */
+export function mapFreeText({ code, params }: Message, change: (text: string) => string): Message {
   const shown = Object.entries(params).map(([name, param]) => {
     const view = (item: string | number | Message) => {
-      if (typeof item === 'object') return messageView(item);
-      return typeof item === 'number' || isGuestParam(code, name) ? item : HIDDEN;
+      if (typeof item === 'object') return mapFreeText(item, change);
+      return typeof item === 'number' || isGuestParam(code, name) ? item : change(item);
     };
     return [name, typeof param !== 'object' || 'code' in param ? view(param) : param.map(view)];
   });

@@ -50,7 +50,7 @@ export function sanitize({ actor, source, action, target, result, code, teams = 
 const plainFields: ReadonlySet<string> = new Set(
   [
     'id name user team role teamRole meshRole type owner scope kind privileges from to issuer domain domains',
-    'stack cluster host hosts image mode signal snapshot container protocol path schedule',
+    'stack cluster host hosts image mode signal backup volume place container protocol path schedule',
     'force volumes format',
   ].flatMap((names) => names.split(' ')),
 );

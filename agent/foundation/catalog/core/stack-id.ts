@@ -1,4 +1,7 @@
+import { projectNameOf } from '../../../../protocol/compose/mapping/names.ts';
+import type { UsedName } from '../../../../protocol/schemas/tenancy/team-requests.ts';
 import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
+import { compareText } from '../../lib/core/order.ts';
 import type { KeyPrefix, RecordKey } from './record-kind.ts';
 import type { CatalogView } from './verdict.ts';
 
@@ -9,6 +12,9 @@ export type StackId = string & { readonly [isStackId]: true };
 
 /** The prefix of the stacks' own records. The `apps` module declares their kind. */
 export const STACK_PREFIX = 'stacks/' as KeyPrefix<StackRecord>;
+
+/** The prefix of the records that keep a stack's name for its team. The `teams` module declares their kind. */
+export const USED_NAME_PREFIX = 'usednames/stack/' as KeyPrefix<UsedName>;
 
 type Reader = Pick<CatalogView, 'get' | 'list'>;
 
@@ -26,13 +32,50 @@ export function freeStackId(name: string, taken: { has(id: string): boolean }): 
 /** Returns the name with which the stack of an ID was created. */
 export const firstNameOf = (id: string): string => id.replace(/\.\d+$/, '');
 
-/** Returns the ID of a stack, or the ID that it will get if it does not exist yet. */
-export const stackIdOf = (view: Reader, name: string): StackId =>
-  (stackAt(view, name)?.id as StackId | undefined) ??
-  freeStackId(name, new Set(view.list(STACK_PREFIX).map(({ value }) => value.id)));
+/**
+ * Adds the deleted stacks that had been renamed to the names of the existing ones, by ID. Their events and backups keep their last
+ * name, and with it their last owner. As for any deleted stack, the next stack of that name gets their ID.
+ */
+export function withDeletedStacks(
+  existing: ReadonlyMap<string, string>,
+  used: Iterable<Pick<UsedName, 'name' | 'stackId'>>,
+): ReadonlyMap<string, string> {
+  const [all, names] = [new Map(existing), new Set(existing.values())];
+  const deleted = [...used].filter(({ name, stackId }) => stackId && !names.has(name));
+  for (const { name, stackId = '' } of deleted.sort((a, b) => compareText(a.name, b.name)))
+    if (!all.has(stackId)) all.set(stackId, name);
+  return all;
+}
 
-/** Returns the current name of the stack with an ID, or its first name if it does not exist. */
-export function stackNameOf(view: Reader, id: string): string {
-  if (stackAt(view, id)?.id === id) return id;
-  return view.list(STACK_PREFIX).find(({ value }) => value.id === id)?.value.name ?? firstNameOf(id);
+const namesIn = (view: Reader) =>
+  withDeletedStacks(
+    new Map(view.list(STACK_PREFIX).map(({ value }) => [value.id, value.name])),
+    view.list(USED_NAME_PREFIX).map(({ value }) => value),
+  );
+
+/** Returns the ID of a stack, or the ID that it will get if it does not exist yet. */
+export function stackIdOf(view: Reader, name: string): StackId {
+  const stack = stackAt(view, name);
+  if (stack !== undefined) return stack.id as StackId;
+  const names = namesIn(view);
+  return ([...names].find(([, each]) => each === name)?.[0] as StackId | undefined) ?? freeStackId(name, names);
+}
+
+/** Returns the Compose project of a stack, which is also the namespace of the images that it builds. A rename keeps it. */
+export const projectOfStack = (view: Reader, name: string): string => projectNameOf(stackIdOf(view, name));
+
+/** Returns the name of the stack with an ID, also of one that has been deleted. */
+export const stackNameOf = (view: Reader, id: string): string =>
+  stackAt(view, id)?.id === id ? id : (namesIn(view).get(id) ?? firstNameOf(id));
+
+type Version = Partial<Pick<StackRecord, 'name' | 'createdAt' | 'lastRename'>>;
+
+/** Checks whether a version of a stack's record that has lost a conflict has a later rename than the one that has won. */
+export const hasLaterRename = (lost: Version, kept: Version): boolean =>
+  lost.createdAt === kept.createdAt && (lost.lastRename?.atMs ?? 0) > (kept.lastRename?.atMs ?? 0);
+
+/** Returns a stack's name. A later write from behind a partition must not undo a rename even for a moment, or its apps would start twice. */
+export function latestNameOf(kept: Version, lost: readonly Version[]): string | undefined {
+  const latest = lost.reduce((best, each) => (hasLaterRename(each, best) ? each : best), kept);
+  return latest === kept ? kept.name : latest.lastRename?.name;
 }

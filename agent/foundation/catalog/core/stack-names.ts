@@ -18,7 +18,7 @@ export class StackNames {
   readonly #nameById = new Map<string, string>();
   readonly #idByName = new Map<string, string>();
 
-  /** @param stacks the name that each stack's record states, by ID */
+  /** @param stacks the name of each stack, by ID. See `withDeletedStacks` */
   constructor(kinds: readonly AnyRecordKind[], stacks: ReadonlyMap<string, string> = new Map()) {
     this.#kinds = mostSpecificFirst(kinds);
     const perStack = kinds.flatMap(({ name, isPerStack }) => (isPerStack ? name : []));
@@ -77,8 +77,8 @@ export class StackNames {
 
   /** Returns the value of a raw record as modules see it. It is not validated. */
   valueOf({ key, value: json }: { readonly key: string; readonly value: string }): object {
-    // Even if no stack is renamed now, a value can have the suffixed ID of one that was removed.
-    if (this.isEmpty && !/\.\d+"/.test(json)) return JSON.parse(json);
+    // Even if no stack is renamed now, a value can have the suffixed ID of one that was removed, and a lost version a former name.
+    if (this.isEmpty && parseHistoryKey(key) === undefined && !/\.\d+"/.test(json)) return JSON.parse(json);
     const value = this.byName(this.schemaOf(key), JSON.parse(json));
     const isStack = (parseHistoryKey(key)?.of ?? key) === STACK_PREFIX + value.id;
     return isStack ? { ...value, name: this.nameOf(value.id) } : value;

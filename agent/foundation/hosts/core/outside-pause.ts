@@ -1,6 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { OutsidePause } from '../../../../protocol/schemas/data/backup.ts';
+import type { OutsidePause } from '../../../../protocol/schemas/data/backups/mesh-restore.ts';
 import type { CatalogView } from '../../catalog/core/verdict.ts';
 import { outsidePauseRecord } from '../records.ts';
 

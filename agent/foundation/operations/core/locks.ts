@@ -15,6 +15,16 @@ export interface Lock {
 export const stackOf = (operation: OperationRecord): string | undefined =>
   'stack' in operation ? operation.stack : undefined;
 
+/** Returns how an operation of a stack lists a lock, which may be in another stack. */
+export const lockNameIn = (own: string | undefined, { stack, name }: Lock): string =>
+  stack === own ? name : `${stack}/${name}`;
+
+/** Reverses `lockNameIn`. */
+export function lockOf(own: string | undefined, text: string): Lock {
+  const [, stack = own, name = text] = /^([a-z0-9-]+)\/(.+)/.exec(text) ?? [];
+  return { stack, name };
+}
+
 /** Lists the running operations. A view without an index is searched. */
 export const runningOperationsOf = (view: CatalogView): readonly OperationRecord[] =>
   view.runningOperations?.() ??
@@ -30,16 +40,16 @@ const hasBegun = (operation: OperationRecord): boolean => !isSequential(operatio
  * Returns the running operation that holds a lock. Locks are part of their operation's record, so none is left when it ends.
  * If both sides of a partition have taken one, an operation that has begun keeps it, and otherwise the later one.
  */
-export const lockHolderOf = (view: CatalogView, { stack, name }: Lock, kindOf?: KindOf): OperationRecord | undefined =>
+export const lockHolderOf = (view: CatalogView, lock: Lock, kindOf?: KindOf): OperationRecord | undefined =>
   runningOperationsOf(view)
-    .filter((operation) => operation.locks?.includes(name) && stackOf(operation) === stack)
+    .filter((operation) => operation.locks?.includes(lockNameIn(stackOf(operation), lock)))
     .filter((operation) => kindOf?.(operation)?.isReferenced?.(view, operation) !== false)
     .sort((a, b) => Number(hasBegun(b)) - Number(hasBegun(a)) || compareText(b.id, a.id))[0];
 
 /** Returns another operation that holds one of an operation's locks. An orphan does not count, because it never runs again. */
 export const rivalOf = (view: CatalogView, operation: OperationRecord, kindOf?: KindOf): OperationRecord | undefined =>
   operation.locks
-    ?.map((name) => lockHolderOf(view, { stack: stackOf(operation), name }, kindOf))
+    ?.map((name) => lockHolderOf(view, lockOf(stackOf(operation), name), kindOf))
     .find((holder) => holder !== undefined && holder.id !== operation.id);
 
 /** Refuses a command while an operation holds a lock. */

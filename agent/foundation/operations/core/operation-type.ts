@@ -6,7 +6,7 @@ import type { SequentialKind } from '../../../../protocol/schemas/foundation/ope
 import type { Accepted, CatalogView, DecideContext, Refused, Write } from '../../catalog/core/verdict.ts';
 import { accept } from '../../catalog/core/verdict.ts';
 import { beginOperation, operationWrite } from './lifecycle.ts';
-import { refuseLocked } from './locks.ts';
+import { lockOf, refuseLocked } from './locks.ts';
 
 /** The record of a sequential operation, with the input of its kind. */
 export type RecordOf<Input> = Omit<SequentialRecord, 'input'> & { readonly input: Input };
@@ -44,7 +44,7 @@ export const operationType = <Schema extends Type.TObject>(
   input,
   is: (operation): operation is SequentialRecord & RecordOf<Type.Static<Schema>> => operation?.kind === kind,
   start({ title, ...fields }, view, context, ...writes) {
-    const [refused] = (fields.locks ?? []).flatMap((name) => refuseLocked(view, { stack: fields.stack, name }) ?? []);
+    const [refused] = (fields.locks ?? []).flatMap((name) => refuseLocked(view, lockOf(fields.stack, name)) ?? []);
     if (refused !== undefined) return refused;
     const operation: SequentialRecord = {
       ...beginOperation(context),

@@ -4,9 +4,10 @@ const VALUE_LENGTH_MIN = 6;
 /** The start of a value is masked from this length, because messages are truncated. */
 const PREFIX_LENGTH_MIN = 16;
 
-/** Credentials with a known form, and the output of containers that messages quote. The first group is kept. Each pattern takes linear time. */
+/** The output of containers that messages quote. */
+const OUTPUT = /(last output: |exit code -?\d+: ).+/g;
+/** Credentials with a known form. The first group is kept. Each pattern takes linear time. */
 const SENSITIVE = [
-  /(last output: |exit code -?\d+: |so no snapshot was taken\. ).+/g,
   /(\bshoal_)(?![a-z_]+\b)[\w-]{20,}/g,
   /(\bshoal1\.)[\w.-]{20,}/g,
   /(\b(?:Bearer|Basic) )[\w.~+/=-]{12,}/g,
@@ -15,6 +16,10 @@ const SENSITIVE = [
   /((?:password|passwd|passphrase|secret|token|(?:api|access|private)[_-]?key)\\?"?(?:=|: ?(?=\\?"))\\?"?)[^\s"\\]+/gi,
   /(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)(?:[\w+/=\s]|\\n)+/g,
 ];
+
+/** Removes anything in the form of a credential. */
+export const maskCredentials = (text: string): string =>
+  SENSITIVE.reduce((each, pattern) => each.replace(pattern, `$1${MASK}`), text);
 
 /** Returns a function that removes the given values from a text, and anything in the form of a credential. */
 export function createMask(values: Iterable<string>): (text: string) => string {
@@ -30,7 +35,7 @@ export function createMask(values: Iterable<string>): (text: string) => string {
         copied = Math.max(copied, at + length);
       }
     }
-    return SENSITIVE.reduce((each, pattern) => each.replace(pattern, `$1${MASK}`), masked + text.slice(copied));
+    return maskCredentials((masked + text.slice(copied)).replace(OUTPUT, `$1${MASK}`));
   };
 }
 

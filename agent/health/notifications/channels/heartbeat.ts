@@ -5,8 +5,9 @@ import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import type { Controllers } from '../../../foundation/lib/controllers/controller.ts';
 import { notFound } from '../../../foundation/resources/core/items.ts';
 import { decryptSecrets } from '../../../foundation/resources/secrets.ts';
+import { STEWARD_KEY } from '../../problems/records.ts';
 import { readResponse } from '../core/read-response.ts';
-import { heartbeatRecord, STEWARD_KEY } from '../records.ts';
+import { heartbeatRecord } from '../records.ts';
 import type { SendDeps } from '../send.ts';
 
 /**

@@ -10,7 +10,8 @@ import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { defineCall } from '../../../foundation/mesh/define-call.ts';
 import { decryptSecrets } from '../../../foundation/resources/secrets.ts';
-import { STEWARD_KEY, smtpRecord } from '../records.ts';
+import { STEWARD_KEY } from '../../problems/records.ts';
+import { smtpRecord } from '../records.ts';
 import type { Mail, SendMail } from '../send-mail.ts';
 
 const HOUR_MS = 3_600_000;

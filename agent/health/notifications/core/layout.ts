@@ -43,7 +43,7 @@ export function textOf(notification: Notification, origin: Origin, rules: TextRu
   const lines = [
     ...(hasHeadline ? [headlineOf(notification, origin)] : []),
     ...notification.notes.map(oneLine),
-    ...notification.incidents.map(({ kind, message }) => `• ${kind}: ${oneLine(message)}`),
+    ...notification.incidents.map(({ kind, message }) => `• ${kind}: ${message.split('\n').map(oneLine).join(' | ')}`),
   ];
   const link = origin.consoleUrl === undefined ? '' : `\n${origin.consoleUrl}`;
   let [text, room] = ['', max - sizeOf(TRUNCATED + link)];

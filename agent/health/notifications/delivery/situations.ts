@@ -1,13 +1,15 @@
 import type { HostId } from '../../../../protocol/ids.ts';
+import { teamOfRecord } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
+import { isStackStopped } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
+import { activeSilences } from '../../problems/silences/core/silences.ts';
 import type { Incident } from '../core/incidents.ts';
-import { activeSilences } from '../silences/core/silences.ts';
 import { factsOfApp, volumesOn } from './core/facts.ts';
 import { partsOfApp, type Situation, type VolumeFacts } from './core/situation.ts';
 
@@ -41,7 +43,9 @@ export function readSituations(deps: SituationDeps): () => Omit<Situation, 'last
       ageMs: (atMs) => Math.abs(elapsedMs(clock, atMs)),
       teamOf(stack, at) {
         const owner = records.get(ownerRecords.key('stack', stack));
-        return owner !== undefined && (at === undefined || at >= owner.createdAt) ? owner.team : undefined;
+        return owner !== undefined && (at === undefined || at >= owner.createdAt)
+          ? teamOfRecord(records, owner)
+          : undefined;
       },
       hostOf(id) {
         const hostId = id as HostId;
@@ -53,7 +57,12 @@ export function readSituations(deps: SituationDeps): () => Omit<Situation, 'last
       appOf(key) {
         const { stack, app: name } = partsOfApp(key);
         const app = records.get(appRecords.key(stack, name));
-        return app && factsOfApp(app, view.containersOf(stack, name), (hostId) => view.nameOf(hostId));
+        if (isStackStopped(records, stack)) return undefined;
+        const facts = app && factsOfApp(app, view.containersOf(stack, name), (hostId) => view.nameOf(hostId));
+        const isUnknown = deps
+          .incidents()
+          .some((each) => each.kind === 'app.unknown' && each.stack === stack && each.app === name);
+        return facts && { ...facts, isUnknown };
       },
     };
   };

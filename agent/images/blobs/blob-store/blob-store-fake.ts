@@ -60,7 +60,7 @@ export class FakeBlobStore implements BlobStore {
     const pinned = [...this.#blobs.values()].filter((blob) => blob.isPinned);
     const pinnedBytes = pinned.reduce((sum, blob) => sum + blob.bytes.length, 0);
     const [usedBytes, quotaBytes] = [this.#usedBytes(), this.#quotaBytes];
-    return { blobs: this.#blobs.size, usedBytes, pinnedBytes, quotaBytes, diskFreeBytes: quotaBytes - usedBytes };
+    return { blobs: this.#blobs.size, usedBytes, pinnedBytes, quotaBytes, diskFreeBytes: 8 * quotaBytes - usedBytes };
   }
 
   /** Changes the quota. For tests. */

@@ -43,5 +43,5 @@ export function isSurplus(
     ...wanted.filter((one) => pinnedHosts.includes(one)),
     ...rank(rendezvousKey(digest), others, others.length),
   ].slice(0, wanted.length);
-  return staying.length === wanted.length && !staying.includes(hostId);
+  return wanted.length > 0 && staying.length === wanted.length && !staying.includes(hostId);
 }

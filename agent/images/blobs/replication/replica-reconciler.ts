@@ -5,6 +5,7 @@ import { PINNED_SHARE_MAX } from '../../../../protocol/schemas/images/image.ts';
 import type { Controller } from '../../../foundation/lib/controllers/controller.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { type BlobPeers, WRITE_COPIES } from '../blob-peers.ts';
+import type { ReplicaRules } from '../blob-references.ts';
 import type { Blobs } from '../blobs.ts';
 import { isSurplus } from '../core/holders.ts';
 import type { LocalBlobIndex } from './local-blob-index.ts';
@@ -25,6 +26,7 @@ export interface ReplicaReconcilerDeps extends ReplicaBacklogDeps {
   readonly peers: BlobPeers;
   readonly localIndex: LocalBlobIndex;
   readonly replication: Pick<Replication, 'storeReplica' | 'handOff' | 'locate' | 'isLeased'>;
+  readonly replicaRules?: () => ReplicaRules;
   readonly log: Log;
   /** Called when the host record must be published again. */
   readonly changed: () => void;
@@ -131,7 +133,7 @@ export class ReplicaReconciler {
     const { blobs, blobReferences, localIndex, replication, peers } = this.#deps;
     if (localIndex.size === 0) return;
     const { pinnedBytes, quotaBytes } = await blobs.usage();
-    let excessBytes = pinnedBytes - quotaBytes * PINNED_SHARE_MAX;
+    let excessBytes = pinnedBytes - (this.#deps.replicaRules?.().budgetedBytes() ?? 0) - quotaBytes * PINNED_SHARE_MAX;
     if (excessBytes <= 0) return;
     const kept = localIndex
       .digests()
@@ -168,7 +170,7 @@ export class ReplicaReconciler {
     }
   }
 
-  /** Unpins surplus replicas. They stay in the cache, so a wrong decision does not lose data. */
+  /** Unpins surplus replicas. They stay in the cache if this host may keep them, so a wrong decision does not lose data. */
   async #release(all: readonly Digest[]): Promise<void> {
     if (all.length === 0) return;
     const { peers, replication, clock } = this.#deps;
@@ -180,11 +182,14 @@ export class ReplicaReconciler {
     const safe = digests.filter((digest) => {
       const wanted = peers.holdersOf(digest);
       const pinnedHosts = (located.get(digest)?.holders ?? [])
+        .filter(({ hostId }) => !peers.barredHostsOf(digest).includes(hostId))
         .filter(({ hostId, isPinned }) => isPinned && (wanted.includes(hostId) || !peers.isDraining(hostId)))
         .map(({ hostId }) => hostId);
       return isSurplus(digest, peers.hostId, wanted, pinnedHosts);
     });
     await this.#unpin(safe);
+    const barred = safe.filter((digest) => peers.barredHostsOf(digest).includes(peers.hostId));
+    if (barred.length > 0) await this.#deps.blobs.remove(barred);
   }
 
   /** Unpins the replicas that the bucket replaces. A record is not enough: the bucket must confirm each one now. */

@@ -9,6 +9,7 @@ import type { Log } from '../../../foundation/lib/log.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { type BlobLocations, keepCall, LOCATED_MAX, locateCall, touchCall } from '../blob-calls.ts';
 import { type BlobPeers, WRITE_COPIES } from '../blob-peers.ts';
+import type { ReplicaRules } from '../blob-references.ts';
 import type { Blobs } from '../blobs.ts';
 import type { Swarm } from '../swarm/swarm.ts';
 import { BlobLeases } from './blob-leases.ts';
@@ -38,6 +39,7 @@ export interface ReplicationDeps {
   readonly calls: Calls;
   readonly localIndex: LocalBlobIndex;
   readonly swarm: Pick<Swarm, 'download'>;
+  readonly replicaRules?: () => ReplicaRules;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -81,10 +83,11 @@ export class Replication {
   }
 
   async #checkCapacity({ digest, sizeBytes }: SizedBlob): Promise<void> {
-    const { blobs, localIndex } = this.#deps;
+    const { blobs, localIndex, replicaRules } = this.#deps;
     if (localIndex.isPinned(digest)) return;
-    const { pinnedBytes, quotaBytes } = await blobs.usage();
-    if (pinnedBytes + sizeBytes <= quotaBytes * PINNED_SHARE_MAX) return;
+    const usage = await blobs.usage();
+    const [quotaBytes, pinnedBytes] = [usage.quotaBytes, usage.pinnedBytes - (replicaRules?.().budgetedBytes() ?? 0)];
+    if (replicaRules?.().fitsBudget(digest, usage) ?? pinnedBytes + sizeBytes <= quotaBytes * PINNED_SHARE_MAX) return;
     this.#leases.forgetCopy(digest);
     const sizes = {
       limit: formatBytesRoundedDown(quotaBytes * PINNED_SHARE_MAX),
@@ -102,8 +105,9 @@ export class Replication {
     const { peers, clock, log } = this.#deps;
     const located = await this.locate(blobs.map(({ digest }) => digest));
     const first = Math.floor(clock.random() * blobs.length);
-    const excluded = peers.alive().filter((hostId) => hostId === peers.hostId || peers.isDraining(hostId));
+    const leaving = peers.alive().filter((hostId) => hostId === peers.hostId || peers.isDraining(hostId));
     for (const blob of [...blobs.slice(first), ...blobs.slice(0, first)]) {
+      const excluded = [...leaving, ...peers.barredHostsOf(blob.digest)];
       const holders = located.get(blob.digest)?.holders ?? [];
       const wanted = peers.holdersOf(blob.digest);
       const pinnedHosts = holders.filter(({ hostId, isPinned }) => isPinned && !excluded.includes(hostId));
@@ -260,17 +264,20 @@ export class Replication {
   /**
    * Copies a blob to its assigned holders. Resolves once enough hosts have pinned it. The remaining replicas finish in the background.
    *
+   * @param full hosts that are known to have no space for it
    * @throws ShoalError not-replicated, not-stored
    */
-  async replicate(blob: SizedBlob): Promise<void> {
+  async replicate(blob: SizedBlob, full: readonly HostId[] = []): Promise<void> {
     const { peers, localIndex, log } = this.#deps;
     const { digest } = blob;
-    const holders = peers.holdersOf(digest);
-    const isHere = localIndex.sizeOf(digest) !== undefined;
+    const barred = peers.barredHostsOf(digest);
+    const excluded = [...barred, ...full];
+    const holders = peers.holdersOf(digest).filter((hostId) => !full.includes(hostId));
+    const isHere = localIndex.sizeOf(digest) !== undefined && !excluded.includes(peers.hostId);
     const localError = isHere ? await this.#pinLocalCopy(blob) : undefined;
     // If this host does not have the blob, it is a candidate like any other.
-    const passedOver = isHere ? [...holders, peers.hostId] : [...holders];
-    const missing = this.#requiredCopies() - (isHere && localError === undefined ? 1 : 0);
+    const passedOver = [...holders, ...excluded, ...(isHere ? [peers.hostId] : [])];
+    const missing = this.#requiredCopies(barred) - (isHere && localError === undefined ? 1 : 0);
     const up = holders.filter((hostId) => peers.isAlive(hostId) && !(isHere && hostId === peers.hostId));
     // An assigned holder that has just gone down stays assigned for a while, so add substitutes if too few are up.
     const others = [...up, ...peers.nextFor(digest, passedOver, Math.max(0, missing - up.length))];
@@ -374,8 +381,9 @@ export class Replication {
     found.set(digest, { digest, sizeBytes, holders: [...others, own] });
   }
 
-  #requiredCopies(): number {
-    return Math.min(WRITE_COPIES, Math.max(1, this.#deps.peers.alive().length));
+  #requiredCopies(barred: readonly HostId[] = []): number {
+    const allowed = this.#deps.peers.alive().filter((hostId) => !barred.includes(hostId));
+    return Math.min(WRITE_COPIES, Math.max(1, allowed.length));
   }
 }
 

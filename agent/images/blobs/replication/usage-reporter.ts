@@ -1,6 +1,7 @@
 import type { HostBlobs } from '../../../../protocol/schemas/foundation/host.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Controllers } from '../../../foundation/lib/controllers/controller.ts';
+import type { ReplicaRules } from '../blob-references.ts';
 import type { Blobs } from '../blobs.ts';
 
 /** Nothing reports a change of the free disk space. */
@@ -15,6 +16,7 @@ interface UsageReporterDeps {
   readonly changed: () => void;
   readonly clock: Pick<Clock, 'random'>;
   readonly controllers: Controllers;
+  readonly replicaRules?: () => ReplicaRules;
 }
 
 /**
@@ -58,10 +60,12 @@ export class UsageReporter {
   async #read(): Promise<HostBlobs> {
     const { blobs } = this.#deps;
     const { usedBytes, pinnedBytes, quotaBytes, diskFreeBytes } = await blobs.usage();
+    const budgetedBytes = this.#deps.replicaRules?.().budgetedBytes() ?? 0;
     return {
       port: blobs.piecePort,
       usedBytes: roughly(usedBytes),
       pinnedBytes: roughly(pinnedBytes),
+      ...(budgetedBytes > 0 && { budgetedBytes: roughly(budgetedBytes) }),
       quotaBytes,
       diskFreeBytes: Math.floor(diskFreeBytes / 2 ** 30) * 2 ** 30,
     };

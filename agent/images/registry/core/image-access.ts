@@ -87,7 +87,7 @@ export function isBeyondPreview(stack: string | undefined, name: string, records
  * @param name the repository that the image has resolved to, or else its name
  */
 export function isForeignImage(
-  { stack, team }: { readonly stack: string; readonly team: string | undefined },
+  { project, team }: { readonly project: string; readonly team: string | undefined },
   name: string,
   records: Records,
 ): boolean {
@@ -97,7 +97,7 @@ export function isForeignImage(
   const owner = ownerOf(records, 'namespace', namespace);
   if (owner !== undefined || team === undefined) return owner !== undefined && owner !== team;
   // The first build of a stack acquires its namespace.
-  if (host === undefined) return namespace !== stack;
+  if (host === undefined) return namespace !== project;
   const upstream = parseCachedName(name) ? undefined : findRecord(records, upstreams, { name: host });
   return upstream?.username !== undefined && !upstream.isShared;
 }

@@ -27,7 +27,7 @@ const DELETED_MANIFESTS_MAX = 256;
 
 /** Records a manifest whose content and blobs the mesh already has, and points the given tag at it. Unchanged records are not rewritten. */
 export function pushImage(command: CommandOf<'image.push'>, view: CatalogView, context: DecideContext): Verdict {
-  const { repository, tag, manifest: facts } = command;
+  const { repository, tag, builtBy, manifest: facts } = command;
   const key = manifestRecords.key(repository, facts.digest);
   const before = view.get(key);
   const isCounted = before !== undefined && before.unneededSince === undefined;
@@ -36,7 +36,7 @@ export function pushImage(command: CommandOf<'image.push'>, view: CatalogView, c
   const manifest = before === undefined ? newManifest(command, context) : renewed(before, context);
   const writes: Write[] = manifest === before ? [] : [{ key, value: manifest }];
   if (tag === undefined) return { ok: true, writes, body: {}, primaryKey: key };
-  const set = setTag({ repository, tag }, facts, view, context);
+  const set = setTag({ repository, tag, builtBy }, facts, view, context);
   if (!set.ok) return set;
   return { ok: true, writes: [...writes, ...set.writes], body: {}, primaryKey: tagRecords.key(repository, tag) };
 }

@@ -1,7 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { upstreamOf } from '../../../../protocol/image-reference.ts';
 import type { ManifestRecord, TagRecord } from '../../../../protocol/schemas/images/image.ts';
-import { digestsOf, type ImageUse } from '../../../workloads/runtime/core/image-digests.ts';
 import { blobsOf, fingerprintOf } from './sizes.ts';
 
 const DAY_MS = 86_400_000;
@@ -18,8 +17,6 @@ export interface ReachableInput {
   readonly manifests: readonly ManifestRecord[];
   /** Includes the tag values that lost a conflict when a partition healed. */
   readonly tags: readonly (Dated & Pick<TagRecord, 'digest'>)[];
-  /** The images of all containers, and of all versions in the catalog, because any version can be a rollback target. */
-  readonly uses: Iterable<ImageUse>;
   readonly nowMs: number;
   /** Returns the time since a timestamp, without clock steps. By default, it is counted up to `nowMs`. */
   readonly elapsedMs?: (since: string) => number;
@@ -28,25 +25,12 @@ export interface ReachableInput {
 }
 
 export interface Reachable {
-  /** The blobs to keep, each with the repositories that reference it. The set is empty if the blob is only used by digest. */
+  /** The blobs to keep, each with the repositories that reference it. */
   readonly blobs: ReadonlyMap<Digest, ReadonlySet<string>>;
   /** Manifests that can be deleted. */
   readonly unreachable: readonly ManifestRecord[];
   /** Manifests to keep whose `unneededSince` is out of date, with the field corrected. */
   readonly outdated: readonly ManifestRecord[];
-}
-
-/**
- * The mark phase of garbage collection. The roots are tagged manifests, digests that versions and containers use (in any
- * repository), and manifests still within their grace period. A manifest keeps its blobs, the manifests that it lists, and
- * the manifests that have it as their subject.
- */
-export function reachable(input: ReachableInput): Reachable {
-  const used = digestsOf(input.uses);
-  const marked = mark(input, used);
-  const blobs = new Map(marked.blobs);
-  for (const digest of used) if (!blobs.has(digest)) blobs.set(digest, new Set());
-  return { ...marked, blobs };
 }
 
 /**
@@ -68,9 +52,13 @@ export function isKeptByTags(manifests: Iterable<ManifestRecord>, tags: Iterable
   return reached.size === present.size && reached.isSubsetOf(present);
 }
 
-/** Works like `reachable`, but leaves out the used digests that have no manifest, so its cost does not depend on their number. */
+/**
+ * The mark phase of garbage collection. The roots are tagged manifests, digests that are in use (in any repository), and manifests
+ * still within their grace period. A manifest keeps its blobs, the manifests that it lists, and the manifests that have it as
+ * their subject. Used digests that have no manifest are left out, so the cost does not depend on their number.
+ */
 export function mark(
-  { manifests, tags, nowMs, graceMs, elapsedMs = (since) => nowMs - Date.parse(since) }: Omit<ReachableInput, 'uses'>,
+  { manifests, tags, nowMs, graceMs, elapsedMs = (since) => nowMs - Date.parse(since) }: ReachableInput,
   used: ReadonlySet<Digest>,
 ): Reachable {
   const graph = new Graph(manifests);

@@ -1,5 +1,6 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import type { Retention, TagRecord } from '../../../../protocol/schemas/images/image.ts';
+import type { RepositoryRecord, Retention, TagRecord } from '../../../../protocol/schemas/images/image.ts';
+import type { UnusedImage } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 
 /**
@@ -20,6 +21,20 @@ export function tagsToDelete(
     .slice(keepLast ?? 0)
     .map(({ tag }) => tag)
     .filter((tag) => !(keepTags ?? []).some((glob) => matchesGlob(tag, glob)));
+}
+
+export type BuiltTag = UnusedImage & Pick<TagRecord, 'digest'>;
+
+/**
+ * Returns the tags that stacks have built for themselves, which stay only while their image is in use. There are none if a user has
+ * said what the repository keeps: with retention rules, or by offering it as a base.
+ */
+export function builtTagsOf(tags: Iterable<TagRecord>, settings: RepositoryRecord | undefined): BuiltTag[] {
+  const { retention: { keepLast, keepTags } = {}, isBase } = settings ?? {};
+  if (isBase || (keepLast ?? keepTags) !== undefined) return [];
+  return [...tags].flatMap(({ repository, tag, digest, builtBy, pushedAt }) =>
+    builtBy === undefined ? [] : { repository, tag, digest, builtBy, pushedAt },
+  );
 }
 
 /**

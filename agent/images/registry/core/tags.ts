@@ -22,9 +22,10 @@ import { reachedFrom } from './sizes.ts';
 /**
  * Points a tag at a digest and adds the previous digest to the tag's history. Pushing the same digest again updates the push
  * time, because retention keeps the newest tags. An unchanged upstream tag is rewritten only when its renewal is due.
+ * A tag has `builtBy` only as long as no user has pushed its image under that name.
  */
 export function setTag(
-  names: { readonly repository: string; readonly tag: string },
+  { builtBy, ...names }: { readonly repository: string; readonly tag: string; readonly builtBy?: string | undefined },
   manifest: Pick<ManifestFacts, 'digest' | 'manifests'>,
   view: CatalogView,
   context: DecideContext,
@@ -42,7 +43,9 @@ export function setTag(
   const push = { pushedAt: timestamp(context), pushedBy: context.actor.id, pushedTo: context.acceptedBy };
   if (before?.digest === digest) {
     const isWriteDue = upstreamOf(repository) === undefined || isRenewalDue(before, context.nowMs);
-    return { ok: true, writes: isWriteDue ? [{ key, value: { ...before, ...push } }] : [] };
+    const { builtBy: earlier, ...rest } = before;
+    const value = { ...rest, ...push, ...(earlier && builtBy && { builtBy }) };
+    return { ok: true, writes: isWriteDue ? [{ key, value }] : [] };
   }
   if (before === undefined && tagsOf(view, repository).length >= limits.tagsPerRepository) {
     const message = msg('images.too-many-tags', { repository, max: limits.tagsPerRepository });
@@ -53,6 +56,7 @@ export function setTag(
     tag,
     digest,
     ...push,
+    ...(builtBy && { builtBy }),
     history: before === undefined ? [] : historyAfter(before),
   };
   const others = [digest, ...manifest.manifests.map((child) => child.digest)];

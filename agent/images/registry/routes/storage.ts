@@ -22,12 +22,14 @@ export const storageRoutes = defineRoutes<ImagesPlatform>('images', (api, { plat
     query: {
       bucket: flag("Add the image bucket's backlog and problems. This member checks that the bucket responds."),
       transfers: flag('Add the blob downloads in progress on all hosts. Hosts that do not respond are left out.'),
+      unused: flag('Add the images that stacks have built, and that garbage collection will delete.'),
     },
     returns: ImageStorage,
     handle: async ({ query }) => ({
       hosts: platform.images.usage().toSorted((a, b) => a.hostName.localeCompare(b.hostName, 'en', { numeric: true })),
       ...(query.bucket === 'true' && { bucket: await platform.imageBucket.status() }),
       ...(query.transfers === 'true' && { transfers: await platform.images.transfers() }),
+      ...(query.unused === 'true' && { unused: await platform.images.unused() }),
     }),
   });
 

@@ -4,7 +4,7 @@ import { type LimitSlot, SharedLimit } from '../../../foundation/lib/shared-limi
 import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import { RegistryError } from './registry-error.ts';
 
-/** Half of the blob store's uploads. Snapshots, builds and commits need the rest. */
+/** Half of the blob store's uploads. Backups, builds and commits need the rest. */
 const SESSIONS_MAX = 128;
 /** A session that has had no request for this long gives way to a new one of the same team. */
 const ABANDONED_MS = 60_000;

@@ -56,3 +56,12 @@ const STORE_BYTES_MIN = 16 * 1024 ** 2;
 /** Returns how large a store may be on a disk with this much free space. */
 export const sizeLimitOf = (maxBytes: number, usedBytes: number, freeBytes = Infinity): number =>
   Math.min(maxBytes, Math.max(STORE_BYTES_MIN, usedBytes + freeBytes - DISK_RESERVE_BYTES));
+
+/** Returns the first half of an owner, which identifies the team. The second half identifies the stack. */
+export const teamPartOf = (owner: string): string => owner.slice(0, owner.length / 2);
+
+/** Checks whether a reader has the team or the stack that a segment was written for. Mesh admins read as undefined. */
+export const isReadableBy = (reader: string | undefined, { owner }: Pick<StoredSegment, 'owner'>): boolean =>
+  reader === undefined ||
+  teamPartOf(reader) === teamPartOf(owner) ||
+  reader.slice(reader.length / 2) === owner.slice(owner.length / 2);

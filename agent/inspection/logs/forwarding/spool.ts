@@ -139,11 +139,16 @@ export class Spool {
     }
   }
 
-  async markSent({ segment, bytes, count }: Batch): Promise<void> {
+  /** It takes turns with the writes, because it could otherwise delete a segment while lines are appended to it. */
+  markSent({ segment, bytes, count }: Batch): Promise<void> {
     const { folder, name } = this.#deps;
-    const done = this.#segments.markSent(segment, bytes, count);
-    if (done !== undefined) await folder.remove(fileOf(name, done));
-    await this.#saveCheckpoint();
+    const marked = this.#writing.then(async () => {
+      const done = this.#segments.markSent(segment, bytes, count);
+      if (done !== undefined) await folder.remove(fileOf(name, done));
+      await this.#saveCheckpoint();
+    });
+    this.#writing = marked.catch(() => {});
+    return marked;
   }
 
   /** Writes the buffered lines to disk. Writes run one at a time, in order. */

@@ -19,6 +19,7 @@ import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { defineStream } from '../../../foundation/mesh/define-call.ts';
 import { isKind, keyPrefixOf, later } from '../core/log-keys.ts';
+import { isReadableBy } from '../core/segment-files.ts';
 import { sendRecords } from '../record-stream.ts';
 import {
   endOf,
@@ -94,7 +95,7 @@ export class HistorySource {
     const [parts, notices] = [[] as Part[], new Map<string, LogEntry>()];
     for (const key of keys) {
       const { segments, positions, failure } = await writer.snapshot(key);
-      const readable = segments.filter(({ owner }) => (scope.owner ?? owner) === owner);
+      const readable = segments.filter((segment) => isReadableBy(scope.owner, segment));
       if (readable.length === 0 && scope.owner !== undefined) continue;
       parts.push(...partsOf(key, readable, request.cursors?.[key]));
       const [newest, names] = [segments.at(-1), containerNames()];
@@ -134,7 +135,7 @@ export class HistorySource {
     const parts = (await writer.keys())
       .filter((key) => key.startsWith(prefix) && isKind(key, 'removed'))
       .flatMap((key) => partsOf(key, files.after(key)))
-      .filter(({ segment: { owner } }) => (scope.owner ?? owner) === owner);
+      .filter(({ segment }) => isReadableBy(scope.owner, segment));
     const since = nanoTime(containerId === undefined ? clock.nowMs() - limits.lastOutputMs : files.expiredMs);
     const isWanted = ({ container }: Origin) =>
       (replica ?? container.replica) === container.replica &&

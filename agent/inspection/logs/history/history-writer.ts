@@ -7,6 +7,7 @@ import { KeyedQueue } from '../../../foundation/lib/keyed-queue.ts';
 import type { Line } from '../core/line-joiner.ts';
 import { historyKeyOf, isKind, type LogKind } from '../core/log-keys.ts';
 import { RateBudget } from '../core/rate-budget.ts';
+import { teamPartOf } from '../core/segment-files.ts';
 import { type BatchHeader, encodeBatch, encodeLine, headerOf, splitBatches } from './batches.ts';
 import type { LoggingContainer, LogSink, SourceLine } from './log-sink.ts';
 import type { SegmentStore } from './segment-store.ts';
@@ -75,7 +76,8 @@ export class HistoryWriter implements LogSink {
       reconcile: async (): Promise<Result> => {
         for (const [key, { queue, followers }] of this.#logs)
           if (queue.length + followers === 0 && files.find(key) === undefined) this.#logs.delete(key);
-        if (await files.tidy((_, { segments }) => segments.at(-1)?.owner ?? '')) return { requeueAfterMs: 0 };
+        if (await files.tidy((_, { segments }) => teamPartOf(segments.at(-1)?.owner ?? '')))
+          return { requeueAfterMs: 0 };
       },
     });
   }

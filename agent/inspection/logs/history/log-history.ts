@@ -5,7 +5,7 @@ import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogServices } from '../../../foundation/catalog/index.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import type { OpenFolder } from '../../../foundation/lib/folder.ts';
-import { appRecords } from '../../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
 import { oldestMsOf } from './batches.ts';
 import { HistoryCollector, type HistoryCollectorDeps, loggingContainersOf } from './history-collector.ts';
 import { HistoryReader, type HistoryReaderDeps } from './history-reader.ts';
@@ -23,12 +23,13 @@ type LogHistoryDeps = Omit<
 export function createLogHistory(base: LogHistoryDeps, storage: LogStorage) {
   const { catalog, teamOf, clock, openFolder } = base;
   const uidOf = ({ stack, app }: { stack: string; app: string }) => catalog.get(appRecords.key(stack, app))?.value.uid;
-  /** A later team with the same name is another owner. */
+  /** A later team or stack with the same name is another owner. */
   const ownerOf = (stack: string): string => {
     const team = teamOf(stack);
-    return hashHex(team === undefined ? '' : `${team} ${catalog.get(teamRecords.key(team))?.value.createdAt}`);
+    const ofTeam = team === undefined ? '' : `${team} ${catalog.get(teamRecords.key(team))?.value.createdAt}`;
+    return hashHex(ofTeam) + hashHex(catalog.get(stackRecords.key(stack))?.value.createdAt ?? ofTeam);
   };
-  /** An app has only its own history. That of deleted apps is for mesh admins, and for the team that owned them. */
+  /** An app has only its own history. That of deleted apps is for mesh admins, and for the stack or the team that had them. */
   const scopeOf = (app: { stack: string; app: string }, isGuest: boolean): LogScope => {
     const appUid = uidOf(app);
     if (appUid !== undefined) return { appUid };

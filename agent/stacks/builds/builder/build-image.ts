@@ -3,7 +3,7 @@ import { resolvedImage } from '../../../../protocol/image-reference.ts';
 import type { BuildResult } from '../../../../protocol/schemas/stacks/build.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
-import type { PushTarget } from '../../../images/registry/engine-pushes.ts';
+import type { EnginePush, PushTarget } from '../../../images/registry/engine-pushes.ts';
 import type { Images } from '../../../images/registry/images.ts';
 import type { ImageUser, ResolvedImage } from '../../../workloads/apps/api.ts';
 import type { EngineCleaner } from '../../../workloads/runtime/engine-cleaner.ts';
@@ -29,7 +29,7 @@ export function baseResolver(images: Images, user: ImageUser): ResolveBase {
   };
 }
 
-export interface ImageJob extends BuildInput {
+export interface ImageJob extends BuildInput, Pick<EnginePush, 'builtBy'> {
   /** Pushes the result. */
   readonly actor: Actor;
   readonly resolveBase: ResolveBase;

@@ -11,6 +11,8 @@ const LINE_LENGTH_MAX = 16_384;
 /** Masking shorter values would hide ordinary output. */
 const MASKED_LENGTH_MIN = 4;
 const MASKS_MAX = 1_000;
+/** The credential in a line of a file such as `.npmrc` or `.netrc`, or in a URL. A tool may print it alone. */
+const CREDENTIAL = /(?:auth|token|password)"?[ \t]{0,8}[=: ][ \t]{0,8}"?([^\s"]+)|:([^\s:/@]+)@/i;
 const INTERNAL_STEP = /^(\[internal\]|\[auth\]|copy \/context \/$)/;
 /** Concurrent builds share the step that loads an image, so its stage and repository may be those of another team. */
 const IMAGE_STEP = /^(?:\[[^\]]*\] )?FROM \S+@(sha256:[0-9a-f]+)$/;
@@ -33,7 +35,7 @@ export class ProgressPrinter {
     this.#onLog = onLog;
     this.#masks = [...secrets]
       .flatMap((value) => Buffer.from(value).toString().split('\n', MASKS_MAX))
-      .map((line) => line.trim())
+      .flatMap((line) => [line.trim(), CREDENTIAL.exec(line)?.slice(1).join('') ?? ''])
       .filter((line) => line.length >= MASKED_LENGTH_MIN)
       .sort((a, b) => b.length - a.length)
       .slice(0, MASKS_MAX);
@@ -65,9 +67,15 @@ export class ProgressPrinter {
     step.isDone = false;
     const text = step.pending + step.decoder.write(data);
     const newline = text.lastIndexOf('\n');
-    const end = text.length - newline > LINE_LENGTH_MAX ? text.length : newline;
-    step.pending = text.slice(end + 1);
-    if (end >= 0) this.#print(step, text.slice(0, end));
+    step.pending = text.slice(newline + 1);
+    if (newline >= 0) this.#print(step, text.slice(0, newline));
+    // The end of an overlong line is held back, because it may be the start of a secret.
+    const heldLength = this.#masks[0]?.length ?? 0;
+    if (step.pending.length <= LINE_LENGTH_MAX + heldLength) return;
+    const masked = this.#mask(step.pending);
+    const end = Math.max(0, masked.length - heldLength);
+    step.pending = masked.slice(end);
+    this.#print(step, masked.slice(0, end));
   }
 
   #end(digest: string, outcome: string): void {
@@ -78,8 +86,12 @@ export class ProgressPrinter {
     step.isDone = true;
   }
 
+  #mask(text: string): string {
+    return this.#masks.reduce((rest, secret) => rest.replaceAll(secret, '***'), stripVTControlCharacters(text));
+  }
+
   #print({ number }: Step, text: string): void {
-    const masked = this.#masks.reduce((rest, secret) => rest.replaceAll(secret, '***'), stripVTControlCharacters(text));
+    const masked = this.#mask(text);
     this.#onLog(`#${number} ${masked.replace(/\r$/, '').replace(/\r\n?|\n/g, `\n#${number} `)}\n`);
   }
 }

@@ -1,3 +1,4 @@
+import { buildOptionsOf } from '../../../../protocol/build-summary.ts';
 import { ulid } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
@@ -12,7 +13,7 @@ import {
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { definitionRecords, queuePrefix } from '../records.ts';
 import { definitionNotFound } from './queue.ts';
-import { ownedNow, refuseSecrets, refuseSettings } from './rights.ts';
+import { refuseSecrets, refuseSettings } from './rights.ts';
 
 const DEFINITIONS_PER_STACK_MAX = 100;
 
@@ -28,15 +29,16 @@ export function putDefinition(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const owned = ownedNow(view, stack);
-  const refused = refuseSettings(view, owned, spec) ?? refuseSecrets(view, stack, secretsOf(spec), '/git/auth/secret');
+  const refused =
+    refuseSettings(view, { stack }, { ...spec, ...buildOptionsOf(spec.git) }) ??
+    refuseSecrets(view, stack, secretsOf(spec), '/git/auth/secret');
   if (refused !== undefined) return refused;
   const key = definitionRecords.key(stack, name);
   const before = view.get(key);
   if (before === undefined && view.list(definitionRecords.prefix(stack)).length >= DEFINITIONS_PER_STACK_MAX)
     return refuse('conflict', msg('builds.too-many-definitions', { max: DEFINITIONS_PER_STACK_MAX }));
   const value: BuildDefinition = {
-    ...owned,
+    stack,
     name,
     uid: before?.uid ?? ulid(context.nowMs, context.rng),
     revision: before === undefined ? 1 : before.revision + Number(imageInputs(before.spec) !== imageInputs(spec)),

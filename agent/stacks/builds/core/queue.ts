@@ -1,9 +1,10 @@
-import { deploysOf } from '../../../../protocol/build-summary.ts';
+import { buildOptionsOf, deploysOf } from '../../../../protocol/build-summary.ts';
 import { newId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
-import type { BuildLimits } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import type { Build, BuildRecord } from '../../../../protocol/schemas/stacks/build.ts';
+import type { BuildLimits, GitSource } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import type { GitHead } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { teamCountOf } from '../../../foundation/access/core/tenants.ts';
 import {
   type CatalogView,
@@ -18,7 +19,7 @@ import { shareOf } from '../../../foundation/lib/core/share.ts';
 import { quotaOfOwner } from '../../../workloads/apps/core/team-quota.ts';
 import { buildRecords, definitionRecords, type QueueId, queuePrefix } from '../records.ts';
 import { isActive, isDeploying, withState } from './progress.ts';
-import { type BuildSettings, ownedNow, refuseLogin, refuseSettings } from './rights.ts';
+import { type BuildSettings, refuseLogin, refuseSettings } from './rights.ts';
 
 /** Limits of one queue. */
 const queueLimits = { active: 32, kept: 30, parallelUploads: 4 } as const;
@@ -43,9 +44,7 @@ export const mayReuse = (view: CatalogView, build: Build, earlier: Build): boole
 
 /** Returns the earlier build whose cache a build should use. */
 export function cacheSourceOf(view: CatalogView, build: Build): Build | undefined {
-  const earlier = buildsOf(view, build).findLast(
-    ({ result, repository, team }) => result && repository === build.repository && team === build.team,
-  );
+  const earlier = buildsOf(view, build).findLast(({ result, repository }) => result && repository === build.repository);
   return earlier && mayReuse(view, build, earlier) ? earlier : undefined;
 }
 
@@ -53,10 +52,13 @@ export const buildWrite = (build: Build): Write => ({ key: buildRecords.key(buil
 
 const refOf = ({ source }: Pick<Build, 'source'>) => (source.type === 'git' ? source.ref : undefined);
 
+/** Returns a build as the API shows it. */
+export const withoutSecrets = ({ secretSources: _, ...build }: BuildRecord): Build => build;
+
 const accept = (build: Build, writes: readonly Write[] = []): Verdict => ({
   ok: true,
   writes,
-  body: build,
+  body: withoutSecrets(build),
   primaryKey: buildRecords.key(build),
 });
 
@@ -80,7 +82,7 @@ function expiredBuilds(queue: readonly Build[]): Build[] {
   return queue.slice(0, -queueLimits.kept).filter((build) => !isActive(build) && !needed.includes(build));
 }
 
-type Origin = Pick<Build, 'stack' | 'team' | 'definition' | 'revision' | 'trigger' | 'source' | 'tag' | 'noCache'>;
+type Origin = Pick<Build, 'stack' | 'definition' | 'revision' | 'trigger' | 'source' | 'tag' | 'noCache' | 'isTrial'>;
 
 /** Refuses a build if the queue is full, or if a user who starts it by hand has used their share of the queue. */
 function refuseFull(
@@ -114,12 +116,13 @@ function enqueue(origin: Origin, settings: BuildSettings, view: CatalogView, con
   if (full !== undefined) return full;
   // Ids order the queue, even if an earlier steward's clock was ahead.
   const nowMs = Math.max(context.nowMs, ...queue.map(({ createdAt }) => Date.parse(createdAt) + 1));
-  const build: Build = {
+  const build: BuildRecord = {
     ...origin,
     id: newId('build', nowMs, context.rng),
     number: Math.max(0, ...queue.map(({ number }) => number)) + 1,
     ...(superseded.some(({ noCache }) => noCache) && { noCache: true }),
     recipe: settings.recipe,
+    ...(settings.secretSources && { secretSources: settings.secretSources }),
     repository: settings.repository,
     limits: { ...defaultLimits, ...settings.limits },
     ...(settings.limits?.memoryBytes === undefined && { hasDefaultMemory: true }),
@@ -143,9 +146,19 @@ function coveringBuild(command: Omit<CommandOf<'build.start'>, 'kind'>, view: Ca
   const { trigger, ref, commit } = command;
   const last = buildsOf(view, command).findLast((build) => refOf(build) === ref && build.trigger !== 'rerun');
   if (last?.source.type !== 'git' || trigger === 'manual' || trigger === 'rerun') return undefined;
-  const isCovered = trigger === 'base-change' ? last.state === 'queued' : last.source.commit === commit;
+  const isCovered =
+    trigger === 'base-change' ? last.state === 'queued' : last.source.commit === commit && last.state !== 'failed';
   return isCovered ? last : undefined;
 }
+
+/** Returns what a build needs to fetch a commit of a source. */
+export const commitSourceOf = ({ url, auth, submodules }: GitSource, { ref, commit }: GitHead) => ({
+  url,
+  ref,
+  commit,
+  ...(auth && { auth }),
+  ...(submodules && { submodules }),
+});
 
 /** Queues a build of a commit. A repeated webhook or poll gets the existing build. */
 export function startBuild(
@@ -153,17 +166,17 @@ export function startBuild(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { stack, definition, trigger, ref, commit, noCache } = command;
+  const { stack, definition, trigger, ref, commit, noCache, isTrial } = command;
   const found = view.get(definitionRecords.key(stack, definition));
   if (found === undefined) return refuse('not-found', definitionNotFound(command));
   const existing = coveringBuild(command, view);
   if (existing !== undefined) return accept(existing);
-  const { spec, revision, team } = found;
-  const { branch: _branch, tag: _tag, ...remote } = spec.git;
-  const source = { type: 'git', ...remote, ref, commit } as const;
+  const { spec, revision } = found;
+  const source = { type: 'git', ...commitSourceOf(spec.git, { ref, commit }) } as const;
+  const flags = { ...(noCache && { noCache }), ...(isTrial && { isTrial }) };
   return enqueue(
-    { stack, ...(team && { team }), definition, revision, trigger, source, ...(noCache && { noCache }) },
-    spec,
+    { stack, definition, revision, trigger, source, ...flags },
+    { ...spec, ...buildOptionsOf(spec.git) },
     view,
     context,
   );
@@ -173,13 +186,13 @@ export function startBuild(
 export function uploadBuild(command: CommandOf<'build.upload'>, view: CatalogView, context: DecideContext): Verdict {
   const { stack, digest, sizeBytes, contextHash, tag } = command;
   const source = { type: 'upload', digest, sizeBytes, ...(contextHash && { contextHash }) } as const;
-  return enqueue({ ...ownedNow(view, stack), trigger: 'manual', source, ...(tag && { tag }) }, command, view, context);
+  return enqueue({ stack, trigger: 'manual', source, ...(tag && { tag }) }, command, view, context);
 }
 
 /** Queues a build of a commit that has no definition, such as that of a stack's app. */
 export function buildCommit(command: CommandOf<'build.commit'>, view: CatalogView, context: DecideContext): Verdict {
   const { stack, trigger, tag, noCache } = command;
-  const origin = { ...ownedNow(view, stack), trigger, ...(tag && { tag }), ...(noCache && { noCache }) };
+  const origin = { stack, trigger, ...(tag && { tag }), ...(noCache && { noCache }) };
   return enqueue({ ...origin, source: { type: 'git', ...command.source } }, command, view, context);
 }
 
@@ -190,10 +203,14 @@ const notFound = ({ stack, id }: Pick<Build, 'stack' | 'id'>) =>
 export function rerunBuild(command: CommandOf<'build.rerun'>, view: CatalogView, context: DecideContext): Verdict {
   const build = view.get(buildRecords.key(command));
   if (build === undefined) return notFound(command);
-  const { stack, definition, source, tag } = build;
+  const { stack, definition, source, tag, isTrial = false } = build;
   if (definition !== undefined && source.type === 'git')
-    return startBuild({ stack, definition, trigger: 'rerun', ref: source.ref, commit: source.commit }, view, context);
-  return enqueue({ ...ownedNow(view, stack), trigger: 'rerun', source, ...(tag && { tag }) }, build, view, context);
+    return startBuild(
+      { stack, definition, trigger: 'rerun', ref: source.ref, commit: source.commit, isTrial },
+      view,
+      context,
+    );
+  return enqueue({ stack, trigger: 'rerun', source, ...(tag && { tag }) }, build, view, context);
 }
 
 /** Cancels a build. Its host stops when it receives the record. */

@@ -1,7 +1,7 @@
 import { namespaceOf } from '../../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
-import type { BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { Build, BuildRecord } from '../../../../protocol/schemas/stacks/build.ts';
 import { may, ownerOf } from '../../../foundation/access/core/access.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { type CatalogView, type Refused, refuse } from '../../../foundation/catalog/core/verdict.ts';
@@ -12,27 +12,24 @@ import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 /** Every kept build has a copy of its recipe in the catalog. */
 const RECIPE_LENGTH_MAX = 24 * 1_024;
 
-export type BuildSettings = Pick<BuildDefinitionSpec, 'recipe' | 'repository' | 'limits' | 'cluster' | 'allowWorkers'>;
+export type BuildSettings = Pick<
+  CommandOf<'build.commit'>,
+  'recipe' | 'repository' | 'limits' | 'cluster' | 'allowWorkers'
+> &
+  Pick<BuildRecord, 'secretSources'>;
 
-/** A definition or a build, with the team that owned its stack when it was saved. */
-interface Owned {
-  readonly stack: string;
-  readonly team?: string;
-}
+/** Lists the secrets of its stack that a build reads. */
+export const stackSecretsOf = ({ recipe, secretSources = [] }: BuildSettings): string[] =>
+  (recipe.secrets ?? []).flatMap((id) => {
+    const { secret = id, encrypted } = secretSources.find((each) => each.id === id) ?? {};
+    return encrypted ? [] : secret;
+  });
 
-/** Returns a stack with its current team, to store in a definition or a build. */
-export function ownedNow(view: CatalogView, stack: string): Owned {
-  const team = ownerOf(view, 'stack', stack);
-  return { stack, ...(team && { team }) };
-}
+type InStack = Pick<Build, 'stack'>;
 
-/**
- * Returns the actor whose rights a definition or a build has: a developer of the stack's team, or a mesh admin if the stack has no
- * team. What a team has saved has no rights after the stack changes owner, because that team may still control the repository.
- */
-export function buildActor(view: CatalogView, { stack, team }: Owned, id = 'build'): Actor {
+/** Returns the actor whose rights a definition or a build has: a developer of the stack's team, or a mesh admin if it has no team. */
+export function buildActor(view: CatalogView, { stack }: InStack, id = 'build'): Actor {
   const owner = ownerOf(view, 'stack', stack);
-  if (team !== undefined && team !== owner) return { id, role: 'member', teams: [] };
   if (owner === undefined) return { id, role: 'admin' };
   return { id, role: 'member', teams: [{ team: owner, role: 'developer' }] };
 }
@@ -52,12 +49,10 @@ export function refuseSecrets(
 }
 
 /** Checks that a stack may build with these settings. */
-export function refuseSettings(view: CatalogView, owned: Owned, settings: BuildSettings): Refused | undefined {
-  const { stack } = owned;
+export function refuseSettings(view: CatalogView, { stack }: InStack, settings: BuildSettings): Refused | undefined {
   const { recipe, repository, cluster = 'default' } = settings;
   if (readStack(view, stack) === undefined) return noSuchStack(stack);
-  const actor = buildActor(view, owned);
-  if (actor.teams?.length === 0) return refuse('conflict', msg('builds.owner-changed', { stack }));
+  const actor = buildActor(view, { stack });
   if (!may(actor, 'image.push', { type: 'namespace', namespace: namespaceOf(repository) }, view).ok)
     return refuseField('/repository', msg('builds.repository-denied', { stack, repository }));
   const isUsable = [undefined, ownerOf(view, 'stack', stack)].includes(ownerOf(view, 'cluster', cluster));
@@ -65,7 +60,9 @@ export function refuseSettings(view: CatalogView, owned: Owned, settings: BuildS
     return refuseField('/cluster', msg('apps.cluster-not-found', { cluster }));
   if (JSON.stringify(recipe).length > RECIPE_LENGTH_MAX)
     return refuseField('/recipe', msg('builds.recipe-too-large', { max: RECIPE_LENGTH_MAX }));
-  return refuseSecrets(view, stack, recipe.secrets ?? [], '/recipe/secrets');
+  if (recipe.secrets?.length && previewParentOf(view, stack) !== undefined)
+    return refuse('forbidden', msg('previews.no-build-secrets', { names: recipe.secrets }));
+  return refuseSecrets(view, stack, stackSecretsOf(settings), '/recipe/secrets');
 }
 
 /** Checks that a build may log in with a secret of another stack. */

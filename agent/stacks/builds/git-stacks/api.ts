@@ -1,9 +1,7 @@
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { WebhookReceipt } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import type { GitStack } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackPlan, GitStackRequest } from '../../../../protocol/schemas/stacks/git-stack-requests.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
-import type { WebhookRequest } from '../triggers/webhook-request.ts';
 
 /** What routes use of the stacks that follow a git repository. */
 export interface GitStacksApi {
@@ -12,14 +10,9 @@ export interface GitStacksApi {
     get(stack: string): GitStack;
     /** Looks up the head, and returns the commands that save a request, in order. @throws ShoalError the error of git */
     connectCommands(stack: string, request: GitStackRequest, context: PlanContext): Promise<Command[]>;
-    /** Plans the head. It builds nothing and stores nothing. */
+    /** Plans a request. It builds nothing and stores nothing. */
     plan(stack: string, request: GitStackRequest, context: PlanContext): Promise<GitStackPlan>;
     /** Plans a push against the stack as it is now. @throws ShoalError not-found */
     planPush(stack: string, id: string, context: PlanContext): Promise<GitStackPlan>;
-  };
-  readonly stackWebhooks: {
-    generate(stack: string): { secret: string; encrypted: string };
-    /** Verifies a forge's request and stores it for the stack's steward. @throws ShoalError unauthenticated, invalid-request */
-    receive(stack: string, request: WebhookRequest, signal: AbortSignal): Promise<WebhookReceipt>;
   };
 }

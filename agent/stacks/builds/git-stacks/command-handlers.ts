@@ -4,7 +4,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { CommandContext } from '../../../foundation/catalog/api.ts';
 import { decideLocally } from '../../../workloads/apps/local-decisions.ts';
 import { submitWithStack } from '../../../workloads/apps/submit-with-stack.ts';
-import { DEPLOY_KEY_PREFIX, generatedKeyOf } from '../../deploys/core/push-states.ts';
+import { DEPLOY_KEY_PREFIX, generatedKeyOf, pushesOf } from '../../deploys/core/push-states.ts';
 import { gitStackRecords } from '../../deploys/git-records.ts';
 import { createDeployKey, deleteUnusedKey, needsDeployKey } from '../deploy-keys.ts';
 import type { GitStacksApi } from './api.ts';
@@ -45,7 +45,7 @@ export async function confirmPush(
   context: CommandContext,
 ) {
   const { stack, id, planDigest } = command;
-  const push = stacks.get(stack).pushes.find((each) => each.id === id);
+  const push = pushesOf(deps.records, stack).find((each) => each.id === id);
   // The stored digest is out of date if the stack has changed while the push waited.
   if (
     push?.state === 'waiting' &&

@@ -12,7 +12,8 @@ import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { secretRecords } from '../../../workloads/secrets/records.ts';
 import { type GitStackRecord, gitStackRecords, pushRecords } from '../../deploys/git-records.ts';
-import { connect, deliver, disconnect, setWebhook } from './core/connections.ts';
+import { triggerRecords } from '../../deploys/trigger-records.ts';
+import { connect, disconnect } from './core/connections.ts';
 import { confirmPush, queuePush, shortCommit } from './core/pushes.ts';
 
 interface OnStack {
@@ -22,7 +23,12 @@ interface OnStack {
 const onStack = {
   resource: ({ stack }: OnStack): Resource => ({ type: 'stack', stack }),
   stewardKey: ({ stack }: OnStack) => stackRecords.key(stack),
-  references: ({ stack }: OnStack) => [gitStackRecords.key(stack), pushRecords.key(stack)],
+  references: ({ stack }: OnStack) => [
+    gitStackRecords.key(stack),
+    pushRecords.key(stack),
+    stackRecords.key(stack),
+    triggerRecords.key({ stack }),
+  ],
 };
 
 const ifConnected =
@@ -40,7 +46,6 @@ export const gitStackCommands = [
     ...onStack,
     references: ({ stack, pin, settings: { auth } }) => [
       ...onStack.references({ stack }),
-      stackRecords.key(stack),
       ...(auth?.secret ? [secretRecords.key(pin?.parent ?? stack, auth.secret)] : []),
     ],
     decide: connect,
@@ -83,24 +88,6 @@ export const gitStackCommands = [
     event: ({ stack, id }) => ({
       kind: 'push.confirmed',
       message: msg('pushes.event-confirmed', { stack, id }),
-      stack,
-    }),
-  }),
-  defineCommand('git-stack.set-webhook', {
-    ...onStack,
-    decide: ifConnected(setWebhook),
-    event: ({ stack, encrypted }) => ({
-      kind: 'git-stack.webhook',
-      message: msg(encrypted ? 'triggers.event-set' : 'triggers.event-deleted', { definition: stack }),
-      stack,
-    }),
-  }),
-  defineCommand('git-stack.deliver', {
-    ...onStack,
-    decide: ifConnected(deliver),
-    event: ({ stack }) => ({
-      kind: 'git-stack.delivered',
-      message: msg('triggers.event-delivered', { definition: stack }),
       stack,
     }),
   }),

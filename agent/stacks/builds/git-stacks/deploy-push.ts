@@ -10,8 +10,8 @@ import { defineOperation, type OperationKind } from '../../../foundation/operati
 import type { StepOptions } from '../../../foundation/operations/steps.ts';
 import { NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
-import { deployIdOf, pushesOf } from '../../deploys/core/push-states.ts';
-import { gitStackRecords, readPushState } from '../../deploys/git-records.ts';
+import { isOfHead } from '../../deploys/core/history.ts';
+import { deployIdOf, holdOf, pushesOf } from '../../deploys/core/push-states.ts';
 import { pushActor } from './core/push-rights.ts';
 import { OUTAGE_CODES, pushOperation, shortCommit } from './core/pushes.ts';
 import type { GitStacksDeps } from './deps.ts';
@@ -25,14 +25,15 @@ const PLAN_ATTEMPTS_MAX = 50;
 const RETRY_FOR_MS = 120_000;
 const FIRST_RETRY_MS = 250;
 
-/** Takes a push from its commit to a revision. After each wait it plans again, because the stack may have changed. */
+/** Takes a push from its commit to a running stack. After each wait it plans again, because the stack may have changed. */
 export const deployPush = (deps: GitStacksDeps): OperationKind =>
   defineOperation(pushOperation, {
     stewardKey: ({ stack = '' }) => stackRecords.key(stack),
-    actor: ({ stack = '' }) => pushActor(deps.records, deps.records.get(gitStackRecords.key(stack)) ?? { stack }),
+    actor: ({ stack = '' }) => pushActor(deps.records, { stack }),
     // A push whose deploy has begun follows it to its end, even if the stack is disconnected.
     isReferenced: (view, { id, stack = '' }) =>
-      pushesOf(view, stack).some((push) => push.id === id) || deployIdOf(readOperation(view, id)) !== undefined,
+      pushesOf(view, stack).some((push) => push.id === id && !push.finishedAt) ||
+      deployIdOf(readOperation(view, id)) !== undefined,
     retry: (record) => retryCommand(deps.records, record),
     plan: ({ input }) => [`plan-commit ${shortCommit(input)}`, `deploy-commit ${shortCommit(input)}`],
     async run(op) {
@@ -75,11 +76,12 @@ function duringOutages(clock: Clock): StepOptions {
   };
 }
 
-/** Only the latest push can be repeated, because a stack follows the head of its branch. @throws ShoalError */
+/** Only the latest push can be repeated, because a stack follows the head of its branch. A rollback holds. @throws ShoalError */
 function retryCommand(view: CatalogView, { id, stack = '' }: SequentialRecord): Command {
-  const [latest] = readPushState(view, connectedStack(view, stack)).pushes;
-  if (latest?.id !== id) throw new ShoalError('conflict', msg('pushes.not-latest', { stack }));
+  const [latest] = pushesOf(view, connectedStack(view, stack).stack);
+  if (latest?.id !== id || holdOf(view, stack)?.commit === latest.commit)
+    throw new ShoalError('conflict', msg('pushes.not-latest', { stack }));
   const { ref, commit, options = {} } = latest;
-  const trigger = latest.trigger === 'variables' ? 'variables' : 'manual';
+  const trigger = isOfHead(latest) ? 'manual' : latest.trigger;
   return { kind: 'git-stack.push', stack, trigger, ref, commit, options };
 }

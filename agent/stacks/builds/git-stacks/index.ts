@@ -7,15 +7,13 @@ import { operationKind } from '../../../foundation/operations/extension-points.t
 import { stackEmptyCheck } from '../../../workloads/apps/extension-points.ts';
 import { gitStackRecords, pushRecords } from '../../deploys/git-records.ts';
 import type { GitStacksApi } from './api.ts';
+import { cleanUpPushes } from './clean-up-pushes.ts';
 import { confirmPush, deleteGitStack, putGitStack } from './command-handlers.ts';
 import { gitStackCommands } from './commands.ts';
 import { deployPush } from './deploy-push.ts';
 import type { GitStacksModuleDeps } from './deps.ts';
 import { createGitStacks } from './git-stacks.ts';
-import { recordPushes } from './record-pushes.ts';
 import { gitStackRoutes } from './routes.ts';
-import { watchHeads } from './watch-heads.ts';
-import { createStackWebhooks } from './webhooks.ts';
 
 export const gitStacksModule = {
   records: [gitStackRecords, pushRecords],
@@ -31,12 +29,11 @@ export const gitStacksModule = {
   },
 };
 
-/** Creates the services that deploy each new commit of a repository as one revision of a stack. */
+/** Creates the services that deploy each new commit of a repository to a stack. */
 export function createGitStacksModule(base: GitStacksModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
-  recordPushes(deps);
-  watchHeads(deps);
-  const api: GitStacksApi = { gitStacks: createGitStacks(deps), stackWebhooks: createStackWebhooks(deps) };
+  cleanUpPushes(deps);
+  const api: GitStacksApi = { gitStacks: createGitStacks(deps) };
   const stackOf = (stack: string) => deps.records.get(gitStackRecords.key(stack));
   const adds: Implementations<typeof gitStacksModule.adds> = {
     putGitStack: (command, context) => putGitStack(deps, command, context),

@@ -6,9 +6,11 @@ import {
   readText,
   resolvePath,
 } from '../../../../protocol/build-context/file-tree.ts';
+import { variablesOfSecret } from '../../../../protocol/build-inputs.ts';
 import { FILE_NAMES } from '../../../../protocol/compose/loader/discover-project.ts';
 import { DEFAULT_ROOT } from '../../../../protocol/compose/memory-files.ts';
-import { generateCompose } from '../../../../protocol/detect/generate-compose.ts';
+import { applySettings } from '../../../../protocol/compose/source/settings.ts';
+import { generateCompose, type SecretDefinition } from '../../../../protocol/detect/generate-compose.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { limits } from '../../../../protocol/limits.ts';
@@ -17,10 +19,10 @@ import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-docu
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import type { SeedItem } from '../../../../protocol/seed-archive.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
+import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { notice } from '../../deploys/core/draft.ts';
-import { stackLoader } from '../../deploys/source/load-stack.ts';
 import type { PlanRequest } from '../../deploys/source/plan-request.ts';
-import type { LoadedStack } from '../../deploys/source/stack-loader.ts';
+import { type LoadedStack, StackLoader } from '../../deploys/source/stack-loader.ts';
 import { forgeSecret } from '../extension-points.ts';
 import type { Commit } from '../source/git.ts';
 import { withProjectFiles } from '../source/with-project-files.ts';
@@ -45,16 +47,20 @@ export async function loadCommit(
 ): Promise<LoadedCommit> {
   const { composeFiles = [], compose, dockerfiles = {} } = stack.settings;
   const found = await Promise.all(FILE_NAMES.map((name) => tree.stat(name)));
+  const loader = new StackLoader(deps, stack.stack);
   const generatedCompose =
     composeFiles.length > 0 || found.some(Boolean)
       ? undefined
       : (compose ??
         (await generateCompose(tree, {
           dockerfileInline: (await tree.stat('Dockerfile')) ? undefined : Object.values(dockerfiles)[0],
+          // A preview gets no value, but it must describe the build as its parent does, to use that image.
+          findSecret: stack.pin
+            ? secretFinder(new StackLoader(deps, stack.pin.parent), stack, {})
+            : secretFinder(loader, stack, changes),
         })));
   const project = generatedCompose === undefined ? tree : withComposeFile(tree, generatedCompose);
-  const logins = [stack.settings.auth?.secret, deps.extensions.one(forgeSecret)(stack.stack)];
-  const load = await stackLoader(deps, stack.stack);
+  const logins = loginsOf(loader, stack);
   const sizes: DirectorySizes = new Map();
   return withProjectFiles(project, DEFAULT_ROOT, (files) => {
     const request: PlanRequest = {
@@ -63,9 +69,29 @@ export async function loadCommit(
       compose: { ...changes, composeFiles },
       itemsOf: (path) => directoryItems(tree, path, sizes),
     };
-    const loaded = load(request);
+    const loaded = loader.load(request);
     return { ...loaded, request, generatedCompose, notices: [...loaded.notices, ...checkReach(logins, loaded)] };
   });
+}
+
+const loginsOf = ({ deps, stack }: StackLoader, { settings }: Connection) => [
+  settings.auth?.secret,
+  deps.extensions.one(forgeSecret)(stack),
+];
+
+/** Returns a function that finds the stack's secret for an ID of a build, or else its variable. It never finds a login. */
+function secretFinder(loader: StackLoader, connection: Connection, changes: StackSettings) {
+  const logins = loginsOf(loader, connection);
+  const isSecret = (name: string) => !logins.includes(name) && liveSecret(loader.deps.records, loader.stack, name);
+  const { variables } = applySettings(loader.stored, loader.check(changes));
+  const isVariable = (name: string) =>
+    variables.some((each) => each.name === name && each.origin !== 'file' && each.value);
+  return (id: string): SecretDefinition | undefined => {
+    const names = [id, ...variablesOfSecret(id), id.toLowerCase(), id.toLowerCase().replaceAll('_', '-')];
+    const [name, environment] = [names.find(isSecret), names.find(isVariable)];
+    if (name !== undefined) return { external: true, name };
+    return environment === undefined ? undefined : { environment };
+  };
 }
 
 const withComposeFile = (tree: FileTree, text: string): FileTree => ({
@@ -74,17 +100,24 @@ const withComposeFile = (tree: FileTree, text: string): FileTree => ({
 });
 
 /** Refuses a mount from above the repository, which would be an empty volume, and any use of the repository's own login. */
-function checkReach(logins: readonly (string | undefined)[], { document, project }: LoadedStack): StackNotice[] {
+function checkReach(
+  logins: readonly (string | undefined)[],
+  { document, project, builds }: LoadedStack,
+): StackNotice[] {
   if (document === undefined || project === undefined) return [];
   const isOutside = (path: string) => !`${posix.resolve(project.directory, path)}/`.startsWith(`${DEFAULT_ROOT}/`);
-  return document.apps.flatMap(({ spec, localMounts = [], at }) => [
+  const checkSecret = (name: string | undefined, at: StackNotice['at']) =>
+    name !== undefined && logins.includes(name) ? notice('error', msg('pushes.login-used', { name }), at) : [];
+  const ofBuilds = builds.flatMap(({ service, secrets = [] }) =>
+    secrets.flatMap(({ secret }) => checkSecret(secret, project.locate(['services', service, 'build', 'secrets']))),
+  );
+  const ofApps = document.apps.flatMap(({ spec, localMounts = [], at }) => [
     ...localMounts.flatMap(({ path, ...mount }) =>
       isOutside(path) ? notice('error', msg('pushes.mount-outside', { path }), mount.at) : [],
     ),
-    ...fromAllContainers(spec, ({ secrets }) => secrets).flatMap(({ name }) =>
-      logins.includes(name) ? notice('error', msg('pushes.login-used', { name }), at) : [],
-    ),
+    ...fromAllContainers(spec, ({ secrets }) => secrets).flatMap(({ name }) => checkSecret(name, at)),
   ]);
+  return [...ofApps, ...ofBuilds];
 }
 
 /** The directories of a commit that have been read. They share the limits. */

@@ -15,14 +15,15 @@ import { currentSource } from '../../deploys/source/stored-source.ts';
 import { isError, StackPlanner } from '../../deploys/stack-planner.ts';
 import type { Commit } from '../source/git.ts';
 import { chooseImage, type ImageChoice, isStored } from './core/images.ts';
-import { blockingRisks } from './core/push-rights.ts';
+import { blockingRisks, undoneCommitRisks } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
 import { type LoadedCommit, loadCommit } from './load-commit.ts';
 import { actorOf, type Connection } from './repository.ts';
 import { dockerfileOf, generatedDockerfileOf, wantedImages } from './wanted-images.ts';
 
 /** A push, or the dry run of one with settings that are not saved. */
-export type PlannedPush = GitHead & Partial<Pick<Push, 'id' | 'options'>> & { readonly changes?: StackSettings };
+export type PlannedPush = GitHead &
+  Partial<Pick<Push, 'id' | 'options' | 'cause'>> & { readonly changes?: StackSettings };
 
 export interface CommitPlan {
   readonly shown: GitStackPlan;
@@ -104,7 +105,8 @@ export async function planCommit(
   );
 
   // A preview's data is temporary, it keeps its parent's policies, and the isolation guard confines it.
-  const { risks = [] } = gitStack.pin ? {} : plan;
+  const found = [...(plan.risks ?? []), ...undoneCommitRisks(records, stack, push)];
+  const risks = gitStack.pin ? [] : found;
   const blocking = blockingRisks(risks, { acceptedRisks, isTakeover: isTakeover(deps, gitStack, loaded) });
   const planDigest = keyedHash(deps, [push.commit, basedOn ?? '', risks.map(({ id }) => id).sort()]);
   const all = [...ofTree, ...plan.notices, ...notices];
@@ -118,7 +120,7 @@ export async function planCommit(
         ...plan,
         ...suggestRoute(loaded, dockerfiles),
         notices: all,
-        risks: (plan.risks ?? []).map(confirmedByHand),
+        risks: found.map(confirmedByHand),
       },
     },
     work: { choices, planDigest, command, concerns: blocking.map(fromDetail) },

@@ -1,8 +1,9 @@
+import { buildOptionsOf } from '../../../../protocol/build-summary.ts';
 import type { Build } from '../../../../protocol/schemas/stacks/build.ts';
 import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { type GitStackRecord, pushRecords } from '../../deploys/git-records.ts';
 import { isActive } from '../core/progress.ts';
-import { buildsOf } from '../core/queue.ts';
+import { buildsOf, commitSourceOf } from '../core/queue.ts';
 import type { ImageChoice } from './core/images.ts';
 import { pushActor } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
@@ -18,12 +19,11 @@ export async function startBuilds(
   choices: readonly ImageChoice[],
   signal: AbortSignal,
 ) {
-  const { stack, pin } = gitStack;
-  const { url, auth, submodules = false, buildLimits: limits, buildCluster: cluster } = gitStack.settings;
-  const { ref, commit } = push;
-  const source = { url, ref, commit, submodules, ...(auth && { auth }), ...(pin && { parentStack: pin.parent }) };
-  const common = { stack, source, ...(limits && { limits }), ...(cluster && { cluster }) };
-  const trigger = push.trigger === 'variables' ? 'manual' : push.trigger;
+  const { stack, pin, settings } = gitStack;
+  const { commit } = push;
+  const source = { ...commitSourceOf(settings, push), ...(pin && { parentStack: pin.parent }) };
+  const common = { stack, source, ...buildOptionsOf(settings) };
+  const trigger = push.trigger === 'settings' ? 'manual' : push.trigger;
   const used = choices.flatMap(({ services, build }) => (build ? { services, build } : []));
   const recorded = deps.records.get(pushRecords.key(stack))?.work?.builds ?? [];
   // An interrupted plan of this push may have started a build without recording it. The same command returns it below.
@@ -32,10 +32,21 @@ export async function startBuilds(
   const isKept = (build: Build) => isUnrecorded(build) || used.some((each) => each.build.buildId === build.id);
   await cancelBuilds(deps, stack, signal, isKept);
   const missing = choices.filter(({ images, build }) => images.length === 0 && build === undefined);
-  for (const { key, services, recipe, repository, noCache, hashes } of missing.slice(0, BUILDS_AT_ONCE)) {
+  for (const { key, services, recipe, repository, noCache, hashes, secretSources } of missing.slice(
+    0,
+    BUILDS_AT_ONCE,
+  )) {
     const replaced = recorded.find((each) => each.key === key)?.buildId;
     const { body } = await deps.runner.run(
-      { kind: 'build.commit', ...common, trigger, recipe, repository, noCache },
+      {
+        kind: 'build.commit',
+        ...common,
+        trigger,
+        recipe,
+        repository,
+        noCache,
+        ...(secretSources && { secretSources }),
+      },
       // A new steward gets the build that the old one has started.
       {
         actor: pushActor(deps.records, gitStack),

@@ -10,17 +10,13 @@ import { readOperation } from '../../../foundation/operations/core/lifecycle.ts'
 import type { Op } from '../../../foundation/operations/op.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
 import { failureOf, NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { runningRestoreOf } from '../../../workloads/apps/core/restore-holds.ts';
 import { isRestoreWaiting } from '../../../workloads/apps/core/restore-pause.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
-import { deployIdOf, pushesOf, withPush } from '../../deploys/core/push-states.ts';
+import { type DeployChange, historyWrites, withDeploy } from '../../deploys/core/history.ts';
+import { deployIdOf, pushesOf } from '../../deploys/core/push-states.ts';
 import { runningOperationOf } from '../../deploys/core/stacks.ts';
-import {
-  type GitStackRecord,
-  gitStackRecords,
-  type PushState,
-  pushStateWrite,
-  readPushState,
-} from '../../deploys/git-records.ts';
+import { type GitStackRecord, gitStackRecords, pushStateWrite, readPushState } from '../../deploys/git-records.ts';
 import { currentSource, savedSettings } from '../../deploys/source/stored-source.ts';
 import { buildFailureOf, isUnderWay } from './core/images.ts';
 import { maskValues, storedNotices } from './core/mask-values.ts';
@@ -152,8 +148,9 @@ export class PushSteps {
   async #apply(step: StepScope, gitStack: GitStackRecord, push: Push, { shown, work }: CommitPlan): Promise<Next> {
     if (this.#isOutdated()) return 'plan';
     const { id } = push;
-    const change = (changed: (state: PushState) => PushState) =>
-      step.write(() => [pushStateWrite(changed(readPushState(this.#deps.records, gitStack)))]);
+    const { records } = this.#deps;
+    const writesOf = (change: DeployChange) =>
+      historyWrites(records, this.#stack, (history) => withDeploy(history, id, change));
     // The plan of a half-deployed stack can have errors that pass. Builds need not wait for that.
     const isBusy = work !== undefined && this.#runningId !== undefined;
     const notices = isBusy ? [] : storedNotices(shown.plan.notices, this.#values());
@@ -161,23 +158,24 @@ export class PushSteps {
     const errors = notices.filter(({ level }) => level === 'error');
     if (work === undefined || errors.length > 0) {
       const missingVariables = shown.missingVariables.slice(0, NAMES_KEPT).map((name) => name.slice(0, 256));
-      await change((state) => withPush(state, id, { ...facts, missingVariables }));
+      await step.write(() => writesOf({ ...facts, missingVariables }));
       throw new ShoalError('invalid-request', msg('common.lines', { lines: errors.slice(0, LINES_SHOWN).map(lineOf) }));
     }
     const { choices, concerns, planDigest } = work;
     const used = await startBuilds(this.#deps, gitStack, push, choices, step.signal);
     const builds = used.map(({ services, build: { buildId } }) => ({ services, buildId }));
-    await change((state) => ({
-      ...withPush(state, id, { ...facts, builds }),
-      work: { pushId: id, builds: used.map(({ build }) => build) },
-    }));
+    const started = { pushId: id, builds: used.map(({ build }) => build) };
+    await step.write(() => [
+      ...writesOf({ ...facts, builds }),
+      pushStateWrite({ ...readPushState(records, gitStack), work: started }),
+    ]);
     if (shown.builds.some(({ isNeeded }) => isNeeded)) return 'build';
     if (isBusy) return 'wait';
     if (this.#isOutdated()) return 'plan';
     if (concerns.length > 0 && (push.confirmedBy === undefined || push.planDigest !== planDigest)) {
       const lines = concerns.slice(0, LINES_SHOWN).map((each) => maskValues(each, this.#values()));
       this.#concerns = msg('common.lines', { lines: [...lines, msg('pushes.confirm', { stack: this.#stack })] });
-      await change((state) => withPush(state, id, { planDigest, confirmedBy: undefined }));
+      await step.write(() => writesOf({ planDigest, confirmedBy: undefined }));
       return 'confirm';
     }
     this.#command = { ...(await work.command()), pushId: id };
@@ -197,7 +195,8 @@ export class PushSteps {
   }
 
   get #runningId(): OperationId | undefined {
-    return runningOperationOf(this.#deps.records, this.#stack)?.id;
+    const { records } = this.#deps;
+    return (runningOperationOf(records, this.#stack) ?? runningRestoreOf(records, this.#stack))?.id;
   }
 
   /** Checks whether a user has changed the stack since the plan began, which may be the cause of an error. */

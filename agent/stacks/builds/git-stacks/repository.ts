@@ -6,14 +6,13 @@ import { teamPushActor } from '../../../foundation/access/core/push-actors.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { type GitStackRecord, gitStackRecords } from '../../deploys/git-records.ts';
-import { remoteOf } from '../git-remote.ts';
+import { remoteOf, resolveRef } from '../git-remote.ts';
 import type { GitRemote } from '../source/git.ts';
-import { followedRef } from './core/connections.ts';
 import { pushActor } from './core/push-rights.ts';
 import type { GitStacksDeps } from './deps.ts';
 
 /** A stack's settings, which in a dry run are not stored. */
-export type Connection = Pick<GitStackRecord, 'stack' | 'team' | 'settings' | 'pin'> & {
+export type Connection = Pick<GitStackRecord, 'stack' | 'settings' | 'pin'> & {
   /** The team that will acquire the stack, which does not exist yet. */
   readonly futureTeam?: string | undefined;
 };
@@ -31,26 +30,17 @@ export function connectedStack(view: CatalogView, stack: string): GitStackRecord
   return gitStack;
 }
 
-/** Returns a stack's repository with its decrypted login. @throws ShoalError conflict if the stack has changed owner */
+/** Returns a stack's repository with its decrypted login. */
 export async function repositoryOf(deps: GitStacksDeps, gitStack: Connection, signal: AbortSignal): Promise<GitRemote> {
   const { stack, pin, settings, futureTeam: team } = gitStack;
-  const loginStack = pin?.parent ?? stack;
-  // The new owner's secrets must not be sent to a URL that the previous owner chose.
-  if ([stack, loginStack].some((each) => pushActor(deps.records, { ...gitStack, stack: each }).teams?.length === 0))
-    throw new ShoalError('conflict', msg('pushes.owner-changed', { stack }));
-  const remote = await remoteOf(deps, loginStack, settings, signal);
+  const remote = await remoteOf(deps, pin?.parent ?? stack, settings, signal);
   return team ? { ...remote, team, allowList: allowListOf(deps.records, 'team', team) } : remote;
 }
 
 /** Looks up the commit that a stack should run. @throws ShoalError not-found, or the error of git */
 export async function findHead(deps: GitStacksDeps, gitStack: Connection, signal: AbortSignal): Promise<GitHead> {
-  const { stack, pin, settings } = gitStack;
-  const head =
-    pin ?? (await deps.git.findRef(await repositoryOf(deps, gitStack, signal), followedRef(settings), signal));
-  if (head !== undefined) return { ref: head.ref, commit: head.commit };
-  const { branch } = settings;
-  throw new ShoalError(
-    'not-found',
-    branch ? msg('pushes.no-branch', { stack, branch }) : msg('pushes.no-default-branch', { stack }),
-  );
+  const { pin, settings } = gitStack;
+  const { ref, commit } =
+    pin ?? (await resolveRef(deps, await repositoryOf(deps, gitStack, signal), settings, undefined, signal));
+  return { ref, commit };
 }

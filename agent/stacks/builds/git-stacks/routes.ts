@@ -2,7 +2,6 @@ import type { FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { limits } from '../../../../protocol/limits.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
-import { BuildWebhook, WebhookChange } from '../../../../protocol/schemas/stacks/build-trigger.ts';
 import { GitStack, PushIdSchema } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import {
   ConfirmPushRequest,
@@ -12,10 +11,8 @@ import {
 import type { CatalogApi } from '../../../foundation/catalog/api.ts';
 import { actorOf, run } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
-import { addDeliveryRoute } from '../triggers/routes.ts';
 import type { GitStacksApi } from './api.ts';
 
-const tags = ['stacks'];
 const path = '/v1/stacks/:stack/git';
 const params = Type.Object({ stack: Name });
 const pushParams = Type.Object({ stack: Name, push: PushIdSchema });
@@ -25,7 +22,7 @@ export const gitStackRoutes = defineRoutes<GitStacksApi & CatalogApi>('stacks', 
   api.get(path, {
     id: 'getGitStack',
     needs: ['read', 'stack'],
-    summary: "Get a stack's repository, its webhook and its latest pushes",
+    summary: "Get a stack's repository, its webhook and its latest push",
     params,
     returns: GitStack,
     handle: (request) => platform.gitStacks.get(request.params.stack),
@@ -37,7 +34,7 @@ export const gitStackRoutes = defineRoutes<GitStacksApi & CatalogApi>('stacks', 
     bodyLimit: limits.apiSpecBodyBytes,
     summary: 'Deploy a stack from a git repository',
     description:
-      'Saves the settings and queues a push of the latest commit, which is the first of `pushes`. Each later commit is deployed too. An empty body deploys the latest commit again.',
+      'Saves the settings and queues a deploy, which is returned as `push`. It keeps the commit that the stack runs, unless `head` is set or the URL or the branch changes. Each later commit is deployed too.',
     params,
     body: GitStackRequest,
     example: { url: 'https://git.example.com/acme/shop.git', routes: ['web=shop.example.com:8000'] },
@@ -87,24 +84,4 @@ export const gitStackRoutes = defineRoutes<GitStacksApi & CatalogApi>('stacks', 
       return reply.removeHeader('etag').send(platform.gitStacks.get(stack));
     },
   });
-
-  api.put(`${path}/webhook`, {
-    id: 'setStackWebhook',
-    needs: ['git-stack.set-webhook', 'stack'],
-    summary: "Enable or disable a stack's webhook",
-    params,
-    body: WebhookChange,
-    example: { isEnabled: true },
-    returns: BuildWebhook,
-    async handle(request, reply) {
-      const { stack } = request.params;
-      const { secret, encrypted } = request.body.isEnabled ? platform.stackWebhooks.generate(stack) : {};
-      await run(platform, request, reply, { kind: 'git-stack.set-webhook', stack, ...(encrypted && { encrypted }) });
-      return reply.header('cache-control', 'no-store').send({ ...platform.gitStacks.get(stack).webhook, secret });
-    },
-  });
-
-  addDeliveryRoute(api.app, { operationId: 'deliverStackWebhook', tags }, ['stack'], ({ stack }, request, signal) =>
-    platform.stackWebhooks.receive(stack, request, signal),
-  );
 });

@@ -1,14 +1,18 @@
 import { posix } from 'node:path';
 import { resolvePath } from '../../../../protocol/build-context/file-tree.ts';
 import { DEFAULT_ROOT } from '../../../../protocol/compose/memory-files.ts';
-import { readHead } from '../../../../protocol/detect/source-files.ts';
+import { checkBuilds, type ReadBuild } from '../../../../protocol/compose/source/check-builds.ts';
+import { readInstallFiles, readPath } from '../../../../protocol/detect/source-files.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { BuildRecipe } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
+import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { notice } from '../../deploys/core/draft.ts';
 import { keyedHash } from '../../deploys/resolve-document.ts';
+import { secretSourcesOf } from '../build-secrets.ts';
 import { inputHashes } from '../input-hashes.ts';
 import { composeRecipe } from '../source/compose-recipe.ts';
 import type { Commit } from '../source/git.ts';
@@ -29,9 +33,7 @@ const dockerfilePathOf = ({
 /** Returns the start of a build's Dockerfile, or an empty text if it has none. */
 export async function dockerfileOf({ tree }: Commit, recipe: BuildRecipe): Promise<string> {
   if (recipe.type !== 'dockerfile') return '';
-  if (recipe.dockerfileInline !== undefined) return recipe.dockerfileInline;
-  const entry = (await resolvePath(tree, dockerfilePathOf(recipe)))?.entry;
-  return (entry?.type === 'file' && (await readHead(entry))) || '';
+  return recipe.dockerfileInline ?? (await readPath(tree, dockerfilePathOf(recipe))) ?? '';
 }
 
 /** Lists the distinct images that a commit builds, with the hashes of their inputs. What cannot be built is an error notice. */
@@ -39,10 +41,12 @@ export async function wantedImages(
   deps: GitStacksDeps,
   gitStack: Connection,
   commit: Commit,
-  { builds, project }: LoadedCommit,
+  loaded: LoadedCommit,
   signal: AbortSignal,
 ) {
-  const { stack, settings } = gitStack;
+  const { stack, settings, pin } = gitStack;
+  const { builds, project } = loaded;
+  const read: ReadBuild[] = [];
   const edits = new Map(Object.entries(settings.dockerfiles ?? {}));
   const [wanted, notices]: [WantedImage[], StackNotice[]] = [[], []];
   const shared = Map.groupBy(builds, ({ service: _service, image: _image, ...rest }) => keyedHash(deps, rest));
@@ -57,21 +61,40 @@ export async function wantedImages(
       const hasDockerfile =
         declared.dockerfileInline !== undefined || (await resolvePath(commit.tree, path)) !== undefined;
       const edited = hasDockerfile ? undefined : services.find((service) => edits.has(service));
-      const recipe = edited === undefined ? declared : { ...common, dockerfileInline: edits.get(edited) ?? '' };
+      const full = edited === undefined ? declared : { ...common, dockerfileInline: edits.get(edited) ?? '' };
       edits.delete(edited ?? '');
       const { noCache = false } = build;
       // In the dry run of a new stack, no team's rights would apply to the base images.
       const canReuse = !noCache && readStack(deps.records, stack) !== undefined;
-      const hashes = canReuse ? await inputHashes(deps, { stack, recipe }, commit, signal) : [];
-      const key = keyedHash(deps, [recipe, noCache]);
-      wanted.push({ key, services, recipe, hashes, noCache, hasDockerfile, repository: build.image });
+      const hashesOf = (recipe: BuildRecipe) => (canReuse ? inputHashes(deps, { stack, recipe }, commit, signal) : []);
+      // A preview is built without secrets, but it may use an image that its parent has built with them.
+      const recipe = pin && full.secrets ? { ...full, secrets: [] } : full;
+      const hashes = [...(recipe === full ? [] : await hashesOf(full)), ...(await hashesOf(recipe))];
+      const secrets = pin
+        ? []
+        : (build.secrets ?? []).filter((each) => (each.valueBase64 ?? each.secret) !== undefined);
+      const key = keyedHash(deps, [recipe, noCache, ...secrets.map(({ valueBase64: _value, ...origin }) => origin)]);
+      const sources = secretSourcesOf(deps, stack, secrets);
+      wanted.push({ key, services, recipe, hashes, noCache, hasDockerfile, repository: build.image, ...sources });
+      read.push({
+        build,
+        dockerfile: await dockerfileOf(commit, recipe),
+        installFiles: await readInstallFiles(commit.tree, recipe.context),
+      });
     } catch (error) {
       if (!(error instanceof ShoalError) || signal.aborted) throw error;
       notices.push(notice('error', error.codedMessage, project?.locate(['services', build.service, 'build'])));
     }
   }
   if (edits.size > 0) notices.push(notice('warning', msg('pushes.dockerfile-unused', { services: [...edits.keys()] })));
-  return { wanted, notices };
+  const target = {
+    stack,
+    hasSecret: (name: string) => liveSecret(deps.records, stack, name) !== undefined,
+    linkedVariables: linksOf(deps.records, stack).map(({ env }) => env),
+    isPreview: pin !== undefined,
+    isComposeGenerated: loaded.generatedCompose !== undefined && settings.compose === undefined,
+  };
+  return { wanted, notices: [...notices, ...checkBuilds(read, loaded, target)] };
 }
 
 /** Returns the Dockerfile that Shoal would generate for a build, if it recognizes the source. */

@@ -32,7 +32,7 @@ export const definitionRoutes = defineRoutes<BuildsPlatform>('builds', (api, { p
     id: 'putBuildDefinition',
     needs: ['build-definition.put', 'stack'],
     description:
-      'Creates or replaces a definition, and creates its stack if needed. It starts no build. For a `deploy-key` login without ' +
+      'Creates or replaces a definition, and creates its stack if needed. Polling begins with its first build, or at once if it has an interval. For a `deploy-key` login without ' +
       'a secret, Shoal generates a key once and returns its public half in `spec.git.auth.publicKey`.',
     params,
     body: BuildDefinitionSpec,

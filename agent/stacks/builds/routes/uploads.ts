@@ -41,9 +41,12 @@ export const uploadRoutes = defineRoutes<BuildsPlatform>('builds', (api, { platf
     returns: { 201: Build },
     async handle(request, reply) {
       const { stack } = request.params;
-      const { ticket, ...settings } = request.body;
+      const { ticket, secrets, ...settings } = request.body;
       const blob = platform.buildContexts.redeem(stack, ticket);
-      const { body } = await run(platform, request, reply, { kind: 'build.upload', stack, ...settings, ...blob });
+      const sources = platform.builds.secretSources(stack, secrets);
+      const command = { kind: 'build.upload', stack, ...settings, ...sources, ...blob } as const;
+      // The hash of a request is stored, so it leaves out the secrets.
+      const { body } = await run(platform, request, reply, command, { ticket, ...settings });
       return reply.code(201).send(body as Build);
     },
   });

@@ -11,7 +11,7 @@ import { BuildRecipe } from '../../../../protocol/schemas/stacks/build-definitio
  * @throws ShoalError invalid-request if it leaves the repository, or has a setting that the mesh cannot build
  */
 export function composeRecipe(build: Build, root: string): Extract<BuildRecipe, { type: 'dockerfile' }> {
-  const { service, args, target, dockerfileInline } = build;
+  const { service, args, target, dockerfileInline, secrets } = build;
   const inRepository = (field: string, absolute: string) => {
     const path = posix.isAbsolute(absolute) ? posix.relative(root, absolute) : '..';
     if (path.split('/')[0] !== '..') return path || '.';
@@ -41,6 +41,7 @@ export function composeRecipe(build: Build, root: string): Extract<BuildRecipe, 
     type: 'dockerfile',
     ...checked('build.context', { context }),
     ...checked('build.args', { args }),
+    ...(secrets && { secrets: secrets.map(({ id }) => id) }),
     ...(target && checked('build.target', { target })),
     ...(dockerfileInline === undefined
       ? checked('build.dockerfile', file)

@@ -61,10 +61,13 @@ export async function fetchCommit(origin: Origin, request: CommitRequest) {
   };
 }
 
-/** Fetches the history of a commit, and returns whether the repository has it. */
-export async function fetchHistory(origin: Origin, commit: string, refs: readonly string[] = []): Promise<boolean> {
-  await origin.workspace.init(HISTORY, commit);
-  return fetchById(origin, HISTORY, commit, refs);
+/** Fetches the history of all branches and tags, and returns the commits that are in the history of no other. */
+export async function fetchTips({ workspace, connection }: Origin, commits: readonly string[]): Promise<string[]> {
+  const list = async (...args: string[]) => (await workspace.run(HISTORY, args)).split('\n').filter(Boolean);
+  await workspace.init(HISTORY, commits[0] ?? '');
+  await workspace.fetch(HISTORY, connection, ['--filter=tree:0'], [BRANCHES, TAGS]);
+  const known = await list('rev-list', '--no-walk', '--ignore-missing', ...commits, '--');
+  return known.length === 0 ? [] : list('merge-base', '--independent', ...known);
 }
 
 async function fetchFiles(origin: Origin, commit: string): Promise<void> {
@@ -94,7 +97,8 @@ async function findNearestTag(origin: Origin, { ref, commit }: CommitRequest): P
   if (ref.startsWith('refs/tags/')) return ref.slice('refs/tags/'.length);
   const { workspace, connection } = origin;
   if ((await workspace.run(HISTORY, ['ls-remote', '--tags', 'origin'], connection)) === '') return undefined;
-  await fetchHistory(origin, commit, [TAGS]);
+  await workspace.init(HISTORY, commit);
+  await fetchById(origin, HISTORY, commit, [TAGS]);
   return workspace.query(HISTORY, ['describe', '--tags', '--abbrev=0', commit]);
 }
 

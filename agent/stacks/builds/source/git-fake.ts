@@ -125,8 +125,10 @@ export class FakeGit implements Git {
     };
   }
 
-  async isAncestor(remote: GitRemote, ancestor: string, descendant: string, signal: AbortSignal): Promise<boolean> {
-    return this.#open(remote, signal).commits.get(descendant)?.history.includes(ancestor) ?? false;
+  async findTips(remote: GitRemote, wanted: readonly string[], signal: AbortSignal): Promise<string[]> {
+    const { commits } = this.#open(remote, signal);
+    const ancestors = new Set(wanted.flatMap((commit) => commits.get(commit)?.history.slice(1) ?? []));
+    return wanted.filter((commit) => commits.has(commit) && !ancestors.has(commit));
   }
 
   #open({ url, login }: GitRemote, signal: AbortSignal): FakeRepository {

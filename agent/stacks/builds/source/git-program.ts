@@ -6,7 +6,7 @@ import { resolveDestination } from '../../../foundation/access/destination.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { Limiter } from '../../../foundation/lib/limiter.ts';
 import { parseGitUrl } from '../core/git-url.ts';
-import { checkOut, fetchCommit, fetchHistory, HISTORY } from './fetch-commit.ts';
+import { checkOut, fetchCommit, fetchTips, HISTORY } from './fetch-commit.ts';
 import type { Checkout, CheckoutRequest, Commit, CommitRequest, Git, GitRef, GitRemote } from './git.ts';
 import { type ConnectionOptions, connect } from './git-connection.ts';
 import { GitWorkspace } from './git-workspace.ts';
@@ -90,16 +90,9 @@ export class GitProgram implements Git {
     return checkout;
   }
 
-  async isAncestor(remote: GitRemote, ancestor: string, descendant: string, signal: AbortSignal): Promise<boolean> {
-    assertCommit(ancestor);
-    assertCommit(descendant);
-    if (ancestor === descendant) return true;
-    return this.#query(remote, HISTORY_TIMEOUT_MS, signal, async (origin) => {
-      if (!(await fetchHistory(origin, descendant))) return false;
-      return (
-        (await origin.workspace.query(HISTORY, ['merge-base', '--is-ancestor', ancestor, descendant])) !== undefined
-      );
-    });
+  findTips(remote: GitRemote, commits: readonly string[], signal: AbortSignal): Promise<string[]> {
+    for (const commit of commits) assertCommit(commit);
+    return this.#query(remote, HISTORY_TIMEOUT_MS, signal, (origin) => fetchTips(origin, commits));
   }
 
   #query<T>(

@@ -67,6 +67,6 @@ export interface Git {
   ): Promise<T>;
   /** Fetches a commit for a build, whose own limits apply. */
   checkout(remote: GitRemote, request: CheckoutRequest, signal: AbortSignal): Promise<Checkout>;
-  /** Whether `ancestor` is `descendant` or in its history. It is false if the repository no longer has `descendant`. */
-  isAncestor(remote: GitRemote, ancestor: string, descendant: string, signal: AbortSignal): Promise<boolean>;
+  /** Returns those of some commits that are not in the history of another. A commit that no branch or tag contains is left out. */
+  findTips(remote: GitRemote, commits: readonly string[], signal: AbortSignal): Promise<string[]>;
 }

@@ -1,12 +1,7 @@
 import type { AccessServices } from '../../../foundation/access/index.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import type { AppsPlatform } from '../../../workloads/apps/api.ts';
-import type { AppsModuleDeps } from '../../../workloads/apps/index.ts';
-import type { SecretsServices } from '../../../workloads/secrets/index.ts';
-import type { Git } from '../source/git.ts';
+import type { GitStacksModuleDeps } from '../git-stacks/deps.ts';
 
-export type TriggersModuleDeps = AppsModuleDeps &
-  AccessServices &
-  SecretsServices & { readonly git: Git; readonly platform: Pick<AppsPlatform, 'images'> };
+export type TriggersModuleDeps = GitStacksModuleDeps & AccessServices;
 
 export type TriggersDeps = TriggersModuleDeps & { readonly records: CatalogView };

@@ -17,79 +17,68 @@ import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import type { BuildsPlatform } from '../api.ts';
 import { definitionNotFound } from '../core/queue.ts';
 import type { BuildTriggersApi } from './api.ts';
-import type { WebhookRequest } from './webhook-request.ts';
 
-const tags = ['builds'];
-const path = '/v1/stacks/:stack/build-definitions/:definition';
-const params = Type.Object({ stack: Name, definition: Name });
-
-/** Registers the routes that return a definition's webhook. */
+/** Registers the routes that return a webhook. */
 export const webhookRoutes = defineRoutes<BuildTriggersApi & BuildsPlatform>('builds', (api, { platform }) => {
-  api.get(path, {
+  api.get('/v1/stacks/:stack/build-definitions/:definition', {
     id: 'getBuildDefinition',
     needs: ['read', 'stack'],
     summary: 'Get a build definition, with its webhook',
-    params,
+    params: Type.Object({ stack: Name, definition: Name }),
     returns: BuildDefinitionDetails,
     handle({ params: { stack, definition } }, reply) {
       const found = platform.builds.definitions(stack).find(({ item }) => item.name === definition);
-      const shown = found && { ...found, item: { ...found.item, webhook: platform.webhooks.get(stack, definition) } };
+      const shown = found && {
+        ...found,
+        item: { ...found.item, webhook: platform.webhooks.get({ stack, definition }) },
+      };
       return sendItem(reply, shown, definitionNotFound({ stack, definition }));
     },
   });
 
-  api.put(`${path}/webhook`, {
-    id: 'setBuildWebhook',
-    needs: ['build-webhook.set', 'stack'],
-    summary: "Enable or disable a build definition's webhook",
-    params,
+  api.put('/v1/stacks/:stack/git/webhook', {
+    id: 'setWebhook',
+    needs: ['webhook.set', 'stack'],
+    summary: 'Enable or disable the webhook of a git stack or a build definition',
+    params: Type.Object({ stack: Name }),
     body: WebhookChange,
     example: { isEnabled: true },
     returns: BuildWebhook,
     async handle(request, reply) {
-      const { stack, definition: name } = request.params;
-      const { secret, command } = request.body.isEnabled ? platform.webhooks.generate(stack, name) : {};
-      await run(platform, request, reply, command ?? { kind: 'build-webhook.set', stack, name });
-      return reply.header('cache-control', 'no-store').send({ ...platform.webhooks.get(stack, name), secret });
+      const { isEnabled, ...named } = request.body;
+      const id = { ...request.params, ...named };
+      const { secret, command } = isEnabled ? platform.webhooks.generate(id) : {};
+      await run(platform, request, reply, command ?? { kind: 'webhook.set', ...id });
+      return reply.header('cache-control', 'no-store').send({ ...platform.webhooks.get(id), secret });
     },
   });
 });
 
+/** Registers the route that forges call. It has its own scope, in which bodies are not parsed. */
 export const deliveryRoutes: Routes<BuildTriggersApi> = (app, { platform }) =>
-  addDeliveryRoute(app, { operationId: 'deliverBuildWebhook', tags }, ['stack', 'definition'], (names, ...delivery) =>
-    platform.webhooks.receive(names.stack, names.definition, ...delivery),
-  );
-
-/** Registers a route that forges call. It has its own scope, in which bodies are not parsed. */
-export function addDeliveryRoute<Param extends string>(
-  app: Api,
-  schema: { readonly operationId: string; readonly tags: string[] },
-  names: readonly Param[],
-  receive: (names: Record<Param, string>, request: WebhookRequest, signal: AbortSignal) => Promise<WebhookReceipt>,
-): void {
-  app.register(async (scope: Api) => {
+  void app.register(async (scope: Api) => {
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
     scope.post(
-      `/v1/webhooks/:${names.join('/:')}`,
+      '/v1/webhooks/:webhook',
       {
         config: { ...publicRoute, isNoCommand: true },
         schema: {
-          ...schema,
+          operationId: 'deliverWebhook',
+          tags: ['builds'],
           summary: 'Report a git push',
           description:
             "GitHub, GitLab, Gitea, Gitee and Bitbucket call this. The webhook's secret authenticates the request.",
           security: [],
-          params: Type.Object(Object.fromEntries(names.map((name) => [name, Name]))),
+          params: Type.Object({ webhook: Type.String({ pattern: '^[a-z0-9][a-z0-9._-]*$', maxLength: 132 }) }),
           response: responses({ 200: WebhookReceipt }),
         },
       },
-      ({ params: given, headers, body }) =>
-        receive(
-          given as Record<Param, string>,
+      ({ params: { webhook }, headers, body }) =>
+        platform.webhooks.receive(
+          webhook,
           { headers, body: Buffer.isBuffer(body) ? body : Buffer.alloc(0) },
           deadlineAfter(limits.apiCommandMs),
         ),
     );
   });
-}

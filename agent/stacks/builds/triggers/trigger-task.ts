@@ -1,64 +1,68 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
-import type { BuildTrigger } from '../../../../protocol/schemas/stacks/build.ts';
-import type { BuildDefinition } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import type { BuildResult } from '../../../../protocol/schemas/stacks/build.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
+import { readTriggerState, type TriggerState, triggerStateWrite } from '../../deploys/trigger-records.ts';
 import { buildActor } from '../core/rights.ts';
-import { remoteOf } from '../git-remote.ts';
-import { definitionRecords } from '../records.ts';
+import { listHeads, remoteOf } from '../git-remote.ts';
 import type { GitRef, GitRemote } from '../source/git.ts';
-import { type GitBuild, historyOf } from './core/build-history.ts';
+import type { Check } from './core/plan-check.ts';
+import { readSubject, type Subject, stewardKeyOf } from './core/subjects.ts';
 import type { TriggersDeps } from './deps.ts';
-import { readState, stateWrite, type TriggerState } from './records.ts';
 
-/** The longest reason that a trigger stores. */
-export const DETAIL_MAX = 512;
+/** The commit that a subject builds again if the tag of one of its base images moves. */
+export interface Rebuild {
+  /** Differs for another commit. */
+  readonly id: string;
+  readonly bases: BuildResult['baseImages'];
+  /** Returns whether it has started. @throws ShoalError */
+  start(): Promise<boolean>;
+}
 
-/** The reads and writes of one piece of work that a steward does for a definition. */
-export class TriggerTask {
+/** One piece of work that a steward does for a subject. A subclass says how its kind of subject reacts to what the watcher finds. */
+export abstract class TriggerTask<S extends Subject = Subject> {
   readonly deps: TriggersDeps;
-  readonly definition: BuildDefinition;
+  readonly subject: S;
   readonly signal: AbortSignal;
-  readonly stewardKey: string;
 
-  constructor(deps: TriggersDeps, definition: BuildDefinition, signal: AbortSignal) {
+  constructor(deps: TriggersDeps, subject: S, signal: AbortSignal) {
     this.deps = deps;
-    this.definition = definition;
+    this.subject = subject;
     this.signal = signal;
-    this.stewardKey = definitionRecords.key(definition.stack, definition.name);
   }
 
+  /** Whether polling has begun. */
+  abstract readonly isPolled: boolean;
+  /** Whether a commit was lost to an outage, so that a check is needed even without polling. */
+  abstract readonly isBehind: boolean;
+  /** Starts the builds or the push for a check, and returns their heads. Returns undefined if the check is out of date. @throws ShoalError */
+  abstract follow(check: Check): Promise<readonly GitRef[] | undefined>;
+  /** Returns undefined while other work is under way, which uses the new bases anyway. */
+  abstract findRebuild(): Rebuild | undefined;
+
   get actor(): Actor {
-    return buildActor(this.deps.records, this.definition);
+    return buildActor(this.deps.records, this.subject);
   }
 
   get state(): TriggerState {
-    return readState(this.deps.records, this.definition);
+    return readTriggerState(this.deps.records, this.subject);
   }
 
-  get history(): GitBuild[] {
-    return historyOf(this.deps.records, this.definition);
+  async listHeads(): Promise<GitRef[]> {
+    return listHeads(this.deps.git, await this.remote(), this.subject.git, this.signal);
   }
 
   async remote(): Promise<GitRemote> {
-    const { stack, spec } = this.definition;
-    // The new owner's secrets must not be sent to a URL that the previous owner chose.
-    if (this.actor.teams?.length === 0) throw new ShoalError('conflict', msg('builds.owner-changed', { stack }));
-    return remoteOf(this.deps, stack, spec.git, this.signal);
+    const { stack, git } = this.subject;
+    return remoteOf(this.deps, stack, git, this.signal);
   }
 
   /** Stores the state if it differs, so that an idle poll writes nothing. */
   update(change: (state: TriggerState) => TriggerState): Promise<void> {
-    return this.deps.steward.change(this.stewardKey, () => {
+    const { deps, subject } = this;
+    return deps.steward.change(stewardKeyOf(subject), () => {
+      if (readSubject(deps.records, subject)?.uid !== subject.uid) return [];
       const changed = change(this.state);
-      return canonicalJson(changed) === canonicalJson(this.state) ? [] : [stateWrite(changed)];
+      return canonicalJson(changed) === canonicalJson(this.state) ? [] : [triggerStateWrite(changed)];
     });
-  }
-
-  async startBuild(trigger: BuildTrigger, { ref, commit }: GitRef): Promise<void> {
-    const { actor, signal } = this;
-    const { stack, name: definition } = this.definition;
-    await this.deps.runner.run({ kind: 'build.start', stack, definition, trigger, ref, commit }, { actor, signal });
   }
 }

@@ -54,7 +54,7 @@ export function deliveryIdOf({ headers, body }: WebhookRequest): string {
 
 /**
  * Returns the full names of the branches and tags that were pushed or deleted. Other events have none. Nothing else in a payload is
- * used: commits come from the definition's own repository.
+ * used: commits come from the configured repository.
  *
  * @throws ShoalError invalid-request if the payload is not JSON
  */

@@ -53,21 +53,23 @@ export interface AppChanges {
 export interface ReleaseCommandChanges extends ReleaseCommandTurn {
   /** Starts the command's job. */
   readonly deploy: Deploy & Required<Pick<Deploy, 'spec'>>;
-  /** Present if the stack is snapshotted first. */
-  readonly snapshotsKept?: number;
+  /** Present if the stack is backed up first. A `default` backup follows the stack's schedule, and may fail. */
+  readonly backup?: 'required' | 'default';
 }
 
 type Objects = Pick<StackInventory, 'apps' | 'networks' | 'secrets'>;
 
-/** Where files come from that the stack's users did not write. `name` is the ID of a template, or the URL of a repository. */
+/** Where files come from that the stack's users did not write. `name` is the ID of a template or an uploaded backup, or the URL of a repository. */
 export interface ForeignOrigin {
-  readonly type: 'template' | 'git';
+  readonly type: 'template' | 'git' | 'upload';
   readonly name: string;
 }
 
 export type StoredSource = StackSource & {
   readonly foreign?: ForeignOrigin | undefined;
   readonly promoted?: Promoted | undefined;
+  /** The apps that got their image from a build definition, each with the image that its file named then. */
+  readonly builtApps?: Readonly<Record<string, string>> | undefined;
   readonly template?: TemplateState | undefined;
 };
 

@@ -1,34 +1,65 @@
 import type { DeployState, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
+import { hasLaterRename } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
+import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
+import { withStop } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { chunkRecords } from '../records.ts';
+import { mergeHistories, withHistory } from './history.ts';
 import { remainingOf } from './inventory.ts';
 import { superseding } from './operation-types.ts';
 import { deployStateWrite, ifRunning } from './stacks.ts';
 
-/** Checks whether the change set of a state's latest operation or revision is stored. */
+/** Checks whether the change set of a state's latest operation or current deploy is stored. */
 const hasContent = (view: CatalogView, stack: string, state: DeployState | undefined): boolean =>
-  [state?.operationId, state?.revisions.at(-1)?.operationId].some(
+  [state?.operationId, state?.retained.at(-1)].some(
     (id) => id !== undefined && view.get(chunkRecords.key(stack, id, 0)) !== undefined,
   );
 
-/** Takes the settings and the deploy state each from the record that changed them later. Returns `kept` itself if that has both. */
-function merge(view: CatalogView, kept: StackRecord, lost: StackRecord): StackRecord {
+/** Takes the settings, the deploy state and the stop each from the record that changed them later, and the deploys of both. Returns `kept` itself if that has all. */
+function merge(view: CatalogView, kept: StackRecord, lost: StackRecord, nowMs: number): StackRecord {
   const { settingsMs = Date.parse(kept.createdAt), deploysMs = 0 } = kept.changed ?? {};
   const settings = (lost.changed?.settingsMs ?? 0) > settingsMs ? lost : kept;
   // The history outlives a stack. Without content, its deploys belong to an earlier stack of this name.
   const isOfThisStack = kept.deploys !== undefined || hasContent(view, kept.name, lost.deploys);
   const source = isOfThisStack && (lost.changed?.deploysMs ?? 0) > deploysMs ? lost : kept;
-  if (settings === kept && source === kept) return kept;
-  const { deploys: _, ...fields } = settings;
-  return {
+  const [own = [], other = []] = source === kept ? [kept.history, lost.history] : [lost.history, kept.history];
+  const history = mergeHistories(own, other, source.changed?.deploysMs || Date.parse(kept.createdAt), nowMs);
+  const isStopLater = lost.createdAt === kept.createdAt && (lost.changed?.stopMs ?? 0) > (kept.changed?.stopMs ?? 0);
+  if (settings === kept && source === kept && history === own && !isStopLater) return kept;
+  const { deploys: _, stop: __, ...fields } = settings;
+  const { stop, changed: { stopMs } = {} } = isStopLater ? lost : kept;
+  const merged = {
     ...fields,
     name: kept.name,
     ...(source.deploys && { deploys: source.deploys }),
-    changed: { settingsMs: settings.changed?.settingsMs ?? settingsMs, deploysMs: source.changed?.deploysMs ?? 0 },
+    ...(stop && { stop }),
+    changed: {
+      settingsMs: settings.changed?.settingsMs ?? settingsMs,
+      deploysMs: source.changed?.deploysMs ?? 0,
+      ...(stopMs && { stopMs }),
+    },
   };
+  return withHistory(merged, history);
+}
+
+/** Keeps the later rename, because the version that has lost will expire. `kept` already has its name. */
+function keepRename(merged: StackRecord, kept: StackRecord, lost: StackRecord): StackRecord {
+  const { lastRename } = hasLaterRename(lost, kept) ? lost : kept;
+  return lastRename === undefined || lastRename === merged.lastRename ? merged : { ...merged, lastRename };
+}
+
+/** Returns the write for a stop whose operation has ended halfway. A stack stays in the bin without any containers, and otherwise starts. */
+export function settleStop(view: CatalogView, stack: string, nowMs: number): Write[] {
+  const record = readStack(view, stack);
+  if (record?.stop === undefined) return [];
+  const { runningApps, ...stop } = record.stop;
+  const hasEnded = readOperation(view, stop.operationId)?.finishedAt !== undefined;
+  if (!hasEnded || (stop.reason === 'bin' && runningApps === undefined)) return [];
+  const value = stop.reason === 'bin' ? withStop(record, stop) : withStop(record, undefined, nowMs);
+  return [{ key: stackRecords.key(stack), value }];
 }
 
 /**
@@ -45,7 +76,7 @@ export function settleConflict(
 ): Write[] {
   const [key, kept] = [stackRecords.key(stack), readStack(view, stack)];
   for (const { value: lost } of view.list(historyOf(key))) {
-    const merged = kept && merge(view, kept, lost);
+    const merged = kept && keepRename(merge(view, kept, lost, nowMs), kept, lost);
     const orphans = [kept, lost]
       .flatMap((each) => ifRunning(view, each?.deploys) ?? [])
       .filter(({ id }) => id !== merged?.deploys?.operationId);
@@ -55,23 +86,20 @@ export function settleConflict(
     ];
     if (writes.length > 0) return writes;
   }
-  // A removal that deleted the whole record leaves no history. It shows in the deleted content of the latest revision.
-  const latest = kept?.deploys?.revisions.at(-1);
-  if (
-    !kept?.deploys ||
-    !latest ||
-    ifRunning(view, kept.deploys) ||
-    !isDeleted(chunkRecords.key(stack, latest.operationId, 0))
-  )
-    return [];
+  if (!kept?.deploys || ifRunning(view, kept.deploys)) return [];
+  const retained = kept.deploys.retained.filter((id) => !isDeleted(chunkRecords.key(stack, id, 0)));
+  if (retained.length === kept.deploys.retained.length) return [];
+  // The other side did not know that an earlier deploy had succeeded, and has deleted its content.
+  if (retained.at(-1) === kept.deploys.retained.at(-1))
+    return [deployStateWrite(view, stack, { ...kept.deploys, retained })];
+  // A removal that deleted the whole record leaves no history. It shows in the deleted content of the current deploy.
   const { operationId, createdAt, inventory } = kept.deploys;
-  return [
-    deployStateWrite(view, stack, {
-      operationId,
-      createdAt,
-      inventory: remainingOf(view, stack, inventory),
-      revisions: [],
-      isRemoved: true,
-    }),
-  ];
+  const removed = {
+    operationId,
+    createdAt,
+    inventory: remainingOf(view, stack, inventory),
+    retained: [],
+    isRemoved: true,
+  };
+  return [deployStateWrite(view, stack, removed, undefined, [])];
 }

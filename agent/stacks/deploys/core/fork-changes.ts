@@ -1,14 +1,12 @@
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { RestoreTarget } from '../../../../protocol/schemas/stacks/stack-snapshot.ts';
-
-/** Where stored data is, such as that of a volume in a backup. */
-export type StoredData = Pick<RestoreTarget, 'source' | 'sizeBytes'>;
+import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import type { StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 
 /** A volume of a fork, and the host that gets it. */
 export interface ForkVolume extends Pick<RestoreTarget, 'stack' | 'volume' | 'hostId' | 'settings'> {
   /** The volume of the source, as `STACK/VOLUME`. */
   readonly from: string;
-  /** Absent if the data comes from a snapshot that the fork takes of its source. */
+  /** Absent if the data comes from a backup that the fork takes of its source. */
   readonly data?: StoredData;
 }
 
@@ -17,6 +15,8 @@ export interface ForkChanges {
   /** Creates the secrets that no file defines, and the records of databases. */
   readonly objects: readonly Command[];
   readonly volumes: readonly ForkVolume[];
+  /** The disk space that must stay free on their hosts. */
+  readonly spareBytes?: number;
   /** Starts and links the databases. */
   readonly databases: readonly Command[];
   /** Without it, a database may take any time to start. */

@@ -1,7 +1,9 @@
 import { extrasOf, MAIN, mapExtras, pinnedImageOf } from '../../../../protocol/extra-containers.ts';
 import { parseImageReference } from '../../../../protocol/image-reference.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { notice } from './draft.ts';
 
 /** The image of one container. `digest` is absent if the image exists only in Docker engines. */
 export interface ContainerImage {
@@ -13,6 +15,12 @@ export interface ContainerImage {
 
 /** An image that is deployed in place of `inFile`, for as long as the files name that. */
 export type ImagePin = ContainerImage & { readonly inFile: string };
+
+/** The image that a build definition gives to some apps, and the canary of that deploy. */
+export interface BuiltPin extends Pick<ContainerImage, 'image' | 'digest'> {
+  readonly apps: readonly string[];
+  readonly rollout: Pick<StackApp, 'canary' | 'traffic'>;
+}
 
 type Pinned = Pick<Version, 'resolvedImage' | 'extraImages'> & { readonly spec: Version['spec'] | VersionSpec };
 
@@ -68,5 +76,38 @@ export function applyPins(declared: StackApp, pins: readonly ImagePin[], deploye
   return {
     lookup,
     app: { ...declared, spec: pinned, ...(pinned.image !== spec.image && { imageInFile: spec.image }) },
+  };
+}
+
+/**
+ * Pins the images that come from build definitions. Such an app keeps the image that it runs until its file names another one.
+ * The deploy of a new image changes no other.
+ *
+ * @param builtApps those of the stack's source so far
+ */
+export function pinBuiltImages(
+  declared: readonly StackApp[],
+  running: readonly ContainerImage[],
+  builtApps: Readonly<Record<string, string>> = {},
+  built?: BuiltPin,
+) {
+  const isNew = (name: string) => built?.apps.includes(name) === true;
+  const added = built?.apps.map((app) => ({ app, container: MAIN, image: built.image, digest: built.digest })) ?? [];
+  const current = pinsOf(declared, running);
+  const older = current.filter(
+    ({ app, container, image, inFile }) =>
+      container === MAIN && Object.hasOwn(builtApps, app) && image !== inFile && !isNew(app),
+  );
+  const pins = [...pinsOf(declared, added), ...older.filter(({ app, inFile }) => builtApps[app] === inFile)];
+  const notices = older.map((pin) => {
+    const code = pins.includes(pin) ? 'triggers.stack-keeps-image' : 'triggers.stack-replaces-image';
+    const { at } = declared.find(({ name }) => name === pin.app) ?? {};
+    return notice('warning', msg(code, { name: pin.app, image: pin.image }), at);
+  });
+  return {
+    apps: declared.map((app) => (isNew(app.name) ? { ...app, ...built?.rollout } : app)),
+    pins: built ? [...pins, ...current] : pins,
+    builtApps: pins.length > 0 ? Object.fromEntries(pins.map(({ app, inFile }) => [app, inFile])) : undefined,
+    notices,
   };
 }

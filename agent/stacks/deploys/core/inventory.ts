@@ -1,13 +1,14 @@
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { baseName } from '../../../storage/volumes/core/mounts.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
+import { deployStateOf, forkOf, previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { withoutDatabases } from './database-parts.ts';
 import { isPreviewNetwork } from './preview-names.ts';
@@ -44,14 +45,16 @@ export const volumesOf = (
         (image !== undefined && [...apps, ...releaseCommands.map(releaseCommandJobOf)].includes(image.app)),
     );
 
-/** Lists the networks that are named after a stack, such as `shop--default`, and that have its owner. */
-export const networksNamedAfter = (view: CatalogView, stack: string): string[] =>
-  view
+/** Lists the networks that are named after a stack, such as `shop--default`, and that have its owner. A rename keeps them. */
+export function networksNamedAfter(view: CatalogView, stack: string): string[] {
+  const prefix = (forkOf(view, stack) ?? previewParentOf(view, stack)) ? stack : stackIdOf(view, stack);
+  return view
     .list(networkRecords.prefix())
     .map(({ value }) => value.name)
     .filter(
-      (name) => isPreviewNetwork(stack, name) && ownerOf(view, 'network', name) === ownerOf(view, 'stack', stack),
+      (name) => isPreviewNetwork(prefix, name) && ownerOf(view, 'network', name) === ownerOf(view, 'stack', stack),
     );
+}
 
 /** Drops what no longer exists, so that the stack never deletes something that a user creates later under the same name. */
 export function remainingOf(view: CatalogView, stack: string, stored: StackInventory): StackInventory {

@@ -35,7 +35,8 @@ const misplaced = (text: string, at?: StackApp['at']): StackNotice[] =>
   [...new Set(placeholdersIn(text))].map((env) => notice('error', msg('links.only-in-environment', { env }), at));
 
 /** Refuses a linked variable in a build, which would put it in the image. */
-export const checkLinkedBuilds = (builds: LoadedSource['builds']): StackNotice[] => misplaced(JSON.stringify(builds));
+export const checkLinkedBuilds = (builds: LoadedSource['builds']): StackNotice[] =>
+  misplaced(JSON.stringify(builds, (key, value) => (key === 'valueBase64' ? decode(value) : value)));
 
 const decode = (base64 = ''): string => Buffer.from(base64, 'base64').toString();
 

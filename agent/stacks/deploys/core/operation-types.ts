@@ -8,6 +8,8 @@ import { runningOperationsOf } from '../../../foundation/operations/core/locks.t
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';
 
 const titles = {
+  'stack-bin': 'operation-kinds.stack-bin',
+  'stack-undelete': 'operation-kinds.stack-undelete',
   'stack-deploy': 'operation-kinds.stack-deploy',
   'stack-rollback': 'operation-kinds.stack-rollback',
   'stack-fork': 'operation-kinds.stack-fork',
@@ -33,7 +35,7 @@ export const superseding = (running: StackRun, nowMs: number): Write =>
 
 /**
  * Starts an operation that locks its stack. The stack's record will refer to it, so it replaces any that still runs: one that a
- * removal interrupts, or one that has lost in a partition.
+ * removal interrupts, or one that has lost in a partition. A rename keeps its lock.
  */
 export function startOnStack(
   kind: StackKind,
@@ -44,6 +46,7 @@ export function startOnStack(
 ) {
   const ended = runningOperationsOf(view)
     .filter(isStackOperation)
+    .filter((running) => running.kind !== 'stack-rename')
     .flatMap((running) => (running.stack === stack ? superseding(running, context.nowMs) : []));
   const fields = {
     title: msg(titles[kind], { stack }),
@@ -51,7 +54,7 @@ export function startOnStack(
     subject: { type: 'stack' as const },
     locks: ['stack'],
     input,
-    ...(kind === 'stack-remove' && { isCommitted: true }),
+    ...(['stack-remove', 'stack-bin', 'stack-undelete'].includes(kind) && { isCommitted: true }),
   };
   return stackOperationType(kind).start(fields, overlay(view, ended), context, ...ended);
 }

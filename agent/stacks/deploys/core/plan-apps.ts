@@ -6,6 +6,7 @@ import type { AppChange } from '../../../../protocol/schemas/stacks/stack-operat
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { StoredFile } from '../../../../protocol/schemas/workloads/file.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { checkSharing } from '../../../storage/volumes/core/sharing.ts';
@@ -160,8 +161,29 @@ export function withoutKeptScaling(
   return rest;
 }
 
+/** The deploy of an app, with its whole spec. */
+export type Recreation = Deploy & Required<Pick<Deploy, 'spec'>>;
+
+/** Returns a deploy as the app of a document. */
+export function asPinnedApp(deploy: Recreation): PinnedApp {
+  const {
+    app: name,
+    spec,
+    cluster,
+    mode,
+    replicas,
+    schedule,
+    timeZone,
+    resolvedImage,
+    platforms,
+    extraImages,
+  } = deploy;
+  const images = withoutUndefined({ resolvedImage, platforms, extraImages });
+  return { name, spec, cluster, images, ...withoutUndefined({ mode, replicas, schedule, timeZone }) };
+}
+
 /** Returns the commands that bring back an app after it was deleted. A job is not brought back, because that would run it again. */
-export function recreation(view: CatalogView, stack: string, name: string, readFile: FileReader): Command[] {
+export function recreation(view: CatalogView, stack: string, name: string, readFile: FileReader): Recreation[] {
   const app = readApp(view, stack, name);
   if (app?.state !== 'active' || app.mode === 'job') return [];
   const withContents = <T extends { readonly files?: StoredFile[] }>({ files, ...rest }: T) => ({

@@ -1,7 +1,7 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { seedsOf } from '../../../storage/snapshots/core/snapshots.ts';
+import { seedsOf } from '../../../storage/archives/core/seeds.ts';
 import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
 import { pathParts } from '../../../workloads/apps/core/file-paths.ts';
 import type { PinnedDocument } from './change-set.ts';
@@ -11,7 +11,7 @@ import { nestMounts } from './nest-mounts.ts';
 import type { WrittenFiles } from './written-files.ts';
 
 type Volume = NonNullable<PinnedDocument['volumes']>[number];
-type Restore = CommandOf<'snapshot.restore'>;
+type Copy = CommandOf<'seed.copy'>;
 
 /** What the host of a volume says that an update would do, or why it could not say. */
 export type Comparison = Readonly<Record<'conflicts' | 'written' | 'removed', string[]>> | { readonly reason: Message };
@@ -51,7 +51,7 @@ export const pendingUpdates = (
       base,
       overwrites,
       stored,
-      snapshot: isRollback ? stored : (seed?.snapshot ?? stored),
+      seedId: isRollback ? stored : (seed?.id ?? stored),
       hostId: copy.hostId,
     };
   });
@@ -64,7 +64,7 @@ function review(draft: Draft, { stack, comparisons, isRollback }: DirectoriesInp
     draft.report('warning', message, at);
     return false;
   };
-  if (isRollback && update.snapshot === undefined) return refuse(msg('stacks.directory-expired', { path }));
+  if (isRollback && update.seedId === undefined) return refuse(msg('stacks.directory-expired', { path }));
   const comparison = comparisons.get(name) ?? { reason: msg('catalog.not-synced') };
   if ('reason' in comparison) return overwrites || refuse(msg('stacks.directory-unchecked', { path, ...comparison }));
   const { conflicts, written, removed } = comparison;
@@ -84,7 +84,7 @@ function review(draft: Draft, { stack, comparisons, isRollback }: DirectoriesInp
 /** Plans what a deploy copies to existing volumes. The returned document says what each volume holds afterwards. */
 export function draftDirectories(draft: Draft, input: DirectoriesInput, written: WrittenFiles) {
   const { stack, overwrite = [] } = input;
-  const [commands, undo, seeds]: [Restore[], Restore[], string[]] = [[], [], []];
+  const [commands, undo, seeds]: [Copy[], Copy[], string[]] = [[], [], []];
   const outdated = new Set(
     (input.document.volumes ?? []).flatMap(({ name, source }) =>
       !source?.listing && currentCopy(draft.view, stack, name) ? name : [],
@@ -94,20 +94,21 @@ export function draftDirectories(draft: Draft, input: DirectoriesInput, written:
     if (seed && !source?.listing && outdated.has(volume))
       draft.report('note', msg('stacks.seeded-before', { volume }), at);
   for (const update of pendingUpdates(draft.view, input)) {
-    const { name: volume, snapshot, listing, base, overwrites, hostId: toHostId, at } = update;
+    const { name: volume, seedId, listing, base, overwrites, hostId: toHostId, at } = update;
     if (!review(draft, input, update)) outdated.add(volume);
-    else if (snapshot === undefined) seeds.push(volume);
+    else if (seedId === undefined) seeds.push(volume);
     else {
-      const command: Restore = {
-        kind: 'snapshot.restore',
+      const command: Copy = {
+        kind: 'seed.copy',
         stack,
         volume,
-        snapshot,
+        seed: seedId,
         toHostId,
-        seed: { digest: listing.digest, mode: overwrites ? 'overwrite' : 'update' },
+        digest: listing.digest,
+        mode: overwrites ? 'overwrite' : 'update',
       };
       if (draft.apply(command, { at })) commands.push(command);
-      if (base) undo.push({ ...command, snapshot: base.id, seed: { digest: base.digest, mode: 'update' } });
+      if (base) undo.push({ ...command, seed: base.id, digest: base.digest, mode: 'update' });
     }
   }
   const nested = nestMounts(draft, stack, input.document, outdated, written);
@@ -131,10 +132,10 @@ function resultOf(
   const { path } = source;
   const digest = isOutdated ? seedsOf(view, stack, name)[0]?.digest : source.listing?.digest;
   if (digest === undefined) return { ...volume, source: { path } };
-  const snapshot = isRollback ? storedSeed(view, stack, volume) : seed?.snapshot;
+  const seedId = isRollback ? storedSeed(view, stack, volume) : seed?.id;
   return {
     ...volume,
     source: { path, listing: { digest, entries: [], isComplete: false } },
-    seed: { directory: path, ...(snapshot && { snapshot }) },
+    seed: { directory: path, ...(seedId && { id: seedId }) },
   };
 }

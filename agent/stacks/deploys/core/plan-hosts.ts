@@ -3,12 +3,21 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Container, Host } from '../../../../protocol/schemas/foundation/host.ts';
+import { overlaps } from '../../../../protocol/system-paths.ts';
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import { readCluster } from '../../../foundation/hosts/core/clusters.ts';
+import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
 import { readVolume } from '../../../storage/volumes/core/copies.ts';
 import { pluginsOf } from '../../../storage/volumes/core/mounts.ts';
+import {
+  type HostsOf,
+  hasOwnRules,
+  hostCostsOf,
+  type Relations,
+  tiedGroupOf,
+} from '../../../storage/volumes/core/related-apps.ts';
 import type { ReplicaVolumes, VolumePlacement } from '../../../workloads/apps/core/deploy/version-volumes.ts';
 import { previewParentOf } from '../../../workloads/apps/core/stacks.ts';
 import { type HostLimits, type HostView, refuseHost } from '../../../workloads/placement/core/filter.ts';
@@ -47,9 +56,6 @@ interface Free<H extends HostView = Host> {
   readonly apps: readonly string[];
 }
 
-/** Checks whether one path is, or contains, the other. */
-export const overlaps = (a: string, b: string): boolean => `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`);
-
 /** Lists the local volumes that all replicas of an app share. */
 export const sharedVolumesOf = ({ view }: Draft, { app, definition }: DraftedApp): string[] =>
   fromAllContainers(definition.spec, ({ volumes }) => volumes)
@@ -78,8 +84,10 @@ function unitsOf(draft: Draft, apps: readonly DraftedApp[], { volumesOf }: Fleet
       single.push(...replicas.map((replica) => [replica]));
       continue;
     }
+    // A linked database in another stack may have a volume of the same name.
+    const ofStack = linked.filter((unit) => unit.replicas[0]?.of.app.stack === app.stack);
     const joined = [
-      ...linked.filter((unit) => unit.links.some((a) => links.some((b) => overlaps(a, b)))),
+      ...ofStack.filter((unit) => unit.links.some((a) => links.some((b) => overlaps(a, b)))),
       { links, replicas },
     ];
     linked = [
@@ -177,6 +185,26 @@ function freeOn<H extends HostView>(
   };
 }
 
+/** Returns the host port or the limit per host for which `count` replacements cannot start while the old containers run. */
+export function whyNotBesideOld(draft: Draft, of: DraftedApp, fleet: Fleet, count: number): Message | undefined {
+  const replica = unitsOf(draft, [of], fleet).flat().slice(0, 1);
+  const byHost = Map.groupBy(fleet.containers, ({ hostId }) => hostId);
+  const reasons: Message[] = [];
+  let fitting = 0;
+  // A single replica stops first instead of leaving the host that its related apps call for.
+  const { deployment, deploy } = of;
+  const keepsHost = deployment.replicas === 1 && deployment.rollout?.maxUnavailable !== 0 && deploy.plannedHostId;
+  for (const host of fleet.hosts.filter(({ id }) => !keepsHost || id === deploy.plannedHostId)) {
+    const containers = byHost.get(host.id) ?? [];
+    const apps = containers.flatMap(({ appUid, app }) => (appUid === of.app.uid ? app : []));
+    const result = take({ ...freeOn(host, containers, () => false), apps }, replica);
+    if (!('reason' in result)) fitting += 1;
+    else if (apps.length > 0) reasons.push(result.reason);
+  }
+  if (fitting >= count) return undefined;
+  return reasons.find(({ code }) => code === 'stacks.no-port' || code === 'stacks.max-per-host');
+}
+
 /**
  * Returns a function that puts replicas on a machine that a pool could add. It fails for those whose host the plan must name:
  * they have a data directory, share a volume, or have a volume that exists or is filled from files.
@@ -207,9 +235,50 @@ function newMachineTaker(
   };
 }
 
+/** Locates the apps as they will be after the deploy, as far as their hosts are chosen. */
+export function plannedHostsOf(apps: readonly DraftedApp[], fleet: Fleet, chosen: ReadonlyMap<string, Host>): HostsOf {
+  const ofStack = fleet.containers.filter((each) => each.stack === apps[0]?.app.stack && isReachable(each));
+  return (name) => {
+    const drafted = apps.find(({ app }) => app.name === name);
+    const running = ofStack.filter(({ app }) => app === name);
+    if (drafted === undefined) return running.map(({ hostId }) => hostId);
+    if (isJob(drafted.app)) return [];
+    const { app, deployment, version, change } = drafted;
+    const volumes = fleet.volumesOf(app, deployment.cluster, version);
+    const stays = change === 'unchanged' || version.number === running[0]?.version;
+    return [...Array(deployment.replicas).keys()].flatMap((number) => {
+      const kept = stays ? running[number]?.hostId : undefined;
+      const planned = change === 'unchanged' || hasOwnRules(version.spec) ? undefined : chosen.get(`${name}@${number}`);
+      return volumes.of(number).volumeHost ?? kept ?? planned?.id ?? [];
+    });
+  };
+}
+
+/** Returns how badly each host suits a unit. The first of some tied apps goes where the later ones fit too, and if possible stays where it is. */
+function unitCostsOf(
+  unit: readonly Replica[],
+  later: readonly Replica[][],
+  relations: Relations,
+  hostsOf: HostsOf,
+  byHost: ReadonlyMap<HostId, readonly Container[]>,
+): (left: Free) => number {
+  const apps = [...new Set(unit.map(({ of }) => of.app))];
+  const costs = apps.map(({ name }) => hostCostsOf(relations, name, hostsOf));
+  const group = apps.flatMap(({ name }) => tiedGroupOf(relations, name));
+  const tied = group.length === 0 ? [] : later.filter((each) => each.some(({ of }) => group.includes(of.app.name)));
+  return (left) => {
+    const cost = costs.reduce((sum, of) => sum + of(left.host.id), 0);
+    if (group.length === 0) return cost;
+    const isHere =
+      byHost.get(left.host.id)?.some(({ appUid }) => apps.some(({ uid }) => uid === appUid)) ||
+      apps.some(({ name }) => hostsOf(name).includes(left.host.id));
+    return cost + ('reason' in take(left, tied.flat()) ? 0.5 : 0) + (isHere ? 0 : 0.25);
+  };
+}
+
 /**
  * Checks that all apps fit at once, and reports those that do not. The most restricted and the largest go first, each to the
- * host with the most free memory. Auctions make the real choice, except for apps with shared data.
+ * host that suits its related apps, or else has the most free memory. Auctions make the real choice, except for apps with shared data.
  *
  * @param isLeaving whether a container is replaced or removed, so that its resources count as free
  * @param seeded the volumes that are filled before their app starts
@@ -221,6 +290,7 @@ export function planHosts(
   fleet: Fleet,
   isLeaving: (container: Container) => boolean,
   seeded: readonly string[] = [],
+  relations: Relations = { peerGroups: [], ties: [] },
 ): ReadonlyMap<string, Host> {
   const byHost = Map.groupBy(fleet.containers, ({ hostId }) => hostId);
   const free = new Map<HostId, Free>(
@@ -240,9 +310,9 @@ export function planHosts(
   const reported = new Set<DraftedApp>();
   const displacing = new Set<DraftedApp>();
   const takeNewMachine = newMachineTaker(draft, fleet, seeded);
-  for (const unit of unitsOf(draft, apps, fleet).sort(
-    (a, b) => isRestricted(b) - isRestricted(a) || sizeOf(b) - sizeOf(a),
-  )) {
+  const units = unitsOf(draft, apps, fleet);
+  const hostsOf = plannedHostsOf(apps, fleet, chosen);
+  for (const unit of units.sort((a, b) => isRestricted(b) - isRestricted(a) || sizeOf(b) - sizeOf(a))) {
     const changed = unit.find(({ of }) => of.change !== 'unchanged')?.of;
     if (changed !== undefined && reported.has(changed)) continue;
     const tryAll = (displaceable?: DisplaceableOn) =>
@@ -250,9 +320,11 @@ export function planHosts(
     const withoutPreemption = tryAll();
     const displaces = withoutPreemption.every((result) => 'reason' in result);
     const results = displaces ? tryAll(displaceableIn(draft, byHost, isLeaving)) : withoutPreemption;
+    const costOf = unitCostsOf(unit, units.slice(units.indexOf(unit) + 1), relations, hostsOf, byHost);
     const fits = results
       .flatMap((result) => ('reason' in result ? [] : result))
-      .sort((a, b) => b.freeBytes - a.freeBytes);
+      .map((fit) => ({ ...fit, cost: costOf(fit) }))
+      .sort((a, b) => a.cost - b.cost || b.freeBytes - a.freeBytes);
     for (const fit of changed?.app.mode === 'global' ? fits : fits.slice(0, 1)) {
       free.set(fit.host.id, fit);
       for (const { of, number } of unit) chosen.set(nameOf(of), fit.host).set(`${nameOf(of)}@${number}`, fit.host);

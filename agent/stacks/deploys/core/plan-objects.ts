@@ -106,12 +106,12 @@ export function draftVolumes(
     if (host === undefined) continue;
     if (names.length > 1) draft.report('note', msg('stacks.together', { names, host: host.name, volume }), at);
     if (currentCopy(draft.view, stack, volume) !== undefined) continue;
-    if (seed?.snapshot !== undefined) {
-      const tracked = source?.listing && { seed: { digest: source.listing.digest, mode: 'create' as const } };
+    if (seed?.id !== undefined) {
+      const tracked = source?.listing && { digest: source.listing.digest };
       commands.push(
         ...applied(
           draft,
-          { kind: 'snapshot.restore', stack, volume, snapshot: seed.snapshot, toHostId: host.id, ...tracked },
+          { kind: 'seed.copy', stack, volume, seed: seed.id, mode: 'create', toHostId: host.id, ...tracked },
           { at },
         ),
       );

@@ -25,7 +25,7 @@ import { orderReleaseCommands } from './release-command-order.ts';
 export interface ReleaseCommandsInput {
   readonly stack: string;
   readonly isRollback?: boolean;
-  /** Reads the apps of the latest revision. */
+  /** Reads the apps of the current deploy. */
   readonly latestApps: () => readonly PinnedApp[];
   readonly fleet: Fleet;
   readonly readFile: FileReader;
@@ -56,11 +56,16 @@ export function draftReleaseCommands(
     const isOptional = dependency.change === 'unchanged' || isRebuilt(draft, dependency, byName.get(owner));
     return isOptional && isServing(readApp(draft.before, stack, name), input.fleet.containers);
   };
-  const releaseCommands = orderReleaseCommands(
+  const turns = orderReleaseCommands(
     apps.map(({ definition }) => definition),
     due,
     canStay,
-  ).flatMap((turn) => {
+  );
+  // A deploy takes one backup, before the first command that allows it. The data of a preview is disposable.
+  const wantsBackup = ({ app }: { readonly app: string }) => byName.get(app)?.definition.releaseCommand?.backup;
+  const backedUp = !previewParentOf(draft.view, stack) && turns.find((turn) => wantsBackup(turn) !== false);
+  const backup = turns.some(wantsBackup) ? ('required' as const) : ('default' as const);
+  const releaseCommands = turns.flatMap((turn) => {
     const owner = byName.get(turn.app);
     const releaseCommand = owner?.definition.releaseCommand;
     if (owner === undefined || releaseCommand === undefined) return [];
@@ -74,11 +79,7 @@ export function draftReleaseCommands(
         : msg('release-commands.runs-after', { ...params, names }),
       releaseCommand.at,
     );
-    // The data of a preview is disposable.
-    const snapshotsKept = previewParentOf(draft.view, stack) === undefined && releaseCommand.snapshotsKept;
-    if (snapshotsKept)
-      draft.report('note', msg('release-commands.snapshot-planned', { name: turn.app }), releaseCommand.at);
-    return { ...turn, deploy, ...(snapshotsKept && { snapshotsKept }) };
+    return { ...turn, deploy, ...(turn === backedUp && { backup }) };
   });
   // An orphan, or an app of an inactive profile, keeps its job.
   const stale = known.filter((name) =>
@@ -107,7 +108,7 @@ function deployedVersionOf({ before }: Draft, { app: { stack, name }, deployment
   return app && old && readVersion(before, app, old.version);
 }
 
-/** A command runs if its app gets new containers, or if the latest revision had another command or image. */
+/** A command runs if its app gets new containers, or if the current deploy had another command or image. */
 function isDue(draft: Draft, { latestApps }: ReleaseCommandsInput, drafted: DraftedApp): boolean {
   const { definition, version } = drafted;
   const last = latestApps().find(({ name }) => name === definition.name);

@@ -11,6 +11,13 @@ import type { AppChange } from '../../../../protocol/schemas/stacks/stack-operat
 import type { StackReview } from '../../../../protocol/schemas/stacks/stack-review.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { overlaps } from '../../../../protocol/system-paths.ts';
+import {
+  followsRelations,
+  misplacedAmong,
+  type Relations,
+  relationsOf,
+} from '../../../storage/volumes/core/related-apps.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { awaitedPortsField, portsToAwait, routesOfApp } from '../../../traffic/ingress/core/awaited-ports.ts';
 import { routeIdOf } from '../../../traffic/ingress/core/route-decisions.ts';
@@ -37,17 +44,19 @@ import { draftApp, dropApp, recreation, replacedRunsOf, undoOf, withoutKeptScali
 import type { DirectoriesInput } from './plan-directories.ts';
 import { draftDirectories } from './plan-directories.ts';
 import type { Fleet } from './plan-hosts.ts';
-import { overlaps, planHosts } from './plan-hosts.ts';
+import { planHosts, plannedHostsOf } from './plan-hosts.ts';
 import type { PluginEncryptor } from './plan-objects.ts';
 import { draftObjects, draftSecrets, draftVolumes } from './plan-objects.ts';
 import type { ReleaseCommandsInput } from './plan-release-commands.ts';
 import { draftReleaseCommands } from './plan-release-commands.ts';
+import { reportStops } from './report-stops.ts';
+import { reportEffects } from './review/report-effects.ts';
 import type { ReviewInput } from './review/review-plan.ts';
 import { reviewPlan } from './review/review-plan.ts';
 import { reportDiscardedWrites, writtenFilesOf } from './written-files.ts';
 
 export interface PlanInput
-  extends Pick<StackRequest, 'prune' | 'rollback'>,
+  extends Pick<StackRequest, 'prune' | 'rollback' | 'ttlMs'>,
     CopyInput,
     RoutesInput,
     DirectoriesInput,
@@ -89,7 +98,7 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     input.secrets,
   );
   const { pruned, blocking } = draftOrphans(draft, input, before);
-  const { apps, declared, hosts, pins } = draftApps(draft, input, before.pins, blocking);
+  const { apps, declared, hosts, pins } = draftApps(draft, input, before.pins, { pruned, blocking });
   const settings = apps.flatMap((each) => draftAppSettings(draft, each, drifts.get(each.app.name)));
   const volumes = draftVolumes(draft, stack, document, apps, hosts);
   const routes = draftRoutes(
@@ -113,8 +122,9 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     drifts,
     pruned,
     pins,
+    hostCount: input.fleet.hosts.length,
   });
-  // Only a change makes a revision, and the next deploy must know what this source has set.
+  // Only a deploy that changes something is retained, and the next deploy must know what this source has set.
   const isUpdated = (name: string) => restated.includes(name) || routesOf(name).length > 0;
   const changes: ChangeSet = {
     ...merged,
@@ -146,9 +156,17 @@ export function planStack(draft: Draft, given: PlanInput): PlannedStack {
     existingVolumes: draft.before.list(volumeRecords.prefix(stack)).map(({ value }) => value.name),
   };
   warnOfInterruptions(draft, input, apps);
+  reportStops(draft, input, apps, blocking);
+  reportEffects(draft, { ...input, apps, pruned, changes });
+  const isFailing = (name: string) =>
+    input.fleet.containers.some(
+      (each) => each.stack === stack && each.app === name && failureOf(each, input.fleet.nowMs),
+    );
   const steps = [
-    ...apps.map(({ app: { name }, change }) => ({
+    ...apps.map(({ app: { name }, change, version }) => ({
       name,
+      version: version.number,
+      ...(isFailing(name) && { wasFailing: true }),
       change: change === 'unchanged' && isUpdated(name) ? ('update' as const) : change,
       ...(changes.releaseCommands?.some(({ app }) => app === name) && { hasReleaseCommand: true }),
     })),
@@ -190,10 +208,9 @@ function failureOf(container: Container, nowMs: number): Message | undefined {
   return lastCrash && isCrashLooping(container, nowMs) ? fromDetail(lastCrash) : undefined;
 }
 
-/** Notes where a deploy differs from `docker compose up`. What applies to every app is said only when one is new. */
+/** Notes the completed services, which `docker compose up` would run again. */
 function reportDifferences(draft: Draft, apps: readonly DraftedApp[]): void {
   const fromCompose = apps.filter(({ definition }) => definition.spec.compose);
-  if (fromCompose.some(({ change }) => change === 'create')) draft.report('note', msg('stacks.differences'));
   for (const { app, definition } of fromCompose.filter(({ change }) => change === 'unchanged')) {
     const names = { stack: app.stack, name: app.name };
     if (app.mode === 'job') draft.report('note', msg('stacks.job-not-repeated', names), definition.at);
@@ -312,12 +329,29 @@ export function withPins(app: PinnedApp, pins: StackInventory['pins']): PinnedAp
   return added.length === 0 ? app : { ...app, spec: { ...spec, constraints: [...constraints, ...added] } };
 }
 
+/** Warns of tied apps that will be apart, and of changed peers that will be together. With one host, there is no choice. */
+function reportRelations(draft: Draft, relations: Relations, ...placed: Parameters<typeof plannedHostsOf>): void {
+  const [drafted, { hosts }] = placed;
+  if (hosts.length === 1) return;
+  const nameOf = (hostId: string) => hosts.find(({ id }) => id === hostId)?.name ?? hostId;
+  const { together, apart } = misplacedAmong(relations, plannedHostsOf(...placed), nameOf);
+  const find = (name?: string) => drafted.find(({ app }) => app.name === name);
+  const changed = together.filter(({ apps }) => apps.some((name) => find(name)?.change !== 'unchanged'));
+  for (const { apps, message } of [...changed, ...apart])
+    draft.report('warning', message, find(apps[0])?.definition.at);
+  for (const [app, ties] of Map.groupBy(apart.length > 0 ? [] : relations.ties, (tie) => tie.app)) {
+    const names = ties.map(({ needed }) => needed);
+    if ([app, ...names].some((name) => find(name)?.change === 'create'))
+      draft.report('note', msg('placement.tied-together', { app, names }), find(app)?.definition.at);
+  }
+}
+
 /** Drafts the apps twice: choosing their hosts needs their versions, and a pin to a host becomes part of a version. */
 function draftApps(
   draft: Draft,
   input: PlanInput & { readonly drifts: Drifts },
   known: StackInventory['pins'],
-  removed: readonly string[],
+  { pruned, blocking }: Record<'pruned' | 'blocking', readonly string[]>,
 ) {
   const { stack, document, fleet, drifts } = input;
   const pins = { ...known };
@@ -334,22 +368,42 @@ function draftApps(
         into.report('error', msg('overrides.may-conflict', { stack, name, fields }), at);
       return drafted ? { ...drafted, declared } : [];
     });
-  const trial = draftAll(draft.fork());
-  const leaving = [...removed, ...trial.flatMap(({ app, change }) => (change === 'unchanged' ? [] : app.name))];
-  const hosts = planHosts(
-    draft,
-    [...trial, ...(input.companions ?? [])],
-    fleet,
-    (container) => container.stack === stack && leaving.includes(container.app),
-    (document.volumes ?? []).flatMap(({ name, seed, source }) => (seed || source ? name : [])),
-  );
+  const tried = draft.fork();
+  const trial = draftAll(tried);
+  for (const name of pruned) dropApp(tried, stack, name);
+  const relations = relationsOf(tried.view, stack);
+  const leaving = [...blocking, ...trial.flatMap(({ app, change }) => (change === 'unchanged' ? [] : app.name))];
+  const place = (into: Draft, preferred?: Relations) =>
+    planHosts(
+      into,
+      [...trial, ...(input.companions ?? [])],
+      fleet,
+      (container) => container.stack === stack && leaving.includes(container.app),
+      (document.volumes ?? []).flatMap(({ name, seed, source }) => (seed || source ? name : [])),
+      preferred,
+    );
+  // Relations are only preferences, so they must not be why an app fits nowhere or displaces another.
+  const [related, plain] = [draft.fork(), draft.fork()];
+  const relatedHosts = place(related, relations);
+  const plainHosts = related.notices.length > 0 ? place(plain) : undefined;
+  const isPlain =
+    plainHosts !== undefined &&
+    (plain.notices.length < related.notices.length || related.notices.some(({ level }) => level === 'error'));
+  const hosts = isPlain ? plainHosts : relatedHosts;
+  draft.notices.push(...(isPlain ? plain : related).notices);
+  reportRelations(draft, relations, trial, fleet, hosts);
   for (const { name, dataPaths: paths = [], mode, at } of document.apps) {
     const host = hosts.get(name)?.name;
     if (host === undefined || paths.length === 0 || mode === 'global') continue;
     for (const path of paths) pins[path] = host;
     draft.report('note', msg('stacks.pinned', { name, host, paths }), at);
   }
-  const apps = draftAll(draft);
+  const apps = draftAll(draft).map((each) => {
+    const { app, change, version, deploy } = each;
+    const host =
+      change !== 'unchanged' && followsRelations(relations, app.name, version.spec) && hosts.get(`${app.name}@0`);
+    return host ? { ...each, deploy: { ...deploy, plannedHostId: host.id } } : each;
+  });
   const declared = apps.flatMap((each) => (each.declared === each.definition ? [] : each.declared));
   return { apps, declared, hosts, pins };
 }

@@ -56,7 +56,7 @@ export function avoidWorkers(view: CatalogView, stack: string, given: VersionSpe
  * Adapts a document that was written for production to a preview. Any other stack's document is returned as it is.
  * This only makes ordinary files work: the guard of the `teams` module is what keeps a preview from production.
  *
- * @param appsOf returns the apps of a stack's latest revision
+ * @param appsOf returns the apps of a stack's current deploy
  */
 export function adaptToPreview(
   view: CatalogView,

@@ -48,7 +48,7 @@ export const hasEnded = ({ steps }: StackRun, ...path: StepName[]): boolean => {
   return step !== undefined && !isActive(step);
 };
 
-/** Checks whether a fork, or the restore of a removed stack, has yet to read some of its data. */
+/** Checks whether a fork has yet to read some of its data. */
 export const isCopying = (operation: StackRun): boolean =>
   operation.input.copiesData === true && !hasEnded(operation, 'copy-stack');
 

@@ -1,9 +1,12 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { DeployRecord } from '../../../../protocol/schemas/stacks/deploy.ts';
 import type { StackPart } from '../../../../protocol/schemas/stacks/stack.ts';
 import { isStackOperation, type StackInput } from '../../../../protocol/schemas/stacks/stack-operation.ts';
 import type { DeployState } from '../../../../protocol/schemas/workloads/stack.ts';
+import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import {
   accept,
   type CatalogView,
@@ -24,14 +27,16 @@ import {
   readStack,
   refuseNewStack,
 } from '../../../workloads/apps/core/stacks.ts';
+import { withStop } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { gitStackRecords } from '../git-records.ts';
 import { chunkRecords, settingsRecords } from '../records.ts';
+import { currentDeployOf, nextNumber, stillRetained, storedDeploysOf, withDeploy, withHistory } from './history.ts';
 import { inventoryOf, remainingOf, union } from './inventory.ts';
 import type { StackKind, StackRun } from './operation-types.ts';
 import { asStackRun, startOnStack } from './operation-types.ts';
 import { othersOf, refuseOthers } from './others.ts';
-import { generatedKeyOf, startPush } from './push-states.ts';
+import { generatedKeyOf, isOpen, pushesOf, supersedeOpen } from './push-states.ts';
 import { releaseCommandJobsOf } from './release-command-jobs.ts';
 
 const CHUNK_LENGTH = limits.recordBytes / 2;
@@ -49,9 +54,38 @@ export function ifRunning(view: CatalogView, state: DeployState | undefined): St
 }
 
 /** Returns the write that replaces a stack's deploy state, and creates the stack if needed. */
-export function deployStateWrite(view: CatalogView, stack: string, deploys: DeployState, nowMs?: number): Write {
+export function deployStateWrite(
+  view: CatalogView,
+  stack: string,
+  deploys: DeployState,
+  nowMs?: number,
+  history = storedDeploysOf(view, stack),
+): Write {
   const record = readStack(view, stack) ?? newStack(view, stack, deploys.createdAt);
-  return { key: stackRecords.key(stack), value: markChanged({ ...record, deploys }, 'deploysMs', nowMs) };
+  const value = withHistory(markChanged({ ...record, deploys }, 'deploysMs', nowMs), history);
+  return { key: stackRecords.key(stack), value };
+}
+
+/** Returns a stack's history with a deploy that begins to change its apps. A push is listed already. */
+function historyWith(view: CatalogView, command: CommandOf<'stack.deploy'>, operation: StackRun): DeployRecord[] {
+  const { stack, pushId, cause = 'user', rollbackTo, notices = [], source: { commit } = {} } = command;
+  const { id, createdAt, actor } = operation;
+  const history = storedDeploysOf(view, stack);
+  const apps = command.apps.filter(({ change }) => change !== 'unchanged');
+  const begun = { operationId: id, apps, ...withoutUndefined({ previous: currentDeployOf(view, stack)?.number }) };
+  if (pushId !== undefined) return withDeploy(history, pushId, begun);
+  const { subject, author } = history.findLast((each) => each.subject && each.commit === commit) ?? {};
+  const createdBy = cause === 'automatic-rollback' ? undefined : actor;
+  const facts = withoutUndefined({ createdBy, commit, subject, author, rollbackTo });
+  const number = nextNumber(history);
+  return [...history, { number, id, cause, state: 'deploying', createdAt, notices, builds: [], ...facts, ...begun }];
+}
+
+/** A rollback ends the open push, which would undo it. After an automatic one, another commit goes on, because it may be the fix. */
+function pushesReplacedBy(view: CatalogView, { stack, cause, rollbackTo }: CommandOf<'stack.deploy'>, nowMs: number) {
+  if (rollbackTo === undefined) return [];
+  const commit = cause === 'automatic-rollback' ? (currentDeployOf(view, stack)?.commit ?? '') : undefined;
+  return supersedeOpen(view, stack, msg('pushes.rolled-back'), nowMs, commit);
 }
 
 const accepted = (operation: StackRun, writes: readonly Write[]): Verdict => ({
@@ -62,13 +96,22 @@ const accepted = (operation: StackRun, writes: readonly Write[]): Verdict => ({
   operation,
 });
 
+/** Splits encrypted changes into pieces that each fit in a record. */
+export function splitContent(content: string) {
+  const count = Math.ceil(content.length / CHUNK_LENGTH);
+  return Array.from({ length: count }, (_, index) => ({
+    text: content.slice(index * CHUNK_LENGTH, (index + 1) * CHUNK_LENGTH),
+    count,
+  }));
+}
+
 /** Stores a planned deploy and starts its operation. A plan is valid only if no other operation has started since. */
 export function deployStack(
   command: CommandOf<'stack.deploy'>,
   view: CatalogView,
   context: DecideContext,
-  kind: StackKind = command.isRollback ? 'stack-rollback' : 'stack-deploy',
-  options: Pick<StackInput, 'copiesData'> = {},
+  kind: StackKind = command.rollbackTo === undefined ? 'stack-deploy' : 'stack-rollback',
+  options: Pick<StackInput, 'copiesData' | 'backup'> = {},
 ): Verdict {
   const { stack, digest, content, inventory, ttlMs, source } = command;
   const refused = refuseNewStack(view, stack);
@@ -79,19 +122,19 @@ export function deployStack(
   if (running !== undefined) return refuse('in-progress', msg('stacks.in-progress', { stack, id: running.id }));
   const savedId = view.get(settingsRecords.key(stack))?.id ?? '';
   const lacksSettings = (source?.settingsId ?? savedId) !== savedId;
-  if (before?.operationId !== command.basedOn || content === '' || lacksSettings)
+  const isPushGone =
+    command.pushId && !pushesOf(view, stack).some((push) => push.id === command.pushId && isOpen(push));
+  if (before?.operationId !== command.basedOn || content === '' || lacksSettings || isPushGone)
     return refuse('conflict', msg('stacks.changed', { stack }));
   const started = startOnStack(kind, stack, { apps: command.apps, digest, ...options }, view, context);
   if (!started.ok) return started;
   const operation = asStackRun(started.operation);
-  const pushed = command.pushId === undefined ? [] : startPush(view, command.pushId, operation);
-  if ('ok' in pushed) return pushed;
   const expiresAt =
     ttlMs === undefined
       ? !before?.isRemoved && before?.expiresAt
       : ttlMs > 0 && timestamp({ nowMs: context.nowMs + ttlMs });
   const deployState: DeployState = {
-    revisions: before?.revisions ?? [],
+    retained: before?.retained ?? [],
     createdAt: before && !before.isRemoved ? before.createdAt : operation.createdAt,
     operationId: operation.id,
     inventory,
@@ -101,15 +144,14 @@ export function deployStack(
     ...(before?.isIncomplete && { isIncomplete: true }),
     ...(expiresAt && { expiresAt, temporarySince: before?.temporarySince ?? operation.createdAt }),
   };
-  const count = Math.ceil(content.length / CHUNK_LENGTH);
-  const chunks = Array.from({ length: count }, (_, index) => ({
+  const chunks = splitContent(content).map((value, index) => ({
     key: chunkRecords.key(stack, operation.id, index),
-    value: { text: content.slice(index * CHUNK_LENGTH, (index + 1) * CHUNK_LENGTH), count },
+    value,
   }));
   return accepted(operation, [
     ...chunks,
-    ...pushed,
-    deployStateWrite(view, stack, deployState, context.nowMs),
+    ...pushesReplacedBy(view, command, context.nowMs),
+    deployStateWrite(view, stack, deployState, context.nowMs, historyWith(view, command, operation)),
     ...started.writes,
   ]);
 }
@@ -126,21 +168,26 @@ export function saveSettings(command: CommandOf<'stack.save'>, view: CatalogView
 
 /** Starts removing a stack. That supersedes any running operation, and disconnects its repository. */
 export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogView, context: DecideContext): Verdict {
-  const { stack, volumes, isExpiry } = command;
+  const { stack, isExpiry } = command;
+  const record = readStack(view, stack);
+  const bin = record?.stop?.bin;
+  const volumes = command.volumes || bin?.deletesVolumes;
+  const isWhole = command.others === 'remove' || bin !== undefined;
   const git = view.get(gitStackRecords.key(stack));
   const saved = view.get(settingsRecords.key(stack));
-  if ((readStack(view, stack) ?? git ?? saved) === undefined)
-    return refuse('not-found', msg('stacks.not-found', { stack }));
+  if ((record ?? git ?? saved) === undefined) return refuse('not-found', msg('stacks.not-found', { stack }));
   const before = deployStateOf(view, stack);
-  if (isExpiry && !(before && timeToLiveMs(view, before, context.nowSinceMs ?? (() => context.nowMs)) <= 0))
+  const { nowSinceMs = () => context.nowMs } = context;
+  const hasLived = isExpiry && before && timeToLiveMs(view, before, nowSinceMs) <= 0;
+  if (isExpiry && !hasLived && !(bin && timeInBinMs(bin, nowSinceMs) <= 0))
     return refuse('conflict', msg('stacks.changed', { stack }));
-  const refused = refuseOthers(view, command);
+  const refused = refuseOthers(view, isWhole ? { ...command, others: 'remove' } : command);
   if (refused !== undefined) return refused;
-  const volumesSince = forkOf(view, stack) ? EPOCH : isExpiry ? before?.temporarySince : volumes ? EPOCH : undefined;
+  const volumesSince = forkOf(view, stack) || volumes ? EPOCH : hasLived ? before.temporarySince : undefined;
   // The removal deletes only what exists now, because that is what its user has seen.
   const others = (kind: StackPart['kind']) =>
     othersOf(view, stack).flatMap((part) => (part.kind === kind ? part.name : []));
-  const removesOthers = command.others === 'remove' && {
+  const removesOthers = isWhole && {
     databases: others('database'),
     secrets: others('secret'),
     volumes: volumes ? others('volume') : [],
@@ -149,7 +196,7 @@ export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogVie
   if (
     running?.kind === 'stack-remove' &&
     running.input.volumesSince === volumesSince &&
-    (running.input.removesOthers !== undefined) === (command.others === 'remove')
+    (running.input.removesOthers !== undefined) === isWhole
   )
     return accepted(running, []);
   const own = inventoryOf(view, stack);
@@ -170,12 +217,20 @@ export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogVie
     ...kept
   }: Partial<DeployState> = before ?? {};
   const inventory = { ...own, secrets: union(own.secrets, [generatedKeyOf(git)?.secret ?? []].flat()) };
+  // Nothing may start again. The removal takes over from an operation that has stopped the stack, or is starting it.
+  const stop = record?.stop && {
+    reason: 'bin' as const,
+    operationId: operation.id,
+    bin: bin ?? { removedAt: operation.createdAt, deletesVolumes: volumes === true },
+  };
+  const stopped =
+    record && stop ? [{ key: stackRecords.key(stack), value: withStop(record, stop, context.nowMs) }] : [];
   return accepted(operation, [
     deployStateWrite(
-      view,
+      overlay(view, stopped),
       stack,
       {
-        revisions: [],
+        retained: [],
         createdAt: operation.createdAt,
         ...kept,
         inventory,
@@ -184,10 +239,16 @@ export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogVie
       context.nowMs,
     ),
     ...started.writes,
-    ...(saved ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
+    ...(saved && volumesSince === EPOCH ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
     ...(git ? [{ key: gitStackRecords.key(stack), value: undefined }] : []),
   ]);
 }
+
+/** Returns the time that a stack has left in the bin. Steps of the clock since its removal do not count. */
+export const timeInBinMs = (
+  { removedAt }: { readonly removedAt: string },
+  nowSinceMs: (start: string) => number,
+): number => Date.parse(removedAt) + limits.stackBinMs - nowSinceMs(removedAt);
 
 /** Returns the time until a stack expires, or NaN if it never does. Steps of the clock since its last operation do not count. */
 export const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: (start: string) => number): number =>
@@ -223,9 +284,19 @@ interface Outcome {
   readonly isEmpty: boolean;
 }
 
-/** Returns the writes that go with the end of an operation: the stack's new revision, and the deletion of unneeded change sets. */
+/** Records that a deploy has run a release command, and that a rollback has replaced the deploy before it. */
+function historyAfter(history: DeployRecord[], { id, steps, problem }: StackRun, last: DeployRecord | undefined) {
+  const own = history.find(({ operationId }) => operationId === id);
+  if (own === undefined) return history;
+  if (steps.some(({ path, hasBegun }) => hasBegun && path[0]?.startsWith('release-command ')))
+    return withDeploy(history, own.id, { hasRunReleaseCommand: true });
+  const isUndo = problem === undefined && own.rollbackTo !== undefined && own.rollbackTo !== last?.number;
+  return last && isUndo ? withDeploy(history, last.id, { undoneBy: own.number }) : history;
+}
+
+/** Returns the writes that go with the end of an operation: the deploy that the stack now runs, and the deletion of unneeded change sets. */
 export function finishWrites(view: CatalogView, operation: StackRun, { revertedTo, isEmpty }: Outcome): Write[] {
-  const { id: operationId, kind, problem, stack, createdAt, actor: createdBy, input, steps } = operation;
+  const { id: operationId, kind, problem, stack, input, steps } = operation;
   const record = readStack(view, stack);
   const deployState = record?.deploys;
   if (record === undefined || deployState === undefined) return [];
@@ -233,20 +304,20 @@ export function finishWrites(view: CatalogView, operation: StackRun, { revertedT
   // A fork whose removal has failed stays, so that a user can remove it again.
   const isDone = kind === 'stack-remove' && !(problem && forkOf(view, stack));
   const isRemoved = inventory.apps.length === 0 && (isDone || revertedTo !== undefined);
-  const last = deployState.revisions.at(-1);
-  const { sourceDigest, commit, settingsId } = deployState.nextSource ?? {};
+  const last = currentDeployOf(view, stack);
+  const { sourceDigest, settingsId } = deployState.nextSource ?? {};
   const isNew =
     last === undefined ||
+    last.state === 'failed' ||
+    kind === 'stack-rollback' ||
     deployState.isIncomplete === true ||
     (sourceDigest !== undefined && sourceDigest !== deployState.sourceDigest) ||
     input.apps.some(({ change, hasReleaseCommand }) => change !== 'unchanged' || hasReleaseCommand) ||
     steps.some(({ path }) => path[0]?.startsWith('delete-app '));
-  const origin = { ...(commit && { commit }), ...(kind === 'stack-rollback' && { isRollback: true }) };
-  const added =
-    problem === undefined && isNew
-      ? [{ number: (last?.number ?? 0) + 1, operationId, createdAt, createdBy, ...origin }]
-      : [];
-  const revisions = isRemoved ? [] : [...deployState.revisions, ...added].slice(-limits.stackRevisions);
+  const added = problem === undefined && isNew && kind !== 'stack-remove' ? [operationId] : [];
+  const history = historyAfter(record.history ?? [], operation, last);
+  const all = { ...deployState, retained: [...deployState.retained, ...added] };
+  const retained = isRemoved ? [] : stillRetained({ ...record, deploys: all, history });
   const isIncomplete =
     !isRemoved && (revertedTo === undefined ? problem !== undefined : deployState.isIncomplete === true);
   const hasData =
@@ -255,19 +326,20 @@ export function finishWrites(view: CatalogView, operation: StackRun, { revertedT
   const isAttempt =
     problem !== undefined && sourceDigest !== undefined && (revertedTo === undefined || last === undefined);
   const outcome = isGone ? 'removed' : added.length > 0 ? 'deployed' : isAttempt ? 'attempted' : 'unchanged';
-  const next: DeployState = { ...withSourceAfter(deployState, outcome), inventory, revisions, isIncomplete, isRemoved };
+  const next: DeployState = { ...withSourceAfter(deployState, outcome), inventory, retained, isIncomplete, isRemoved };
   const isApplied =
     settingsId !== undefined &&
     (problem === undefined || outcome === 'attempted') &&
     settingsId === view.get(settingsRecords.key(stack))?.id;
-  const needed = [...revisions.map((revision) => revision.operationId), ...(next.attemptId ? [next.attemptId] : [])];
+  const needed = [...retained, ...(next.attemptId ? [next.attemptId] : [])];
   // The next deploy must tell what a failure has left behind from overrides.
   if (problem !== undefined && !isRemoved) needed.push(operationId);
   const unneeded = view.list(chunkRecords.prefix(stack)).filter(({ key }) => needed.every((id) => !key.includes(id)));
-  const { deploys: _, ...rest } = markChanged(record, 'deploysMs');
-  const remaining = isEmpty ? undefined : rest;
+  const { deploys: _, history: __, ...rest } = markChanged(record, 'deploysMs');
+  const kept = isRemoved && !hasData ? rest : { ...rest, deploys: next };
+  const value = isRemoved && kind === 'stack-remove' ? kept : withHistory(kept, history);
   return [
-    { key: stackRecords.key(stack), value: isRemoved && !hasData ? remaining : { ...rest, deploys: next } },
+    { key: stackRecords.key(stack), value: kept === rest && isEmpty ? undefined : value },
     ...(isApplied ? [{ key: settingsRecords.key(stack), value: undefined }] : []),
     ...unneeded.map(({ key }) => ({ key, value: undefined })),
   ];

@@ -66,7 +66,7 @@ function installRisks({ changes, stack }: StackLoader, id: string): Risk[] {
   return changes && !isUnedited ? [riskOf('files-replaced', msg('templates.replaces-files', { id, stack }))] : [];
 }
 
-/** Removing a stack deletes its variables and keeps its volumes. New passwords would lock the apps out of that data. */
+/** The volumes that a deleted stack has kept may be those of another template. New passwords would lock the apps out of that data. */
 function checkOldVolumes({ deps, stack, changes }: StackLoader, { document }: LoadedStack, names: string[]) {
   const kept = changes ? [] : (deployStateOf(deps.records, stack)?.inventory.volumes ?? []);
   const volumes = (document?.volumes ?? []).flatMap(({ name }) => (kept.includes(name) ? name : []));

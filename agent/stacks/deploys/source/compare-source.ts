@@ -5,6 +5,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
+import { retainedDeploysOf } from '../core/history.ts';
 import { readChanges } from '../stored-changes.ts';
 import type { StackLoader } from './stack-loader.ts';
 import { sourceOf } from './stored-source.ts';
@@ -27,20 +28,20 @@ function itemsOfSource(source: StackSource, secrets: ReadonlySet<string>): Items
   ]);
 }
 
-/** Returns the revision that the latest rollback has replaced, with its source and that of the rollback. */
+/** Returns the deploy that the latest rollback has replaced, with its source and that of the rollback. A failed one can be tried again. */
 function latestRollback({ deps, stack }: StackLoader) {
-  const revisions = deployStateOf(deps.records, stack)?.revisions ?? [];
-  const index = revisions.findLastIndex(({ isRollback }) => isRollback);
+  const deploys = retainedDeploysOf(deps.records, stack);
+  const index = deploys.findLastIndex(({ rollbackTo }) => rollbackTo);
   const [undone, rollback] = [
-    revisions.slice(0, Math.max(0, index)).findLast(({ isRollback }) => !isRollback),
-    revisions[index],
+    deploys.slice(0, Math.max(0, index)).findLast(({ rollbackTo }) => !rollbackTo),
+    deploys[index],
   ];
-  if (undone === undefined || rollback === undefined) return undefined;
+  if (undone === undefined || undone.state === 'failed' || rollback === undefined) return undefined;
   try {
     const [from, to] = [undone, rollback].map(({ operationId }) => sourceOf(readChanges(deps, stack, operationId)));
-    return from && to && { revision: undone.number, from, to };
+    return from && to && { deploy: undone.number, from, to };
   } catch (error) {
-    // A damaged old revision must not keep a user from deploying.
+    // A damaged old change set must not keep a user from deploying.
     if (error instanceof ShoalError) return undefined;
     throw error;
   }
@@ -51,7 +52,7 @@ export function compareSource(
   loader: StackLoader,
   wanted: StackSource,
   { unset = [] }: StackSettings,
-): Pick<StackPlan, 'sourceChanges' | 'rolledBackRevision'> {
+): Pick<StackPlan, 'sourceChanges' | 'rolledBackDeploy'> {
   // The source of a first deploy that has failed is stored too, but nothing runs from it.
   const isDeployed = deployStateOf(loader.deps.records, loader.stack)?.isRemoved !== true;
   const stored = isDeployed ? loader.stored : EMPTY_SOURCE;
@@ -69,5 +70,5 @@ export function compareSource(
   if (rollback === undefined) return { sourceChanges };
   const [from, to] = [itemsOfSource(rollback.from, secrets), itemsOfSource(rollback.to, secrets)];
   const isUndo = sourceChanges.every((key) => after.get(key) === from.get(key) && before.get(key) === to.get(key));
-  return { sourceChanges, ...(isUndo && { rolledBackRevision: rollback.revision }) };
+  return { sourceChanges, ...(isUndo && { rolledBackDeploy: rollback.deploy }) };
 }

@@ -15,12 +15,17 @@ import { readableChanges } from './stored-source.ts';
 
 /** A user cannot review more at once. */
 const NEW_NEEDS_MAX = 256;
+const NEED_MESSAGES = {
+  git: 'sources.git-need',
+  template: 'sources.template-need',
+  upload: 'restores.upload-need',
+} as const;
 
 /** What the check of a plan's needs reads. */
 export interface NeedsInput {
   readonly stack: string;
   readonly source: StoredSource;
-  /** Present in a fork or a restore: what was accepted for the revision that it copies. */
+  /** Present in a fork or a restore: what was accepted for the deploy that it copies. */
   readonly inheritedNeeds?: readonly string[] | undefined;
   /** Whether the caller asks a user about the plan's risks. Otherwise a new need is an error. */
   readonly canAsk?: boolean;
@@ -85,7 +90,7 @@ export function checkNeeds(
   const risks = (canAsk ? shown : []).map(
     (need): Risk => ({
       kind: 'access-needed',
-      message: msg(foreign.type === 'git' ? 'sources.git-need' : 'sources.template-need', { name, need }),
+      message: msg(NEED_MESSAGES[foreign.type], { name, need }),
       needsConfirmation: true,
       blocksPush: true,
     }),

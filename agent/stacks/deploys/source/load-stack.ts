@@ -1,4 +1,5 @@
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import type { StoredSource } from '../core/change-set.ts';
 import type { StacksDeps } from '../deps.ts';
 import type { PlanRequest } from './plan-request.ts';
 
@@ -9,7 +10,7 @@ const loaderOf = async (deps: StacksDeps, stack: string) =>
 /** Returns a function that loads a stack's current source with the changes of a request. It has no effects, so it can be repeated. */
 export async function stackLoader(deps: StacksDeps, stack: string) {
   const loader = await loaderOf(deps, stack);
-  return (request: PlanRequest) => loader.load(request);
+  return (request: PlanRequest, stored?: StoredSource) => loader.load(request, stored);
 }
 
 /** Returns the command that saves variables and options for a stack's next deploy. @throws ShoalError invalid-request, too-large */

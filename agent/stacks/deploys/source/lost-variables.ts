@@ -21,8 +21,8 @@ function leavesOf(value: unknown, path = '', leaves = new Map<string, unknown>()
 }
 
 /**
- * Finds the variables that had a value in a revision whose source is not stored, and that have none now. It gives each a trial value
- * to see which fields it fills, and compares those with the revision.
+ * Finds the variables that had a value in a deploy whose source is not stored, and that have none now. It gives each a trial value
+ * to see which fields it fills, and compares those with the deploy.
  */
 export async function checkLostVariables(
   loader: StackLoader,
@@ -57,7 +57,7 @@ export async function checkLostVariables(
     )
       unknown.push(name);
   }
-  // A missing env file names no variable, so its entries are known only from the revision.
+  // A missing env file names no variable, so its entries are known only from the deploy.
   const stillSet = new Set(loaded.source.variables.map(({ name }) => name));
   const ofEnvFile = loaded.usage.isEnvFileMissing
     ? changed.flatMap((path) => (!now.has(path) && /\/env\/([^/]+)$/.exec(path)?.[1]) || [])

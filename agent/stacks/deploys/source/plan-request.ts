@@ -3,7 +3,7 @@ import type { StackPlan, StackRequest } from '../../../../protocol/schemas/stack
 import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { SeedItem } from '../../../../protocol/seed-archive.ts';
 import type { PinnedApp, StoredSource } from '../core/change-set.ts';
-import type { ImagePin } from '../core/image-pins.ts';
+import type { BuiltPin, ImagePin } from '../core/image-pins.ts';
 import type { Risk } from '../core/review/risk.ts';
 
 /** Returns the content of a mounted directory, outermost entries first, or undefined if the request does not have it. */
@@ -19,6 +19,8 @@ export interface PlanRequest extends StackRequest {
   readonly repository?: string;
   /** Reads the directories of `tree`, by their path from its root. */
   readonly itemsOf?: DirectoryReader;
+  /** The new image of a build definition. */
+  readonly built?: BuiltPin;
   /** Plans as if the missing images were built. Such a plan cannot be deployed. */
   readonly skipsBuilds?: boolean;
 }
@@ -42,6 +44,6 @@ export interface LoadedRequest {
   readonly readDirectory?: DirectoryReader;
   readonly facts?: Pick<
     StackPlan,
-    'builds' | 'unsetVariables' | 'promotion' | 'revision' | 'suggestedRoute' | 'sourceChanges' | 'rolledBackRevision'
+    'builds' | 'unsetVariables' | 'promotion' | 'deploy' | 'suggestedRoute' | 'sourceChanges' | 'rolledBackDeploy'
   >;
 }

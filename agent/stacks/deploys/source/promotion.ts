@@ -10,7 +10,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { ComposeSource, Promotion } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { type SeedItem, unpackSeed } from '../../../../protocol/seed-archive.ts';
-import { seedsOf } from '../../../storage/snapshots/core/snapshots.ts';
+import { seedsOf } from '../../../storage/archives/core/seeds.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { declaredDocumentOf } from '../core/change-set.ts';
@@ -73,12 +73,12 @@ function directoriesOf(
   { deps, stored }: StackLoader,
   origin: Origin,
   loaded: LoadedStack,
-  { actor, signal }: PlanContext,
+  { signal }: PlanContext,
 ): DirectoryReader {
   const { from } = origin.promotion;
   const [own, foreign] = [privateFilesOf(stored), privateFilesOf(origin.source)];
-  async function* read(snapshot: string, directory: string): AsyncGenerator<SeedItem> {
-    for await (const item of unpackSeed(await deps.platform.snapshots.export(from, snapshot, actor, signal))) {
+  async function* read(id: string, directory: string): AsyncGenerator<SeedItem> {
+    for await (const item of unpackSeed(deps.seeds.open(from, id, signal))) {
       const path = posix.relative(
         loaded.source.root,
         posix.resolve(loaded.project?.directory ?? '/', directory, item.entry.path),

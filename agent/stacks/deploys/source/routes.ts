@@ -2,6 +2,7 @@ import Type from 'typebox';
 import { limits } from '../../../../protocol/limits.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
+import { stackFields } from '../../../../protocol/schemas/workloads/stack.ts';
 import { checkRestrictedFields } from '../../../foundation/access/core/access.ts';
 import { actorOf, run } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
@@ -32,6 +33,16 @@ export const sourceRoutes = defineRoutes<StacksPlatform>('stacks', (api, { platf
     params,
     returns: StackExport,
     handle: (request) => platform.stacks.source(request.params.stack, 'values'),
+  });
+
+  api.get(`${path}/id`, {
+    id: 'getStackId',
+    needs: ['stack.deploy', 'stack'],
+    summary: 'Get the ID that a stack has, or will get',
+    description: 'The Compose project and the namespace of its images derive from it. A rename does not change it.',
+    params,
+    returns: Type.Object({ id: stackFields.id }),
+    handle: (request) => ({ id: platform.stacks.idOf(request.params.stack) }),
   });
 
   api.put(`${path}/settings`, {

@@ -19,16 +19,17 @@ import { StackDocument, type StackNotice } from '../../../../protocol/schemas/st
 import type { StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
-import { deployStateOf, noDeploysOf } from '../../../workloads/apps/core/stacks.ts';
+import { noDeploysOf } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import type { ChangeSet, StoredSource } from '../core/change-set.ts';
 import { notice } from '../core/draft.ts';
+import { currentDeployOf } from '../core/history.ts';
 import { checkLinkedBuilds, checkLinkedSource } from '../core/linked-variables.ts';
 import { type Promoted, withOwnSettings } from '../core/promoted.ts';
 import type { StacksDeps } from '../deps.ts';
 import { keyedHash } from '../resolve-document.ts';
 import type { PlanRequest } from './plan-request.ts';
-import { currentChanges, encryptSettings, savedSettings, sourceOf } from './stored-source.ts';
+import { currentChanges, encryptSettings, savedSettings, sourceOf, withKeptVariables } from './stored-source.ts';
 
 export interface LoadedStack extends Omit<LoadedSource, 'changes'> {
   readonly source: StoredSource & LoadedSource['source'];
@@ -54,7 +55,7 @@ export class StackLoader {
     this.stack = stack;
     this.changes = currentChanges(deps, stack);
     this.saved = savedSettings(deps, stack);
-    this.stored = applySettings(sourceOf(this.changes), this.saved.settings);
+    this.stored = applySettings(withKeptVariables(sourceOf(this.changes), this.saved.settings), this.saved.settings);
   }
 
   /** Returns the error for a stack whose files are needed, and not stored. */
@@ -143,7 +144,7 @@ export class StackLoader {
         : secretFiles.has(contentBase64);
       return { ...file, ...(isShown && !isCopy && contentBase64 !== undefined && { contentBase64 }) };
     });
-    const revision = deployStateOf(this.deps.records, stack)?.revisions.at(-1)?.number;
+    const deploy = currentDeployOf(this.deps.records, stack)?.number;
     const { template } = stored;
     // Descriptions are part of the files.
     const described = template?.variables.map((each) =>
@@ -151,7 +152,7 @@ export class StackLoader {
     );
     return {
       ...(template && described && { template: { id: template.id, digest: template.digest, variables: described } }),
-      ...(revision && { revision }),
+      ...(deploy && { deploy }),
       ...(stored.commit && { commit: stored.commit }),
       files,
       variables,

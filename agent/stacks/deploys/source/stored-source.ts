@@ -1,11 +1,18 @@
 import { noticeOf } from '../../../../protocol/compose/notices.ts';
-import { EMPTY_SOURCE, hasFiles, type StackSource } from '../../../../protocol/compose/source/stack-source.ts';
+import {
+  EMPTY_SOURCE,
+  hasFiles,
+  type StackSource,
+  type StoredVariable,
+} from '../../../../protocol/compose/source/stack-source.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { type StackId, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
+import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import type { ChangeSet, StoredSource } from '../core/change-set.ts';
 import type { StacksDeps } from '../deps.ts';
@@ -34,7 +41,7 @@ export function sourceOf(changes: ChangeSet | undefined): StoredSource {
 /** Returns the source that a stack's next deploy starts from, without its saved settings. @throws ShoalError not-ready */
 export const currentSource = (deps: Reader, stack: string): StoredSource => sourceOf(currentChanges(deps, stack));
 
-/** Like {@link currentChanges}, for a rollback or a document. Those must work even if the latest revision is damaged. */
+/** Like {@link currentChanges}, for a rollback or a document. Those must work even if the current deploy is damaged. */
 export function readableChanges(deps: Reader, stack: string): ChangeSet | undefined {
   try {
     return currentChanges(deps, stack);
@@ -46,7 +53,7 @@ export function readableChanges(deps: Reader, stack: string): ChangeSet | undefi
 
 export const readableSource = (deps: Reader, stack: string): StoredSource => sourceOf(readableChanges(deps, stack));
 
-/** Describes a source to the steward. The digest leaves out what differs between checkouts, so that those add no revision. */
+/** Describes a source to the steward. The digest leaves out what differs between checkouts, so that those count as no change. */
 export function summaryOf(deps: StacksDeps, source: StoredSource, settingsId: string | undefined) {
   if (!hasFiles(source)) return undefined;
   const files = source.files.flatMap(({ kind, path, contentBase64 }) => (kind === 'file' ? [path, contentBase64] : []));
@@ -91,13 +98,48 @@ export function reportRestored({ variables }: StackSource, current: StackSource)
   return noticeOf('warning', changed, (names) => msg('sources.values-restored', { names }));
 }
 
+/** Saved settings. Those of a deleted stack have the variables that the data in its volumes may need. */
+type Saved = StackSettings & { readonly keptVariables?: readonly StoredVariable[] };
+
+/** Kept variables must fit in one record. Passwords are short, so the longest values are left out. */
+const KEPT_LENGTH_MAX = limits.recordBytes / 8;
+
+/** Returns the write that replaces the saved settings of a deleted stack with its variables, or that deletes them. */
+export function keptVariableWrites(deps: StacksDeps, stack: string, hasData: boolean): Write[] {
+  const key = settingsRecords.key(stack);
+  const source: StoredSource = hasData
+    ? withKeptVariables(readableSource(deps, stack), savedSettings(deps, stack).settings)
+    : EMPTY_SOURCE;
+  let length = 0;
+  const keptVariables = source.variables
+    // The addresses of a template follow the routes of its next deploy.
+    .filter(({ name, value, isUsed }) => isUsed && value && value !== source.template?.derived[name])
+    .filter(({ origin, isKeepable }) => origin !== 'file' || isKeepable)
+    .map(
+      ({ fileValue: _, origin, ...variable }) =>
+        ({ ...variable, origin: origin === 'file' ? 'kept' : origin }) as const,
+    )
+    .sort((a, b) => (a.value?.length ?? 0) - (b.value?.length ?? 0))
+    .filter((variable) => {
+      length += JSON.stringify(variable).length;
+      return length <= KEPT_LENGTH_MAX;
+    });
+  if (keptVariables.length === 0) return deps.records.get(key) ? [{ key, value: undefined }] : [];
+  const saved = { keptVariables };
+  return [{ key, value: { id: keyedHash(deps, saved), encrypted: encryptSettings(deps, stack, saved) } }];
+}
+
+/** Gives a source without variables those that a deleted stack of its name has kept. */
+export const withKeptVariables = (source: StoredSource, { keptVariables = [] }: Saved): StoredSource =>
+  source.variables.length > 0 ? source : { ...source, variables: keptVariables };
+
 const contextOf = (stackId: StackId): string => `stack settings ${stackId}`;
 
-export const encryptSettings = ({ cipher, records }: Reader, stack: string, settings: StackSettings): string =>
+export const encryptSettings = ({ cipher, records }: Reader, stack: string, settings: Saved): string =>
   cipher.encrypt(JSON.stringify(settings), contextOf(stackIdOf(records, stack)));
 
 /** Returns the settings that wait for a stack's next deploy. */
-export function savedSettings({ cipher, records }: Reader, stack: string): { id?: string; settings: StackSettings } {
+export function savedSettings({ cipher, records }: Reader, stack: string): { id?: string; settings: Saved } {
   const record = records.get(settingsRecords.key(stack));
   return record
     ? { id: record.id, settings: JSON.parse(cipher.decrypt(record.encrypted, contextOf(stackIdOf(records, stack)))) }

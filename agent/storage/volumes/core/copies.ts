@@ -1,9 +1,10 @@
-import type { OperationId } from '../../../../protocol/ids.ts';
-import { isVolumePart } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { lockHolderOf } from '../../../foundation/operations/core/locks.ts';
+import { hasStoppedApps } from '../../../workloads/apps/core/restore-holds.ts';
 import { copyRecords, volumeRecords } from '../records.ts';
 import type { VolumeMove, VolumeWork } from './operations.ts';
 import { isVolumeWork, volumeLockOf, volumeMove, volumesOf } from './operations.ts';
@@ -52,16 +53,22 @@ export function runningMoveOf(view: CatalogView, stack: string, name: string): V
   return volumeMove.is(operation) ? operation : undefined;
 }
 
-/** Returns the running snapshot or restore of a stack that uses a volume. */
-export function parentIdOf(view: CatalogView, volume: VolumeRecord | undefined): OperationId | undefined {
-  const operation = runningOperationOf(view, volume);
-  return operation && isVolumePart(operation) ? operation.parentId : undefined;
+/** Returns what a running restore puts into a volume. */
+export function restoreTargetOf(
+  view: CatalogView,
+  { stack, name }: Pick<VolumeRecord, 'stack' | 'name'>,
+): RestoreTarget | undefined {
+  const operation = runningOperationOf(view, { stack, name });
+  const targets = isRestore(operation) ? operation.input.volumes : [];
+  return targets.find((target) => target.stack === stack && target.volume === name);
 }
 
-/** Checks whether a volume's host has stopped its containers for the restore of a stack, and does not know yet which copy they get. */
+/** Checks whether a restore has stopped the containers of a volume, and its new copy is not current here yet. */
 export function isAwaitingSwitch(view: CatalogView, stack: string, name: string): boolean {
-  const part = runningOperationOf(view, { stack, name });
-  return part?.kind === 'restore-part' && part.phase === 'finalizing';
+  const operation = runningOperationOf(view, { stack, name });
+  return (
+    isRestore(operation) && hasStoppedApps(operation) && currentCopy(view, stack, name)?.operationId !== operation.id
+  );
 }
 
 /** Returns how far the source of a running move has got, or undefined while its containers may run. Records arrive in any order. */

@@ -48,7 +48,7 @@ export function whyHeldBack(
           baseName(name) === mount.name && currentCopy(view, stack, name)?.awaited && isLeftBehind(view, stack, name),
       );
     if (old !== undefined)
-      return msg('offsite-restore.global-held', { volume: `${stack}/${own}`, old: `${stack}/${old}`, host });
+      return msg('offsite-restore.global-held', { stack, volume: `${stack}/${own}`, old: `${stack}/${old}`, host });
   }
   return undefined;
 }

@@ -1,7 +1,11 @@
+import { isStillResponding } from '../../../../protocol/container-status.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, toDetail } from '../../../../protocol/messages/message.ts';
+import type { HostFault } from '../../../../protocol/schemas/foundation/health.ts';
 import type { Volume, VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { volumeRecords } from '../records.ts';
 import { copiesOf, currentCopy, runningOperationOf } from './copies.ts';
 import { type HostStates, problemOfCopy } from './locations.ts';
@@ -22,6 +26,7 @@ export type PluginProblems = (driver: string, stack: string, apps: readonly stri
 export function listVolumes(
   view: CatalogView,
   stateOf: HostStates,
+  faultOf: (hostId: HostId) => HostFault | undefined,
   pluginProblemOf: PluginProblems,
   only?: string,
 ): Volume[] {
@@ -45,7 +50,10 @@ export function listVolumes(
           stack,
           users.map(({ app }) => app),
         );
-      const problem = reason ? { status: 'unreachable' as const, reason } : copy && problemOfCopy(copy, stateOf, view);
+      const fault = copy && faultOf(copy.hostId);
+      const problem = reason
+        ? { status: 'unreachable' as const, reason }
+        : copy && problemOfCopy(copy, stateOf, view, fault);
       const idle = copy || isRemote(value) ? 'ready' : 'unplaced';
       return {
         ...volume,
@@ -56,6 +64,8 @@ export function listVolumes(
         }),
         sharing: uses[0]?.mount.sharing ?? volume.sharing,
         status: operation ? 'busy' : (problem?.status ?? idle),
+        ...(isInBin(view, stack) && { isInBin: true }),
+        ...(isStillResponding(fault) && { isHostResponding: true }),
         ...(problem && toDetail(problem.reason, 1_024)),
         ...(operation && { operationId: operation.id }),
         users: [...new Map(users.map((user) => [`${user.app} ${user.target}`, user])).values()],

@@ -1,5 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { HostFault } from '../../../../protocol/schemas/foundation/health.ts';
 import { REFUSAL_DETAIL_MAX } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
@@ -12,7 +13,7 @@ import {
   type ReplicaVolumes,
   type VersionVolumes,
 } from '../../../workloads/apps/core/deploy/version-volumes.ts';
-import { currentCopy, isArriving, readVolume, runningOperationOf } from './copies.ts';
+import { currentCopy, isArriving, readVolume, restoreTargetOf, runningOperationOf } from './copies.ts';
 import {
   changesRemote,
   isExclusive,
@@ -29,11 +30,16 @@ import { finishedStandbys } from './standby-copies.ts';
 export type HostState = 'up' | 'drained' | 'down' | 'gone';
 export type HostStates = (hostId: HostId) => HostState;
 
-/** Returns why the data of a copy is not available, with the ways out. With `view`, they include a failover to its standby. */
+/**
+ * Returns why the data of a copy is not available, with the ways out. With `view`, they include a failover to its standby.
+ * All of them lose data, so they are given for a host that is down only if `fault` says that it no longer serves.
+ * A reason that is stored must not pass `fault`, because it would outlast it.
+ */
 export function problemOfCopy(
   copy: VolumeCopy,
   stateOf: HostStates,
   view?: CatalogView,
+  fault?: HostFault,
 ): { readonly status: 'missing' | 'unreachable'; readonly reason: Message } | undefined {
   const names = { volume: `${copy.stack}/${copy.volume}`, host: copy.hostName };
   if (copy.awaited !== undefined) {
@@ -44,19 +50,32 @@ export function problemOfCopy(
   const [standby] = view
     ? finishedStandbys(view, copy.stack, copy.volume).filter((c) => stateOf(c.hostId) === 'up')
     : [];
-  const others = msg('volumes.ways-out', { volume: names.volume });
+  const others = msg('volumes.ways-out', { stack: copy.stack, volume: names.volume });
   const params = {
     ...names,
-    waysOut: standby ? msg('standbys.ways-out', { volume: names.volume, host: standby.hostName }) : others,
+    waysOut: standby
+      ? msg('standbys.ways-out', {
+          volume: names.volume,
+          host: standby.hostName,
+          takenAt: standby.standby.finished.takenAt,
+        })
+      : others,
+  };
+  const reasons = {
+    lost: msg('volumes.host-down', params),
+    'shut-down': msg('volumes.host-down', params),
+    'agent-down': msg('volumes.agent-down', names),
+    'docker-down': msg('volumes.docker-down', names),
+    silent: msg('volumes.host-silent', names),
   };
   const state = stateOf(copy.hostId);
   if (state === 'gone') return { status: 'missing', reason: msg('volumes.host-gone', params) };
-  if (state === 'down') return { status: 'unreachable', reason: msg('volumes.host-down', params) };
+  if (state === 'down') return { status: 'unreachable', reason: reasons[fault ?? 'silent'] };
   return copy.isMissing === true ? { status: 'missing', reason: msg('volumes.missing', params) } : undefined;
 }
 
 /** Returns the host on which a volume's replicas must run, or undefined if it does not tie them to one. */
-function locate(
+export function locate(
   view: CatalogView,
   stack: string,
   name: string,
@@ -65,7 +84,8 @@ function locate(
   const operation = runningOperationOf(view, volume);
   const copy = currentCopy(view, stack, name);
   if (volumeMove.is(operation) && isArriving(view, operation)) return { hostId: operation.input.toHostId };
-  if (copy === undefined) return operation && { hostId: operation.hostId };
+  const hostId = operation && (operation.hostId ?? restoreTargetOf(view, { stack, name })?.hostId);
+  if (copy === undefined) return hostId && { hostId };
   return copy.isDisposable === true && volume?.image !== undefined ? undefined : { hostId: copy.hostId, copy };
 }
 

@@ -82,10 +82,12 @@ export const replicaMounts = (view: CatalogView, app: AppId, spec: VersionSpec):
   ...extrasOf(spec).flatMap((extra) => containerMounts(view, app, extra, extra.name)),
 ];
 
+export const isWritableBind = (bind: string): boolean => !/:[^:]+:(.*,)?ro(,|$)/.test(bind);
+
 /** Checks whether a replica mounts a local volume, including one that its image declares, or writes to a path of its host. */
 export const hasLocalData = (view: CatalogView, app: AppId, spec: VersionSpec): boolean =>
   replicaMounts(view, app, spec).some(({ name }) => !isRemote(readVolume(view, app.stack, name))) ||
-  fromAllContainers(spec, ({ binds }) => binds).some((bind) => !/:[^:]+:(.*,)?ro(,|$)/.test(bind));
+  fromAllContainers(spec, ({ binds }) => binds).some(isWritableBind);
 
 /** Lists the volume plugins that the containers of a replica need. */
 export function pluginsOf(view: CatalogView, { stack }: AppId, { spec }: Pick<Version, 'spec'>): string[] {

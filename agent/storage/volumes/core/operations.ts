@@ -1,15 +1,11 @@
 import Type from 'typebox';
 import type { HostId, OperationId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import { BackupSource } from '../../../../protocol/schemas/data/backup-source.ts';
+import type { RestoreRecord } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { HostIdSchema, OperationIdSchema, VolumeName } from '../../../../protocol/schemas/foundation/common.ts';
-import {
-  isVolumePart,
-  type OperationRecord,
-  type SequentialRecord,
-  type VolumePartRecord,
-} from '../../../../protocol/schemas/foundation/operation.ts';
-import { SnapshotTask } from '../../../../protocol/schemas/storage/snapshot.ts';
+import type { OperationRecord, SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { seedCopy } from '../../../../protocol/schemas/storage/seed.ts';
 import { VolumeSettings } from '../../../../protocol/schemas/storage/volume.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
@@ -58,38 +54,33 @@ const FailoverInput = Type.Object({
   /** True if a volume of the set has no standby yet. */
   isPartial: Type.Boolean(),
 });
-const SnapshotInput = Type.Object({ ...onVolumes, snapshot: SnapshotTask });
-/** It reads either a snapshot or an off-site backup. */
-const RestoreInput = Type.Object({
-  ...onVolumes,
-  snapshot: Type.Optional(SnapshotTask),
-  backup: Type.Optional(BackupSource),
-});
+const SeedInput = Type.Object({ ...onVolumes, ...seedCopy });
 export type CreateInput = Type.Static<typeof CreateInput>;
 export type MoveInput = Type.Static<typeof MoveInput>;
-export type SnapshotInput = Type.Static<typeof SnapshotInput>;
-export type RestoreInput = Type.Static<typeof RestoreInput>;
+export type SeedInput = Type.Static<typeof SeedInput>;
 export type VolumeMove = VolumeOperation<MoveInput>;
 
 export const volumeCreation = onHost(operationType('volume-create', CreateInput));
 export const volumeMove = onHost(operationType('volume-move', MoveInput));
 export const volumeReset = onHost(operationType('volume-reset', OnVolumes));
 export const volumeFailover = onHost(operationType('volume-failover', FailoverInput));
-export const volumeSnapshot = onHost(operationType('volume-snapshot', SnapshotInput));
-export const volumeRestore = onHost(operationType('volume-restore', RestoreInput));
+export const volumeSeed = onHost(operationType('volume-seed', SeedInput));
 
 export const isVolumeOperation = (operation: OperationRecord | undefined): operation is VolumeOperation =>
   operation?.kind.startsWith('volume-') === true;
 
 /** What can hold the lock of a volume. */
-export type VolumeWork = VolumeOperation | VolumePartRecord;
+export type VolumeWork = VolumeOperation | RestoreRecord;
 
 export const isVolumeWork = (operation: OperationRecord | undefined): operation is VolumeWork =>
-  operation !== undefined && (isVolumePart(operation) || isVolumeOperation(operation));
+  isRestore(operation) || isVolumeOperation(operation);
 
 export const volumeLockOf = (name: string): string => `volume ${name}`;
 
-export const volumesOf = (work: VolumeWork): string[] => ('input' in work ? work.input.volumes : work.volumes);
+export const volumesOf = (work: VolumeWork): string[] =>
+  work.input.volumes.flatMap((each) =>
+    typeof each === 'string' ? each : each.stack === work.stack ? each.volume : [],
+  );
 
 export function readVolumeMove(view: CatalogView, id: OperationId | undefined): VolumeMove | undefined {
   const operation = id && readOperation(view, id);
@@ -98,6 +89,6 @@ export function readVolumeMove(view: CatalogView, id: OperationId | undefined): 
 
 /** Returns how much an operation has copied, and an estimate of the total. Both are 0 while unknown. */
 export function amountsOf(work: VolumeWork): { readonly bytes: number; readonly totalBytes: number } {
-  const counted = 'steps' in work ? work.steps.find((step) => step.totalBytes !== undefined) : work;
+  const counted = work.steps.find((step) => step.totalBytes !== undefined);
   return { bytes: counted?.bytes ?? 0, totalBytes: counted?.totalBytes ?? 0 };
 }

@@ -44,9 +44,7 @@ export function serveSteps(context: VolumesContext, local: LocalCopies, host: Da
   server.serve(steps.replicas, async (copies, { signal }) => (await host.replicasOn(copies, signal)).map((c) => c.id));
   server.serve(steps.command, ({ dockerName, command }, { signal }) => host.runCommand(dockerName, command, signal));
   server.serve(steps.stop, ({ copies, mode }, { hold, signal }) =>
-    mode === 'until-ready'
-      ? local.whileStoppedUntilReady(copies, signal, () => hold(null))
-      : local.whileStopped(copies, signal, () => hold(null), mode),
+    local.whileStopped(copies, signal, () => hold(null), mode),
   );
   server.serve(steps.confirmHandover, async (copies, { signal }) => {
     const isSeen = await waitUntil(() => copies.every((copy) => isHandingOver(records, copy)), VIEW_MS, signal);

@@ -34,12 +34,7 @@ export const steps = {
   isPlain: defineStep('is-plain', text, Type.Union([flag, nothing])),
   replicas: defineStep('replicas', Copies, Type.Array(ContainerIdSchema, { maxItems: limits.containersPerHost })),
   command: defineStep('command', onVolume({ command: texts }), flag, long),
-  stop: defineStep(
-    'stop',
-    Type.Object({ copies: Copies, mode: Type.Enum(['all', 'writers', 'until-ready']) }),
-    nothing,
-    long,
-  ),
+  stop: defineStep('stop', Type.Object({ copies: Copies, mode: Type.Enum(['all', 'writers']) }), nothing, long),
   confirmHandover: defineStep('confirm-handover', Copies, nothing),
   measure: defineStep('measure', text, Type.Object(usage)),
   /** The result is the number of entries. Each follows as a message of its own, so that none is large. */

@@ -45,17 +45,13 @@ class WorkerCopies extends LocalCopies {
     copies: readonly VolumeCopy[],
     signal: AbortSignal,
     work: Work<T>,
-    mode: 'all' | 'writers' | 'until-ready' = 'all',
+    mode: 'all' | 'writers' = 'all',
   ): Promise<T> {
     using stop = await this.#client.open(steps.stop, { copies: [...copies], mode }, signal);
     const result = await work();
     // `all` precedes a switch to other copies. The records then keep the containers stopped, even if the step has broken off.
     if (mode !== 'all') await stop.finish();
     return result;
-  }
-
-  override whileStoppedUntilReady<T>(copies: readonly VolumeCopy[], signal: AbortSignal, work: Work<T>): Promise<T> {
-    return this.whileStopped(copies, signal, work, 'until-ready');
   }
 }
 

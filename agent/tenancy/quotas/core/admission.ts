@@ -4,6 +4,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { Quota } from '../../../../protocol/schemas/tenancy/quota.ts';
 import type { OwnedKind } from '../../../../protocol/schemas/tenancy/team.ts';
 import { formatBytes, writeCores } from '../../../../protocol/units.ts';
+import { listOwners, ownerOf } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import { type CatalogView, type Refused, refuse, type Write } from '../../../foundation/catalog/core/verdict.ts';
@@ -11,6 +12,7 @@ import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { countedBlobs, countedIn } from '../../../images/registry/core/quotas.ts';
 import { uniqueSizeBytes } from '../../../images/registry/core/sizes.ts';
 import { manifestRecords } from '../../../images/registry/records.ts';
+import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { quotaOfOwner } from '../../../workloads/apps/core/team-quota.ts';
 import { appRecords, quotaRecords, runRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { appDemand, hasGrown, sizesOf, stacksDemand } from './demand.ts';
@@ -53,7 +55,8 @@ function resourceGrowth(before: CatalogView, after: CatalogView, writes: readonl
 function growthAt(before: CatalogView, after: CatalogView, key: string): Growth | undefined {
   if (ownerRecords.owns(key)) {
     const owner = after.get(key);
-    return owner && owner.team !== before.get(key)?.team ? growthIn(after, owner.kind, owner.name) : undefined;
+    const isMoved = owner && ownerOf(after, owner.kind, owner.name) !== ownerOf(before, owner.kind, owner.name);
+    return isMoved ? growthIn(after, owner.kind, owner.name) : undefined;
   }
   if (manifestRecords.owns(key)) {
     const [was, manifest] = [before.get(key), after.get(key)];
@@ -91,9 +94,11 @@ function growthIn(view: CatalogView, kind: OwnedKind, name: string): Growth | un
 
 /** Returns the names of the things of one kind, by the team that owns them. */
 export function namesByTeam(view: CatalogView, kind: OwnedKind): ReadonlyMap<string, readonly string[]> {
-  const owned = Map.groupBy(view.list(ownerRecords.prefix(kind)), ({ value }) => value.team);
-  return new Map(owned.entries().map(([team, all]) => [team, all.map(({ value }) => value.name)]));
+  const owned = Map.groupBy(listOwners(view, kind), ({ team }) => team);
+  return new Map(owned.entries().map(([team, all]) => [team, all.map(({ name }) => name)]));
 }
+
+const BINNED_NAMED_MAX = 5;
 
 const refusals = {
   memoryBytes: ['quotas.memory-exceeded', formatBytes],
@@ -101,7 +106,7 @@ const refusals = {
   containers: ['quotas.containers-exceeded', String],
   volumes: ['quotas.volumes-exceeded', String],
   volumeBytes: ['quotas.volume-storage-exceeded', formatBytes],
-  snapshotBytes: ['quotas.snapshots-exceeded', formatBytes],
+  backupBytes: ['quotas.backups-exceeded', formatBytes],
   builds: ['quotas.builds-exceeded', String],
   imageBytes: ['quotas.images-exceeded', formatBytes],
 } as const;
@@ -120,29 +125,43 @@ function refuseTotal(quota: Quota, field: keyof typeof refusals, used: number, a
 /** Refuses writes that would take a team over a quota. Writes that add nothing are accepted, even if the team is over it. */
 export function refuseOverQuota(before: CatalogView, writes: readonly Write[]): Refused | undefined {
   const growth = growthOf(before, writes);
-  if (growth === undefined) return undefined;
-  const { quota, kind } = growth;
+  const refused = growth && exceededQuotas(before, overlay(before, writes), growth)[0];
+  if (growth === undefined || refused === undefined) return undefined;
+  const owned = namesByTeam(before, 'stack').get(growth.quota.team) ?? [];
+  const stacks = owned.filter((stack) => isInBin(before, stack)).slice(0, BINNED_NAMED_MAX);
+  if (stacks.length === 0 || refused.codedDetail.code.endsWith('-limit-required')) return refused;
+  const sentences = [refused.codedDetail, msg('stopped-stacks.quota-of-bin', { stacks })];
+  return refuse(refused.code, msg('common.sentences', { sentences }));
+}
+
+/** Lists the quotas for a team's stacks, or for its namespaces, that a change exceeds. */
+export function exceededQuotas(
+  before: CatalogView,
+  after: CatalogView,
+  { quota, kind }: Omit<Growth, 'references'>,
+): Refused[] {
   const { team } = quota;
-  const after = overlay(before, writes);
   const owned = (view: CatalogView) => namesByTeam(view, kind).get(team) ?? [];
   if (kind === 'namespace') {
     const bytesIn = (view: CatalogView) =>
       owned(view).reduce((sum, namespace) => sum + uniqueSizeBytes(countedBlobs(view, namespace)), 0);
-    return refuseTotal(quota, 'imageBytes', bytesIn(before), bytesIn(after));
+    return [refuseTotal(quota, 'imageBytes', bytesIn(before), bytesIn(after)) ?? []].flat();
   }
   const overQuota = refuseResources(quota, (field) => [
     usedBy(before, owned(before), field),
     usedBy(after, owned(after), field),
   ]);
-  if (overQuota !== undefined) return overQuota;
   const [used, wanted] = [stacksDemand(before, owned(before)), stacksDemand(after, owned(after))];
-  if (quota.memoryBytes !== undefined && wanted.withoutMemoryLimit > used.withoutMemoryLimit)
-    return refuse('quota-exceeded', msg('quotas.memory-limit-required', { team }));
-  if (quota.cpuMilli !== undefined && wanted.withoutCpuLimit > used.withoutCpuLimit)
-    return refuse('quota-exceeded', msg('quotas.cpu-limit-required', { team }));
-  return (['memoryBytes', 'cpuMilli', 'containers'] as const)
-    .map((field) => refuseTotal(quota, field, used[field], wanted[field]))
-    .find((refusal) => refusal !== undefined);
+  const lacksMemoryLimit = quota.memoryBytes !== undefined && wanted.withoutMemoryLimit > used.withoutMemoryLimit;
+  const lacksCpuLimit = quota.cpuMilli !== undefined && wanted.withoutCpuLimit > used.withoutCpuLimit;
+  return [
+    overQuota,
+    lacksMemoryLimit ? refuse('quota-exceeded', msg('quotas.memory-limit-required', { team })) : undefined,
+    lacksCpuLimit ? refuse('quota-exceeded', msg('quotas.cpu-limit-required', { team })) : undefined,
+    ...(['memoryBytes', 'cpuMilli', 'containers'] as const).map((field) =>
+      refuseTotal(quota, field, used[field], wanted[field]),
+    ),
+  ].filter((refusal) => refusal !== undefined);
 }
 
 function refuseResources(

@@ -23,7 +23,7 @@ const gibDays = (mibSeconds: number): number => rounded(mibSeconds / 1_024 / 86_
 const storageAndBuildColumns = (amounts: Amounts | undefined) =>
   amounts && {
     volumeGibDays: gibDays(amounts[0]),
-    snapshotGibDays: gibDays(amounts[1]),
+    backupGibDays: gibDays(amounts[1]),
     buildHours: rounded(amounts[2] / 3_600),
   };
 
@@ -72,7 +72,7 @@ function csvCell(value: string | number = ''): string {
 
 export function reportCsv({ month, prices, rows }: UsageReport): string {
   const header =
-    'period,team,stack,app,memory_gib_hours,cpu_hours,storage_gib_days,cost,currency,volume_gib_days,snapshot_gib_days,build_hours';
+    'period,team,stack,app,memory_gib_hours,cpu_hours,storage_gib_days,cost,currency,volume_gib_days,backup_gib_days,build_hours';
   const lines = rows.map(({ day = month, team, stack, app, memoryGibHours, cpuHours, storageGibDays, cost, ...held }) =>
     [
       day,
@@ -85,7 +85,7 @@ export function reportCsv({ month, prices, rows }: UsageReport): string {
       cost,
       prices.currency,
       held.volumeGibDays,
-      held.snapshotGibDays,
+      held.backupGibDays,
       held.buildHours,
     ]
       .map(csvCell)

@@ -1,11 +1,11 @@
 import type { VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { buildRecords } from '../../../stacks/builds/records.ts';
-import { restoreTargetOf } from '../../../storage/snapshots/core/members.ts';
-import { snapshotRecords } from '../../../storage/snapshots/records.ts';
-import { currentCopy, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
+import { quotaBytesOf } from '../../../storage/archives/core/kept-archives.ts';
+import { backupRecords, seedRecords } from '../../../storage/archives/records.ts';
+import { currentCopy, restoreTargetOf, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { baseName, volumeNameOf, workloadsOf } from '../../../storage/volumes/core/mounts.ts';
-import { volumeRestore } from '../../../storage/volumes/core/operations.ts';
+import { volumeSeed } from '../../../storage/volumes/core/operations.ts';
 import { standbyBytes } from '../../../storage/volumes/core/standby-copies.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { appRecords, runRecords } from '../../../workloads/apps/records.ts';
@@ -27,14 +27,13 @@ function volumeCount(view: CatalogView, stack: string): number {
   return new Set([...existing, ...wanted]).size;
 }
 
-/** A volume whose first data is being restored counts with the size of the snapshot. */
+/** A volume that is getting its first data counts with the size of that data. */
 function sizeOfVolume(view: CatalogView, volume: VolumeRecord): number {
-  const { stack, name, nfs } = volume;
+  const { stack, name } = volume;
   const operation = runningOperationOf(view, volume);
-  const id = volumeRestore.is(operation) && nfs === undefined ? operation.input.snapshot?.id : undefined;
-  const restored = id === undefined ? undefined : view.get(snapshotRecords.key(stack, id));
+  const seed = volumeSeed.is(operation) ? view.get(seedRecords.key(stack, operation.input.seed)) : undefined;
   const sizeBytes =
-    currentCopy(view, stack, name)?.sizeBytes ?? (restored ?? restoreTargetOf(view, volume))?.sizeBytes ?? 0;
+    currentCopy(view, stack, name)?.sizeBytes ?? (seed ?? restoreTargetOf(view, volume)?.data)?.sizeBytes ?? 0;
   return sizeBytes + standbyBytes(view, stack, name, sizeBytes);
 }
 
@@ -42,7 +41,7 @@ const measures = {
   volumes: volumeCount,
   volumeBytes: (view, stack) =>
     sum(view.list(volumeRecords.prefix(stack)).map(({ value }) => sizeOfVolume(view, value))),
-  snapshotBytes: (view, stack) => sum(view.list(snapshotRecords.prefix(stack)).map(({ value }) => value.storedBytes)),
+  backupBytes: (view, stack) => sum(view.list(seedRecords.prefix(stack)).map(({ value }) => value.archive.storedBytes)),
   builds: (view, stack) =>
     view.list(buildRecords.prefix(stack)).filter(({ value }) => value.state === 'running').length,
 } satisfies Record<string, (view: CatalogView, stack: string) => number>;
@@ -52,7 +51,7 @@ export type QuotaResource = keyof typeof measures;
 export const quotaResources = Object.keys(measures) as readonly QuotaResource[];
 
 export const usedBy = (view: CatalogView, stacks: readonly string[], field: QuotaResource): number =>
-  sum(stacks.map((stack) => measures[field](view, stack)));
+  sum(stacks.map((stack) => measures[field](view, stack))) + (field === 'backupBytes' ? quotaBytesOf(view, stacks) : 0);
 
 export const resourceUsage = (view: CatalogView, stacks: readonly string[]) =>
   Object.fromEntries(quotaResources.map((field) => [field, usedBy(view, stacks, field)])) as Record<
@@ -62,7 +61,7 @@ export const resourceUsage = (view: CatalogView, stacks: readonly string[]) =>
 
 /** Returns the stacks whose resource usage a batch of writes may increase. */
 export function stacksWrittenBy(writes: readonly Write[]): ReadonlySet<string> {
-  const kinds = [appRecords, runRecords, volumeRecords, snapshotRecords, buildRecords];
+  const kinds = [appRecords, runRecords, volumeRecords, seedRecords, backupRecords, buildRecords];
   return new Set(
     writes.flatMap(({ key, value }) =>
       value !== undefined && 'stack' in value && kinds.some((kind) => kind.owns(key)) ? String(value.stack) : [],
@@ -77,7 +76,7 @@ export function storageAndBuildSpans(
   period: Pick<Span, 'team' | 'fromMs' | 'toMs'>,
 ): Span[] {
   const mibOf = (field: QuotaResource) => usedBy(view, stacks, field) / 1024 ** 2;
-  const stored: Span = { ...period, isStorageOrBuild: true, rates: [mibOf('volumeBytes'), mibOf('snapshotBytes'), 0] };
+  const stored: Span = { ...period, isStorageOrBuild: true, rates: [mibOf('volumeBytes'), mibOf('backupBytes'), 0] };
   const builds = stacks
     .flatMap((stack) => view.list(buildRecords.prefix(stack)))
     .flatMap(({ value: { state, attempts, finishedAt } }): Span[] => {

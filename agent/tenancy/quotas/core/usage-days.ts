@@ -7,7 +7,7 @@ import { usageRecords } from '../records.ts';
 export const DAY_MS = 86_400_000;
 const KEPT_DAYS = 400;
 export const allShards = [0, 1, 2, 3, 4, 5, 6, 7];
-/** Has one row per team, whose amounts are MiB-seconds of volumes, MiB-seconds of snapshots, and seconds of builds. */
+/** Has one row per team, whose amounts are MiB-seconds of volumes, MiB-seconds of backups, and seconds of builds. */
 export const STORAGE_AND_BUILDS_SHARD = 8;
 /** Replicas on hosts with a price are in further shards, whose third amount is their cost in millionths. */
 export const pricedShardOf = (shard: number): number => STORAGE_AND_BUILDS_SHARD + 1 + shard;

@@ -74,10 +74,8 @@ export function refuseInPreview(command: AnyCommand, view: CatalogView): Refused
       return refuse('forbidden', msg('previews.no-grants', { privilege: command.nfs ? 'nfs' : 'adopt-volumes' }));
     case 'git-stack.put':
       return command.pin ? undefined : refuse('conflict', msg('previews.managed-stack'));
-    // These would remove the preview, or take it from its parent.
+    // This would remove the preview.
     case 'git-stack.delete':
-    case 'owner.set':
-    case 'owner.delete':
       return refuse('conflict', msg('previews.managed-stack'));
     default:
       return undefined;

@@ -1,6 +1,6 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { ownerOf, teamOfRecord } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { wildcardOf } from '../../../traffic/certificates/core/names.ts';
@@ -45,7 +45,7 @@ export function refuseRoute(view: CatalogView, command: CommandOf<'route.put'>, 
     return refuseField('forbidden', '/host', msg('teams.domain-required', { team, name: name.replace('*.', '') }));
   const coversForeignDomain = view
     .list(ownerRecords.prefix('domain'))
-    .some(({ value }) => value.team !== team && [value.name, wildcardOf(value.name)].includes(name));
+    .some(({ value }) => teamOfRecord(view, value) !== team && [value.name, wildcardOf(value.name)].includes(name));
   const foreignNames = foreign.flatMap((each) => nameOf(each, domain) ?? []);
   if (coversForeignDomain || foreignNames.includes(name)) return taken('/host', name);
   return (

@@ -107,7 +107,7 @@ export function refuseSpec(view: CatalogView, spec: VersionSpec, target: SpecTar
   return refuseForeignNames(view, spec, target) ?? refuseNeeds(view, spec, target);
 }
 
-const isMacvlan = (view: CatalogView, name: string): boolean =>
+export const isMacvlan = (view: CatalogView, name: string): boolean =>
   view.get(networkRecords.key(name))?.macvlan !== undefined;
 
 /** Another team's network gets the same error as one that does not exist. */

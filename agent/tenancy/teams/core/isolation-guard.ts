@@ -44,6 +44,8 @@ export const isolationGuard: CommandGuard = {
       ...(cluster ? [ownerRecords.key('cluster', cluster)] : []),
     ];
     if (named.kind === 'stack' && forkOf(view, named.name)) keys.push(stackRecords.key(named.name));
+    const parent = named.kind === 'stack' ? previewParentOf(view, named.name) : undefined;
+    if (parent !== undefined) keys.push(ownerRecords.key('stack', parent));
     if (team === undefined) return keys;
     const networks = ('spec' in command && command.kind !== 'build-definition.put' && command.spec?.networks) || [];
     const domain =
@@ -137,8 +139,7 @@ function refuseForAnyone(
       return refuseHost(command.hostId ?? command.plannedHostId);
     case 'volume.move':
     case 'volume.reset':
-    case 'snapshot.restore':
-    case 'volume.restore-backup':
+    case 'seed.copy':
       return refuseHost(command.toHostId);
     default:
       return undefined;

@@ -1,10 +1,10 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../../protocol/private-cluster.ts';
 import type { Team } from '../../../../protocol/schemas/tenancy/team-requests.ts';
-import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { listOwners, ownerOf } from '../../../foundation/access/core/access.ts';
 import { allowListField } from '../../../foundation/access/core/allow-lists.ts';
 import { isCurrentMembership } from '../../../foundation/access/core/users.ts';
-import { membershipRecords, ownerRecords, teamRecords } from '../../../foundation/access/records.ts';
+import { membershipRecords, teamRecords } from '../../../foundation/access/records.ts';
 import type { KeyPrefix } from '../../../foundation/catalog/core/record-kind.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { activeMember } from '../../../foundation/hosts/core/members.ts';
@@ -18,7 +18,7 @@ export function listTeams(view: CatalogView, isSelected: (team: string) => boole
   const byTeam = <T extends { team: string }>(prefix: KeyPrefix<T>) =>
     Map.groupBy(valuesOf(prefix), ({ team }) => team);
   const members = byTeam(membershipRecords.prefix());
-  const owned = byTeam(ownerRecords.prefix());
+  const owned = Map.groupBy(listOwners(view), ({ team }) => team);
   const grants = byTeam(grantRecords.prefix());
   const hosts = Map.groupBy(privateHosts(view), ({ cluster }) => ownerOf(view, 'cluster', cluster));
   return valuesOf(teamRecords.prefix())

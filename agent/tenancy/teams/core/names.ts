@@ -1,12 +1,14 @@
+import { projectNameOf } from '../../../../protocol/compose/mapping/names.ts';
 import { upstreamOf } from '../../../../protocol/image-reference.ts';
 import { isName } from '../../../../protocol/names.ts';
 import { isDnsName } from '../../../../protocol/route-syntax.ts';
-import type { OwnedKind, Ownership } from '../../../../protocol/schemas/tenancy/team.ts';
+import type { OwnedKind, OwnerRecord, Ownership } from '../../../../protocol/schemas/tenancy/team.ts';
 import type { AcquirableKind } from '../../../../protocol/team-values.ts';
-import { ownerOf } from '../../../foundation/access/core/access.ts';
+import { listOwners, ownerOf, teamOfRecord } from '../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
 import type { KeyPrefix, RecordKey } from '../../../foundation/catalog/core/record-kind.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
 import { type CatalogView, timestamp, type Write } from '../../../foundation/catalog/core/verdict.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
@@ -14,7 +16,7 @@ import { eventRecords } from '../../../foundation/events/records.ts';
 import { clusterRecords } from '../../../foundation/hosts/records.ts';
 import { manifestRecords, namespaceRecords, repositoryRecords } from '../../../images/registry/records.ts';
 import { settingsRecords } from '../../../stacks/deploys/records.ts';
-import { snapshotRecords, stackSnapshotRecords } from '../../../storage/snapshots/records.ts';
+import { seedRecords } from '../../../storage/archives/records.ts';
 import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
 import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
@@ -34,6 +36,8 @@ const recordsByKind = {
   cluster: clusterRecords,
   network: networkRecords,
 };
+
+export const isReservedName = (kind: AcquirableKind, name: string): boolean => reservedNames[kind].includes(name);
 
 /** Returns the key of the thing that has a name. */
 export const keyOfNamed = (kind: AcquirableKind, name: string): RecordKey<unknown> => recordsByKind[kind].key(name);
@@ -56,16 +60,23 @@ export function isInUse(view: CatalogView, kind: OwnedKind, name: string): boole
   return (
     kind === 'stack' &&
     (view.get(settingsRecords.key(name)) !== undefined ||
-      [appRecords, volumeRecords, snapshotRecords, stackSnapshotRecords].some((records) =>
-        hasAny(view, records.prefix(name)),
-      ))
+      [appRecords, volumeRecords, seedRecords].some((records) => hasAny(view, records.prefix(name))))
   );
+}
+
+/** Returns the existing stack whose builds would use a namespace, or whose Compose files would create a network. */
+export function stackNamedBy(view: CatalogView, kind: OwnedKind, name: string): string | undefined {
+  const project = kind === 'namespace' ? name : kind === 'network' && /^(.+)--/.exec(name)?.[1];
+  if (!project) return undefined;
+  return view.list(stackRecords.prefix()).find(({ value }) => projectNameOf(value.id) === project)?.value.name;
 }
 
 /** Checks whether a team may acquire a name: it has no owner, and nothing that others left behind would come with it. */
 export function isFree(view: CatalogView, kind: AcquirableKind, name: string, team: string | undefined): boolean {
   const key = keyOfNamed(kind, name);
-  if (ownerOf(view, kind, name) !== undefined || view.get(key) !== undefined) return false;
+  if (view.get(ownerRecords.key(kind, name)) !== undefined || view.get(key) !== undefined) return false;
+  const stack = stackNamedBy(view, kind, name);
+  if (kind === 'namespace' && stack !== undefined && ownerOf(view, 'stack', stack) !== team) return false;
   if (!isOwnable(kind, name) || reservedNames[kind].includes(name) || isInUse(view, kind, name)) return false;
   const used = view.get(usedNameRecords.key(kind, name));
   if (used !== undefined) return used.team !== undefined && used.team === team;
@@ -80,9 +91,15 @@ export const hasUnrecordedHistory = (view: CatalogView, stack: string): boolean 
     view.list(eventRecords.prefix()).some(({ value }) => value.stack === stack && !value.kind.endsWith('-refused')));
 
 /** Returns the write that keeps a name for a team, or for the mesh admins. */
-export const usedNameWrite = (kind: OwnedKind, name: string, team: string | undefined, nowMs: number): Write => ({
+export const usedNameWrite = (
+  kind: OwnedKind,
+  name: string,
+  team: string | undefined,
+  nowMs: number,
+  stackId = name,
+): Write => ({
   key: usedNameRecords.key(kind, name),
-  value: { kind, name, ...(team && { team }), usedAt: timestamp({ nowMs }) },
+  value: { kind, name, ...(team && { team }), ...(stackId !== name && { stackId }), usedAt: timestamp({ nowMs }) },
 });
 
 /** Returns the writes that remember who uses the stacks, clusters and networks that a batch creates or deletes. */
@@ -92,31 +109,61 @@ export const recordUsedNames = (view: CatalogView, writes: readonly Write[], now
     if (kind === undefined) return [];
     const name = key.slice(recordsByKind[kind].prefix().length);
     const isUpdate = value !== undefined && view.get(keyOfNamed(kind, name)) !== undefined;
-    return isUpdate ? [] : usedNameWrite(kind, name, ownerOf(view, kind, name), nowMs);
+    const deletedId = kind === 'stack' && value === undefined ? stackIdOf(view, name) : undefined;
+    return isUpdate ? [] : usedNameWrite(kind, name, ownerOf(view, kind, name), nowMs, deletedId);
   });
 
 /** Returns the writes that take a name from its team. If it was ever used, only `keptFor` can acquire it again. */
-export const releaseWrites = (
+export function releaseWrites(
   view: CatalogView,
-  { kind, name }: Ownership,
+  { kind, name }: Pick<OwnerRecord, 'kind' | 'name'>,
   nowMs: number,
   keptFor?: string,
-): Write[] => [
-  { key: ownerRecords.key(kind, name), value: undefined },
-  ...(view.get(usedNameRecords.key(kind, name)) === undefined ? [] : [usedNameWrite(kind, name, keptFor, nowMs)]),
-];
+): Write[] {
+  const used = view.get(usedNameRecords.key(kind, name));
+  const kept = used ? [usedNameWrite(kind, name, keptFor, nowMs, used.stackId)] : [];
+  return [{ key: ownerRecords.key(kind, name), value: undefined }, ...kept];
+}
 
-export const ownerWrite = (ownership: Ownership): Write => ({
+export const ownerWrite = (ownership: OwnerRecord): Write => ({
   key: ownerRecords.key(ownership.kind, ownership.name),
   value: ownership,
 });
 
 /** Lists everything that a team owns. */
 export const ownedBy = (view: CatalogView, team: string): Ownership[] =>
-  view.list(ownerRecords.prefix()).flatMap(({ value }) => (value.team === team ? value : []));
+  listOwners(view).filter((each) => each.team === team);
 
-/** Returns the most specific assigned domain that covers a host name. */
-export function domainOf(view: CatalogView, host: string): Ownership | undefined {
+/** Lists the owner records that name a stack. */
+export const namesOfStack = (view: CatalogView, stack: string): OwnerRecord[] =>
+  view.list(ownerRecords.prefix()).flatMap(({ value }) => (value.stack === stack ? value : []));
+
+/** Returns the write that takes a name from its stack, and leaves it with a team or with the mesh admins. */
+export const detachWrite = ({ stack: _, ...record }: OwnerRecord, team: string | undefined): Write => ({
+  key: ownerRecords.key(record.kind, record.name),
+  value: team === undefined ? undefined : { ...record, team },
+});
+
+/**
+ * Returns the writes that leave the names of deleted stacks with their last owner. Most need none: they follow the stack's name,
+ * which stays with its team. That fails without a team, and after a rename, because the ID can later lead to the first name again.
+ */
+export const detachFromDeleted = (view: CatalogView, writes: readonly Write[]): Write[] =>
+  writes.flatMap(({ key, value }) => {
+    const stack = value === undefined && stackRecords.owns(key) ? view.get(key) : undefined;
+    const team = stack && ownerOf(view, 'stack', stack.name);
+    if (stack === undefined || (team !== undefined && stack.id === stack.name && !stack.preview)) return [];
+    return namesOfStack(view, stack.name)
+      .map((record) => detachWrite(record, team))
+      .filter((detach) => writes.every((write) => write.key !== detach.key));
+  });
+
+/** Returns the most specific assigned domain that covers a host name. Its `team` is that of its stack, if it has one. */
+export function domainOf(view: CatalogView, host: string): OwnerRecord | undefined {
   const labels = host.split('.');
-  return labels.flatMap((_, index) => view.get(ownerRecords.key('domain', labels.slice(index).join('.'))) ?? [])[0];
+  const [record] = labels.flatMap(
+    (_, index) => view.get(ownerRecords.key('domain', labels.slice(index).join('.'))) ?? [],
+  );
+  const team = teamOfRecord(view, record);
+  return record && { ...record, ...(team && { team }) };
 }

@@ -6,7 +6,7 @@ import type { StackApp } from '../../../../protocol/schemas/stacks/stack-documen
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
-import { firstNameOf, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
+import { firstNameOf, projectOfStack, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { isForeignImage } from '../../../images/registry/core/image-access.ts';
 import type { PinnedDocument } from '../../../stacks/deploys/core/change-set.ts';
@@ -143,7 +143,7 @@ function foreignImages({ view, stack, team }: Scope, { apps }: PinnedDocument): 
       ({ image, resolvedImage = '' }) =>
         parseResolvedImage(resolvedImage)?.repository ?? parseImageReference(image)?.name ?? image,
     )
-    .filter((name) => isForeignImage({ stack, team }, name, view));
+    .filter((name) => isForeignImage({ project: projectOfStack(view, stack), team }, name, view));
 }
 
 /** Returns the names in the files that could get requests meant for others. A route that a user has given has no place in a file. */

@@ -35,7 +35,7 @@ export const accept = (first: Write, ...others: readonly Write[]): Verdict => ({
   primaryKey: first.key,
 });
 
-const membersOf = (view: CatalogView, team: string): Membership[] =>
+export const membersOf = (view: CatalogView, team: string): Membership[] =>
   view
     .list(membershipRecords.prefix())
     .flatMap(({ value }) => (value.team === team && isCurrentMembership(view, value) ? value : []));

@@ -224,24 +224,24 @@ function backendOf(
   locality: Locality | undefined,
 ): ProxyBackend {
   if (app === undefined) return { port, endpoints: [] };
+  const { mixedVersions } = app;
+  const targetOf = ({ address, replica, containerId }: NetworkApp['endpoints'][number]) => ({
+    address,
+    container: engineName(app.stack, app.app, replica, containerId),
+  });
   // Replicas in host mode share their host's address.
   const endpoints = new Map(
-    routedEndpoints(route, app.endpoints, locality).map(
-      ({ address, weight, isCanary, replica, containerId, localWeight, version }) => [
-        address,
-        {
-          address,
-          weight,
-          isCanary,
-          container: engineName(app.stack, app.app, replica, containerId),
-          ...(localWeight !== undefined && { localWeight, version }),
-        },
-      ],
-    ),
+    routedEndpoints(route, app.endpoints, locality).map((endpoint) => {
+      const { address, weight, isCanary, localWeight, version } = endpoint;
+      const zoned = localWeight !== undefined && { localWeight, version };
+      return [address, { ...targetOf(endpoint), weight, isCanary, ...zoned, ...(mixedVersions && { version }) }];
+    }),
   );
+  const leaving = mixedVersions?.leaving.map((endpoint) => ({ ...targetOf(endpoint), version: endpoint.version }));
   return {
     port,
     endpoints: [...endpoints.values()],
     ...(app.canaryMatch && { canaryMatch: app.canaryMatch }),
+    ...(leaving && { mixedVersions: { leaving } }),
   };
 }

@@ -6,6 +6,8 @@ import { type FailureReason, failureReasons, type ProxyStats } from './proxy-sta
 const WINDOW_MS = 60_000;
 /** A route starts to fail when more than half of its requests fail, and those are this many and this far apart. */
 const START = { errors: 10, spanMs: 5_000 } as const;
+/** Fewer errors are enough if they did not reach the app, because no request can cause those. A quiet site has no more. */
+const START_UNREACHED = 2;
 /** It recovers when less than this share of its latest requests fail. The gap to one half keeps it from flapping. */
 const RECOVERY = { share: 0.25, withinMs: 10_000 } as const;
 /** Polls that are closer together share one interval, which limits the length of a history. */
@@ -31,12 +33,19 @@ type Counters = ProxyStats['routes'][number];
 const failuresOf = (count: (reason: FailureReason) => number): Interval['failures'] =>
   Object.fromEntries(failureReasons.map((reason) => [reason, count(reason)]));
 
+/** Counts a route's failed requests. An app that hangs causes no 5xx status if its visitors leave before the route's timeout. */
+export const countFailed = (counters: Counters | undefined): number =>
+  (counters?.errors ?? 0) + (counters?.abandoned ?? 0);
+
+const countFor = (counters: Counters | undefined, reason: FailureReason): number =>
+  (counters?.failures?.[reason] ?? 0) + (reason === 'timeout' ? (counters?.abandoned ?? 0) : 0);
+
 /** Returns the traffic of a route between two readings of its counters. */
 export const intervalOf = (before: Counters | undefined, now: Counters, atMs: number): Interval => ({
   atMs,
   requests: now.requests - (before?.requests ?? 0),
-  errors: now.errors - (before?.errors ?? 0),
-  failures: failuresOf((reason) => (now.failures?.[reason] ?? 0) - (before?.failures?.[reason] ?? 0)),
+  errors: countFailed(now) - countFailed(before),
+  failures: failuresOf((reason) => countFor(now, reason) - countFor(before, reason)),
 });
 
 function sum(intervals: readonly Interval[]): Interval {
@@ -68,7 +77,9 @@ export function nextHistory(
   if (bad.length === 0 || latest.errors < latest.requests * RECOVERY.share) return undefined;
   const { requests, errors, failures } = sum(intervals);
   const spanMs = (bad.at(-1)?.atMs ?? 0) - (bad[0]?.atMs ?? 0);
-  const starts = errors >= START.errors && errors * 2 > requests && spanMs >= START.spanMs;
+  const unreached = (failures['no-replica'] ?? 0) + (failures.refused ?? 0);
+  const starts =
+    (errors >= START.errors || unreached >= START_UNREACHED) && errors * 2 > requests && spanMs >= START.spanMs;
   if (!starts && before?.reason === undefined) return { intervals };
   // Another reason must be twice as frequent to take over, so that a mix of reasons does not keep changing the host record.
   const weightOf = (reason: FailureReason) => (failures[reason] ?? 0) * (reason === before?.reason ? 2 : 1);

@@ -142,6 +142,13 @@ export interface ProxyBackend {
     readonly container?: string;
   }[];
   readonly canaryMatch?: CanaryMatch;
+  /**
+   * If present, a GET or HEAD that gets 404 is tried once on an endpoint with another `version`. If there is none, it goes to the
+   * last such one in `leaving`, during the first second in which that is listed.
+   */
+  readonly mixedVersions?: {
+    readonly leaving: readonly { readonly address: string; readonly version: number; readonly container: string }[];
+  };
 }
 
 interface FixedResponse {
@@ -243,6 +250,8 @@ export interface ProxyStats {
     readonly requests: number;
     /** Responses with a 5xx status, except a maintenance page. */
     readonly errors: number;
+    /** Requests whose clients gave up waiting. They are not `errors`, because long polling causes some. */
+    readonly abandoned?: number;
     /** `errors` by their reason. */
     readonly failures?: Readonly<Partial<Record<FailureReason, number>>>;
     readonly fallbacks: number;

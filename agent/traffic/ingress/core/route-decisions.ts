@@ -81,6 +81,22 @@ function refuseSharedTlsName(route: RouteRecord, { served, settings }: RouteTabl
   return refuseField('conflict', '/host', msg('ingress.tls-name-shared', params));
 }
 
+/**
+ * Lists the routes of a stack in the bin whose address another stack has taken since. One that has lost only the role of the default
+ * route is `left` without it. Assigned ports and subdomains do not count, because those are assigned again.
+ */
+export function takenRoutesOf(view: CatalogView, stack: string) {
+  if (view.list(routeRecords.prefix(stack)).length === 0) return [];
+  const table = readRouteTable(view);
+  return table.all.flatMap((route) => {
+    if (route.stack !== stack) return [];
+    const conflict = conflictOf(assignAddress(route, table) ?? route, table);
+    const isLost = (conflict && conflict.field !== 'default') || refuseSharedTlsName(route, table);
+    if (isLost) return { route, text: formatRoute(route), left: undefined };
+    return conflict ? { route, text: conflict.what, left: { ...route, default: false } } : [];
+  });
+}
+
 function decideRoute(
   request: RouteRequest,
   { stack, app, appUid, hasNetwork, hasRole, usedPorts }: Target,
@@ -211,7 +227,7 @@ export function planRoutes(
     if (planned.some(({ id }) => id === route.id))
       return refuseField('invalid-request', at, msg('ingress.route-repeated', { route: formatRoute(route) }));
     planned.push(route);
-    table = settle([...table.all.filter(({ id }) => id !== route.id), route], table.settings);
+    table = settle([...table.all.filter(({ id }) => id !== route.id), route], table.settings, table.binned);
   }
   return { ok: true, routes: planned };
 }
@@ -255,7 +271,7 @@ export function refuseIngress(values: IngressValues | undefined, view: CatalogVi
     return refuseField('invalid-request', '/domain', msg('ingress.domain-invalid', { domain }));
   const invalid = refuseSelector(values?.selector) ?? validateProxies(settings, table);
   if (invalid !== undefined) return invalid;
-  const conflict = [...settle(table.all, settings).conflicts.values()].find(
+  const conflict = [...settle(table.all, settings, table.binned).conflicts.values()].find(
     ({ route }) => !table.conflicts.has(route.id),
   );
   if (conflict === undefined) return undefined;

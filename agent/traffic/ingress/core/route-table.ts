@@ -13,6 +13,7 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hash64 } from '../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { forkOf } from '../../../workloads/apps/core/stacks.ts';
+import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import type { PortKey } from '../../../workloads/placement/core/ports.ts';
 import { ingressSettingsRecord, routeRecords } from '../records.ts';
@@ -37,6 +38,8 @@ export interface RouteTable {
   readonly settings: IngressSettings;
   /** Sorted by key. */
   readonly all: readonly RouteRecord[];
+  /** The stacks in the bin. Their routes are in `all`, which keeps other teams from their addresses, but hold none. */
+  readonly binned: ReadonlySet<string>;
   /** The routes that hold their address, oldest first. At most one has `default` set. */
   readonly served: readonly RouteRecord[];
   /** The route that holds each binding, by `what`. */
@@ -121,11 +124,16 @@ export function describeConflict({ what, field, holder }: Conflict): Message {
 }
 
 /** Settles conflicting bindings, which arise in a partition: the oldest route wins, then the lowest id. */
-export function settle(all: readonly RouteRecord[], settings: IngressSettings): RouteTable {
+export function settle(
+  all: readonly RouteRecord[],
+  settings: IngressSettings,
+  binned: RouteTable['binned'] = new Set(),
+): RouteTable {
   const holders = new Map<string, RouteRecord>();
   const conflicts = new Map<string, Conflict>();
   const served: RouteRecord[] = [];
   for (const route of all.toSorted((a, b) => compareText(a.createdAt, b.createdAt) || compareText(a.id, b.id))) {
+    if (binned.has(route.stack)) continue;
     const conflict = conflictOf(route, { holders, settings });
     if (conflict !== undefined) conflicts.set(route.id, conflict);
     // A route that lost only the default role still serves its own address.
@@ -134,7 +142,7 @@ export function settle(all: readonly RouteRecord[], settings: IngressSettings): 
     served.push(winner);
     for (const { what } of bindingsOf(winner, settings.domain)) holders.set(what, winner);
   }
-  return { settings, all, served, holders, conflicts, teams: new Map() };
+  return { settings, all, binned, served, holders, conflicts, teams: new Map() };
 }
 
 /** Reads the table from the catalog. A route counts only while its own app exists, not a later one with the same name. */
@@ -142,7 +150,8 @@ export function readRouteTable(view: CatalogView): RouteTable {
   const routes = view
     .list(routeRecords.prefix())
     .flatMap(({ value }) => (view.get(appRecords.key(value.stack, value.app))?.uid === value.appUid ? value : []));
-  return { ...settle(routes, readIngressSettings(view)), teams: teamsOf(view, routes) };
+  const binned = new Set(routes.flatMap(({ stack }) => (isInBin(view, stack) ? stack : [])));
+  return { ...settle(routes, readIngressSettings(view), binned), teams: teamsOf(view, routes) };
 }
 
 function teamsOf(view: CatalogView, routes: readonly RouteRecord[]): RouteTable['teams'] {
@@ -217,8 +226,23 @@ export function assignAddress(
   return undefined;
 }
 
-/** Returns the host ports that routes and the PROXY protocol occupy, apart from 80 and 443. */
-export const occupiedPortsOf = ({ served, settings }: RouteTable) => [
-  ...served.flatMap((route) => hostPortOf(route) ?? []),
+/** Returns the routes of a stack that have a subdomain, each with the one that it gets when the stack is renamed. */
+export function renameSubdomains(table: RouteTable, stack: string, name: string): [RouteRecord, RouteRecord][] {
+  const holders = new Map(table.holders);
+  // The route that has APP-STACK comes before those that have APP-STACK-PORT.
+  return table.all
+    .filter((route) => route.stack === stack && route.subdomain !== undefined)
+    .sort((a, b) => compareText(a.subdomain ?? '', b.subdomain ?? ''))
+    .map((route) => {
+      const { subdomain: old = '', ...unnamed } = route;
+      const { subdomain = old } = assignAddress({ ...unnamed, stack: name }, { ...table, holders }) ?? {};
+      holders.set(subdomainBinding(subdomain, table.settings.domain), route);
+      return [route, { ...route, subdomain }];
+    });
+}
+
+/** Returns the host ports that routes and the PROXY protocol occupy, apart from 80 and 443. A stack in the bin keeps its ports. */
+export const occupiedPortsOf = ({ all, binned, served, settings }: RouteTable) => [
+  ...[...served, ...all.filter(({ stack }) => binned.has(stack))].flatMap((route) => hostPortOf(route) ?? []),
   ...proxyProtocolPortsOf(settings),
 ];

@@ -7,6 +7,7 @@ import { detailOf } from '../../../../protocol/schemas/foundation/message.ts';
 import type { FloatingAddress, FloatingAddresses } from '../../../../protocol/schemas/traffic/floating.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { commandCheck, commandHandler } from '../../../foundation/catalog/extension-points.ts';
+import { problemCheck } from '../../../foundation/hosts/extension-points.ts';
 import { membersOf, queryAllHosts } from '../../../foundation/hosts/query-all-hosts.ts';
 import { outsidePauseRecord } from '../../../foundation/hosts/records.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
@@ -25,6 +26,7 @@ import { type Allocation, readAllocation } from './core/allocation.ts';
 import { describeAddresses } from './core/holders.ts';
 import { parseRange, whyOverlapping, whyUnfit } from './core/range.ts';
 import { floatingRules } from './floating-rules.ts';
+import { findFloatingProblems } from './problems.ts';
 import { floatingFailureRecords, floatingRangeRecord, floatingRecords } from './records.ts';
 import { reportFailures } from './report-failures.ts';
 import { floatingRoutes } from './routes.ts';
@@ -35,6 +37,7 @@ export const floatingModule = {
   commands: floatingCommands,
   routes: [floatingRoutes],
   adds: {
+    problemCheck,
     rangeIsFree: commandCheck('network.create'),
     putRange: commandHandler('floating-range.put'),
     floatingRules: networkExtension,
@@ -116,6 +119,7 @@ export function createFloatingModule(deps: FloatingDeps) {
   const api: FloatingApi = { floatingAddresses };
   const ingressAddress = () => allocation().served.find(({ app }) => app === undefined)?.address;
   const adds: Implementations<typeof floatingModule.adds> = {
+    problemCheck: (state) => findFloatingProblems(state, deps.routeTable().served),
     rangeIsFree: ({ macvlan }) =>
       refuseRange('conflict', '/macvlan/range', macvlan && whyOverlapping(allocation().range, macvlan.range)),
     putRange: async (command, context) => {

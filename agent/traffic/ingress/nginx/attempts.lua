@@ -1,5 +1,5 @@
 -- The attempts to send a request to an endpoint. The ctx of the request holds its `route` and `backend`, and the `endpoint` of the
--- current attempt.
+-- current attempt. In a `_mixed` location (other-version.lua), `missed` is the endpoint whose 404 was discarded.
 local upstream = require("ngx.balancer")
 local balancer = require("balancer")
 local breaker = require("breaker")
@@ -62,18 +62,41 @@ function attempts.failure(status)
   return attempts.has_response() and "status" or reason(status)
 end
 
---- Replaces the endpoint that has just failed. It uses the latest state, so a retry never goes to a withdrawn endpoint.
-local function retry(ctx)
-  local _, status = upstream.get_last_failure()
+local function end_failed(ctx, status)
   ctx.failure = reason(status)
   ctx.tried = ctx.tried or {}
   ctx.tried[ctx.endpoint.address] = true
   attempts.report(ctx, status, ctx.failure, 0)
   attempts.finish(ctx)
+end
+
+--- Replaces the endpoint that has just failed. It uses the latest state, so a retry never goes to a withdrawn endpoint.
+local function retry(ctx)
+  local _, status = upstream.get_last_failure()
+  if status == 404 then
+    ctx.missed = ctx.missed or ctx.endpoint
+    attempts.report(ctx, ngx.HTTP_OK, nil, 0) -- the endpoint works, whatever statuses its breaker counts
+    attempts.finish(ctx)
+  else
+    end_failed(ctx, status)
+  end
   ctx.route = state.current().routes[ctx.route.id] or ctx.route
   local backend = ctx.route.backends[ctx.is_fallback and 2 or 1]
+  if ctx.is_mixed and ctx.missed then
+    local other, is_probe = balancer.choose_other_version(backend or ctx.backend, ctx.missed.version)
+    return start(ctx, ctx.backend, other or ctx.missed, is_probe, other and other.breaker)
+  end
   -- nginx adds an attempt when a pooled connection turns out to be closed. The same endpoint may serve that one.
   return backend and (attempts.begin(ctx, backend, ctx.tried) or attempts.begin(ctx, backend))
+end
+
+--- Continues a request that has got no response in a `_mixed` location. It ends here, unless a 404 was discarded.
+function attempts.resume(ctx)
+  local status = (var.upstream_status or ""):find("504$") and 504 or 502
+  if not ctx.missed or ctx.has_interim_response then return ngx.exit(status) end
+  end_failed(ctx, status)
+  ctx.is_mixed, ctx.attempts = nil, 0
+  start(ctx, ctx.backend, ctx.missed)
 end
 
 --- Runs in nginx's balancer phase, once for each attempt.
@@ -83,8 +106,11 @@ function attempts.connect()
   if ctx.attempts > 1 and not retry(ctx) then return ngx.exit(NGX_BUSY) end
   local route = ctx.route
   local is_last = ctx.attempts >= math.min(MAX_ATTEMPTS, #ctx.backend.endpoints)
+  -- Only the 404 of the last attempt reaches the client.
+  if ctx.is_mixed then is_last = ctx.missed ~= nil or ctx.attempts >= MAX_ATTEMPTS end
   if not is_last then upstream.set_more_tries(1) end
-  local connect_s = is_last and route.has_no_timeout and not route.fallback and LONG_CONNECT_S or route.connectTimeoutMs / 1000
+  local is_patient = is_last and route.has_no_timeout and not (route.fallback or ctx.missed)
+  local connect_s = is_patient and LONG_CONNECT_S or route.connectTimeoutMs / 1000
   if ctx.held_ms and is_last then connect_s = math.max(connect_s, WOKEN_CONNECT_S) end
   upstream.set_timeouts(connect_s, route.timeout_s, route.timeout_s)
   assert(upstream.set_current_peer(ctx.endpoint.address, ctx.endpoint.port))

@@ -5,6 +5,8 @@ local breaker = require("breaker")
 
 local var = ngx.var
 local NONE = {}
+--- LEAVING_MS in agent/traffic/network/local-containers.ts, after which the container gets its stop signal.
+local LEAVING_S, LEFT_KEPT_S = 1, 3600
 
 local balancer = {}
 
@@ -33,6 +35,13 @@ local function prepare_backend(route, backend, has_breakers, skip)
     end
   end
   backend.endpoints = valid
+  for _, endpoint in ipairs(backend.mixedVersions and backend.mixedVersions.leaving or NONE) do
+    -- All workers count from when the first of them has loaded it.
+    local key = "left " .. endpoint.container
+    ngx.shared.state:safe_add(key, ngx.now(), LEFT_KEPT_S)
+    endpoint.port, endpoint.weight = backend.port, 1
+    endpoint.open_until = (ngx.shared.state:get(key) or 0) + LEAVING_S
+  end
   local match = backend.canaryMatch or NONE
   backend.canary_rules = {}
   for prefix, rule in pairs({ http_ = match.header, cookie_ = match.cookie }) do
@@ -137,6 +146,26 @@ function balancer.choose_any(backend, tried)
     if not (tried and tried[endpoint.address]) then table.insert(untried, endpoint) end
   end
   return draw(untried)
+end
+
+--- Lists the endpoints of other versions that can take a request.
+function balancer.other_versions(backend, version)
+  local others = {}
+  if not backend.mixedVersions then return others end
+  for _, endpoint in ipairs(backend.weighted) do
+    if endpoint.version ~= version and breaker.is_available(endpoint.breaker) then table.insert(others, endpoint) end
+  end
+  if #others > 0 then return others end
+  -- Only the one that has left last is certain to be running.
+  for _, endpoint in ipairs(backend.mixedVersions.leaving) do
+    if endpoint.version ~= version and endpoint.open_until > ngx.now() then others[1] = endpoint end
+  end
+  return others
+end
+
+--- Like `choose`, but among the endpoints of other versions.
+function balancer.choose_other_version(backend, version)
+  return choose_among(balancer.other_versions(backend, version), nil, NONE)
 end
 
 --- Sets the sticky cookie, unless the client already has the one for this endpoint.

@@ -26,6 +26,11 @@ function counters.record(route, buckets_ms, failure, latency_ms, is_fallback)
   shared:incr(VERSION, 1, 0)
 end
 
+--- Marks a counted request as one whose client gave up waiting.
+function counters.abandon(route)
+  add("abandoned", route, 1)
+end
+
 --- Forgets the counters of routes that no longer exist.
 function counters.prune(routes)
   for _, key in ipairs(shared:get_keys(0)) do
@@ -56,6 +61,7 @@ function counters.report(routes, buckets_ms, failure_reasons)
       requests = requests,
       errors = read("errors"),
       failures = failures,
+      abandoned = shared:get("abandoned " .. id),
       fallbacks = read("fallbacks"),
       latencySumMs = read("latency"),
       latencyBuckets = buckets,

@@ -2,6 +2,7 @@
 -- has one for each combination. A body of unknown length can only be limited by client_max_body_size, so there is a series of common
 -- sizes, and such a request moves to the smallest one that its route allows.
 local client = require("client")
+local other_version = require("other-version")
 local policies = require("policies")
 
 local var = ngx.var
@@ -10,7 +11,7 @@ local CLIENT_TIMEOUT_MS = 300000
 
 local steps = {}
 for line in io.lines(ngx.config.prefix() .. "locations.conf") do
-  steps[#steps + 1] = tonumber(line:match("@body_(%d+) ") or "")
+  steps[#steps + 1] = tonumber(line:match("^location @body_(%d+) ") or "")
 end
 
 local function is_grpc(headers)
@@ -35,8 +36,11 @@ function locations.choose(route, headers, covering)
   local is_patient = route.timeoutMs > CLIENT_TIMEOUT_MS
   local step = body_step(route, headers)
   local is_compressed = #covering > 0 and policies.has(covering, "compress")
-  local location = (is_compressed and (step or "@proxy") .. "_gzip") or step or ((is_patient or route.stripsPrefix) and "@proxy")
-  return location and is_patient and location .. "_patient" or location
+  local is_mixed = other_version.applies(route.backend, headers)
+  -- Each location takes 35 KB of memory, so those for a GET or HEAD have only the smallest limit.
+  if is_mixed and step then step = "@body_" .. steps[1] end
+  if not (step or is_compressed or is_patient or is_mixed or route.stripsPrefix) then return nil end
+  return (step or "@proxy") .. (is_compressed and "_gzip" or "") .. (is_patient and "_patient" or "") .. (is_mixed and "_mixed" or "")
 end
 
 return locations

@@ -8,6 +8,7 @@ local client = require("client")
 local counters = require("counters")
 local enforce = require("enforce")
 local locations = require("locations")
+local other_version = require("other-version")
 local path_counters = require("path-counters")
 local paths = require("paths")
 local policies = require("policies")
@@ -23,6 +24,8 @@ local HEADERS_MAX = 1000
 local DOT = string.byte(".")
 local OWN_PORT = { scheme = "http" }
 local TIMED_METHODS = { GET = true, HEAD = true }
+--- A client that leaves after waiting this long for a response has given up on the app.
+local GAVE_UP_MS = 4000
 local NONE = {}
 
 local request = {}
@@ -82,11 +85,12 @@ local function forward(ctx, route)
 end
 
 function request.route()
+  local ctx, is_internal = new_table(0, 32), ngx.req.is_internal()
+  if is_internal and other_version.enter(ctx) then return end
   local current, port, path = state.current(), var.server_port, var.uri
   local listener = current.listeners[port] or OWN_PORT
   local headers, problem = ngx.req.get_headers(HEADERS_MAX)
   if problem then return reply.send(431, "431 Request Header Fields Too Large: there are too many.\n") end
-  local ctx = new_table(0, 32)
   ngx.ctx, ctx.state, ctx.headers, ctx.host = ctx, current, headers, var.host
   local route = find_route(ctx, port, path)
 
@@ -94,9 +98,9 @@ function request.route()
   if route and not route.is_skipped then
     target, is_valid = app_target(route)
     covering = policies.covering(route, route.has_path_policies and var.request_uri, target)
-    local location = locations.choose(route, headers, covering)
+    local location = not is_internal and locations.choose(route, headers, covering)
     -- A named location starts with an empty ngx.ctx and calls this function again.
-    if location and not ngx.req.is_internal() then return ngx.exec(location) end
+    if location then return ngx.exec(location) end
   end
 
   if not client.identify(ctx, listener, current.trusted_proxies) then return ngx.exit(ngx.HTTP_CLOSE) end
@@ -135,6 +139,8 @@ local function count(ctx, status)
   end
   ctx.latency_ms = math.floor((ngx.now() - ngx.req.start_time()) * 1000 + 0.5)
   counters.record(ctx.route, ctx.state.latency_buckets_ms, ctx.failure, ctx.latency_ms, ctx.is_fallback)
+  local has_left = status == 499 and ctx.endpoint and TIMED_METHODS[var.request_method]
+  if has_left and ctx.latency_ms - (ctx.held_ms or 0) >= GAVE_UP_MS then counters.abandon(ctx.route) end
 end
 
 function request.respond()
@@ -156,7 +162,7 @@ function request.respond()
   -- The time that a client takes for an upload says nothing about it either.
   local is_timed = ctx.route.breaker.slowMs and TIMED_METHODS[ngx.req.get_method()]
   attempts.report(ctx, status, ctx.failure, is_timed and ctx.latency_ms - (ctx.held_ms or 0) or 0)
-  if status < 500 then balancer.stick(ctx.route, ctx.endpoint, ctx.scheme) end
+  if status < 500 then balancer.stick(ctx.route, ctx.missed or ctx.endpoint, ctx.scheme) end
   if status == 101 then attempts.finish(ctx) end -- a WebSocket must not delay the stop of its container
 end
 

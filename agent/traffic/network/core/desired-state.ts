@@ -17,7 +17,7 @@ import { policyOf } from './egress-policy.ts';
 import type { NetworkApp, NetworkContainer, Peer } from './network-state.ts';
 import { type Locality, preferZone } from './prefer-zone.ts';
 import { holdersOf } from './role-holders.ts';
-import { splitTraffic } from './traffic-split.ts';
+import { mixedVersionsOf, splitTraffic } from './traffic-split.ts';
 
 /** The fields of a container that decide its place in the network. */
 export type AttachedContainer = Pick<
@@ -219,6 +219,7 @@ export function networkAppOf(
   containers: readonly NetworkContainer[],
   hosts: ReadonlyMap<string, NetworkHost>,
   locality?: Locality,
+  before?: NetworkApp,
 ): NetworkApp {
   const nearest = (endpoints: NetworkApp['endpoints']) => {
     if (locality === undefined || spec.ignoresZones) return endpoints;
@@ -241,6 +242,7 @@ export function networkAppOf(
     return { ...role, endpoints: nearest(splitTraffic([], holders).endpoints) };
   });
   const split = splitTraffic(app.deployments, ready);
+  const mixedVersions = mixedVersionsOf(app.deployments, split.endpoints, containers, before);
   return {
     stack: app.stack,
     app: app.name,
@@ -249,6 +251,7 @@ export function networkAppOf(
     ...split,
     endpoints: nearest(split.endpoints),
     ...(unready.length > 0 && { unreadyEndpoints: splitTraffic([], unready).endpoints }),
+    ...(mixedVersions && { mixedVersions }),
     ...(spec.isDnsrr && { isDnsrr: true }),
     ...(spec.isCompose && { isCompose: true }),
     ...(spec.ignoresZones && { ignoresZones: true }),

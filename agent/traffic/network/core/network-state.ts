@@ -164,6 +164,11 @@ export interface NetworkApp {
   readonly canaryMatch?: CanaryMatch;
   /** The replicas that are starting or unhealthy, if none is ready. The app's name and address lead to them, but routes do not. */
   readonly unreadyEndpoints?: readonly AppEndpoint[];
+  /**
+   * Present while a rolling update has replicas of several versions. An HTTP route then tries a 404 on another version.
+   * `leaving` has the former endpoints that are stopping, in the order in which they left.
+   */
+  readonly mixedVersions?: { readonly leaving: readonly AppEndpoint[] };
   /** Its name resolves to the addresses of its endpoints, not to `address`. */
   readonly isDnsrr?: boolean;
   /** Its replicas resolve names as they would under Docker Compose. */

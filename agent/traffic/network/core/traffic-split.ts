@@ -42,6 +42,29 @@ export function splitTraffic(
     : { endpoints };
 }
 
+/**
+ * Decides whether a request that one version cannot answer may go to another. It may not if any cluster has a canary or a blue-green
+ * rollout, because those decide who sees which version.
+ *
+ * @param before the app as it was last computed
+ */
+export function mixedVersionsOf(
+  deployments: readonly Deployment[],
+  endpoints: NetworkApp['endpoints'],
+  containers: readonly NetworkContainer[],
+  before?: Pick<NetworkApp, 'endpoints' | 'mixedVersions'>,
+): NetworkApp['mixedVersions'] {
+  const rollouts = deployments.flatMap(({ rollout }) => rollout ?? []);
+  const isRolling = rollouts.every(({ strategy, holdAt }) => strategy === 'rolling' && holdAt === undefined);
+  if (rollouts.length === 0 || !isRolling || endpoints.length === 0) return undefined;
+  const abandoned = rollouts.flatMap((rollout) => rollout.abandoned ?? []);
+  const stopping = new Set(containers.flatMap(({ id, phase }) => (phase === 'stopping' ? id : [])));
+  const leaving = [...(before?.mixedVersions?.leaving ?? []), ...(before?.endpoints ?? [])].filter(
+    ({ containerId, version }) => stopping.has(containerId) && !abandoned.includes(version),
+  );
+  return new Set([...endpoints, ...leaving].map(({ version }) => version)).size > 1 ? { leaving } : undefined;
+}
+
 function matchOf({ rollout }: Deployment): CanaryMatch | undefined {
   const { header, cookie } = rollout?.traffic ?? {};
   return (header ?? cookie) && { ...(header && { header }), ...(cookie && { cookie }) };

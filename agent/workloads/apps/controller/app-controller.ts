@@ -12,6 +12,7 @@ import type { HostCalls } from '../../runtime/host-calls.ts';
 import { planRemoval } from '../core/deploy/plan.ts';
 import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { controlledAmong } from '../core/restore-pause.ts';
+import { isAppStopped } from '../core/stopped-stacks.ts';
 import type { CronScheduler } from '../cron/cron-scheduler.ts';
 import { appRecords } from '../records.ts';
 import type { StepContext } from './define-per-app.ts';
@@ -90,6 +91,7 @@ export class AppController {
       this.#drivers.clear();
       // Only a tombstone proves that the app was deleted. A missing record may just not have reached this member yet.
       if (catalog.record(key)?.deleted === true) await this.#removeOrphans(containers, undefined);
+      else if (containers.length > 0) await this.#removeRenamed(containers);
       return [];
     }
     await this.#removeOrphans(
@@ -106,7 +108,9 @@ export class AppController {
     if (app.mode === 'cron') this.#deps.requeueAfter(await this.#deps.cron.step(app, this.#deps.signal()));
     // The `jobs` module starts and removes the containers of runs.
     if (isJob(app) || this.#isBehind(app, own)) return [];
-    const deployments = isAsleep(app) ? [] : app.deployments;
+    const isStopped = isAppStopped(catalogViewOf(catalog), app.stack, app.name);
+    if (isStopped) await operations.interrupt(app);
+    const deployments = isStopped || isAsleep(app) ? [] : app.deployments;
     const deployed = new Set(deployments.map((d) => d.cluster));
     await this.#removals.execute(planRemoval(own.filter((c) => !deployed.has(c.cluster))).actions);
     for (const cluster of this.#drivers.keys()) if (!deployed.has(cluster)) this.#drivers.delete(cluster);
@@ -131,6 +135,17 @@ export class AppController {
     const waitMs = this.#orphans.sinceMs + ORPHAN_GRACE_MS - nowMs;
     if (waitMs > 0) requeueAfter(waitMs);
     else await this.#removals.execute(planRemoval(orphans).actions);
+  }
+
+  /** Removes the containers of an app that was created behind a partition, while its stack got another name. */
+  async #removeRenamed(containers: readonly PlacedContainer[]): Promise<void> {
+    const uids = new Set(this.#deps.catalog.list(appRecords.prefix()).map(({ value }) => value.uid));
+    // The app's record may still arrive, and its key does not wake this controller.
+    this.#deps.requeueAfter(ORPHAN_GRACE_MS);
+    await this.#removeOrphans(
+      containers.filter(({ appUid }) => uids.has(appUid)),
+      undefined,
+    );
   }
 
   /**

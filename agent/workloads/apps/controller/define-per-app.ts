@@ -1,3 +1,4 @@
+import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
 import { isAppOperation, isMoveOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { Catalog } from '../../../foundation/catalog/catalog.ts';
@@ -8,7 +9,15 @@ import { clusterRecords, outsidePauseRecord, rebalanceRecord } from '../../../fo
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { type Controller, watch } from '../../../foundation/lib/controllers/controller.ts';
 import type { MeshServices } from '../../../foundation/mesh/index.ts';
-import { adoptionRecords, appRecords, restoreRecord, runRecords, stuckRecords, versionRecords } from '../records.ts';
+import {
+  adoptionRecords,
+  appRecords,
+  restoreRecord,
+  runRecords,
+  stackRecords,
+  stuckRecords,
+  versionRecords,
+} from '../records.ts';
 
 /** How soon a step is repeated if no change would signal that it can continue. */
 export const RECHECK_MS = 5_000;
@@ -89,7 +98,13 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
     if (operationRecords.owns(key)) {
       const operation = catalog.get(key)?.value;
       if (operation !== undefined && isMoveOperation(operation)) return [...watching];
+      if (isRestore(operation))
+        return (operation.input.inPlace?.apps ?? []).map(({ stack, name }) => `${stack}/${name}`);
       return operation !== undefined && isAppOperation(operation) ? [nameOf(operation)] : [];
+    }
+    if (stackRecords.owns(key)) {
+      const { name = '', changed } = catalog.get(key)?.value ?? {};
+      return changed?.stopMs === undefined ? [] : catalog.keys(appRecords.prefix(name)).map(appOfKey);
     }
     if (stuckRecords.owns(key)) return [catalog.get(key)?.value ?? []].flat().map(nameOf);
     if (!rebalanceRecord.owns(key)) return [appOfKey(key)];
@@ -97,7 +112,7 @@ export function definePerApp(deps: PerAppDeps, { name, includes = () => true, cr
     return [...watching, ...view.containers().flatMap((c) => (moves.has(c.id) ? nameOf(c) : []))];
   }
 
-  const kinds = [appRecords, versionRecords, runRecords, operationRecords, stuckRecords, rebalanceRecord];
+  const kinds = [stackRecords, appRecords, versionRecords, runRecords, operationRecords, stuckRecords, rebalanceRecord];
   return controllers.define({
     name,
     watches: [

@@ -21,15 +21,17 @@ import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
 import type { VersionVolumes, WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { readMoveOperation } from '../core/drains.ts';
 import { rolloutPolicyOf } from '../core/modes.ts';
+import { dataStopReason } from '../core/rollout/data-stop-reason.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
-import { probationFailure } from '../core/rollout/probation.ts';
+import { probationFailure, startProbation } from '../core/rollout/probation.ts';
 import { isRolling, isSwitching, SWITCH_SETTLE_MS } from '../core/rollout/rollout.ts';
+import { stopChangedMs } from '../core/stopped-stacks.ts';
 import { readVersion } from '../core/versions.ts';
 import { RECHECK_MS, type StepContext } from './define-per-app.ts';
 import { type DeploymentState, isUnattended } from './deployment-state.ts';
 import { observeRoster, type RosterView } from './observe-roster.ts';
 import type { OperationWriter } from './operation-writer.ts';
-import { planStep, STOPS_FOR_FILES, STOPS_FOR_VOLUMES, stopsForFiles } from './plan-step.ts';
+import { planStep } from './plan-step.ts';
 import type { ReadyTimes } from './ready-times.ts';
 import type { Removals } from './removals.ts';
 import { ReplicaPlacer } from './replica-placer.ts';
@@ -178,7 +180,8 @@ export class DeploymentDriver {
     if (this.#placer.machineWait.isWaiting) this.#rollout.restartDeadlines();
     if (activeRollout !== undefined) await this.#rollout.step(activeRollout, plan, containers);
     else if (operation === undefined) return plan;
-    else if (plan.isSettled) await operations.succeed(app, operation);
+    else if (plan.isSettled)
+      await operations.succeed(app, operation, startProbation(deployment, operation, containers, clock.nowMs()));
     else requeueAfter(this.#leftMs());
     return plan;
   }
@@ -196,7 +199,9 @@ export class DeploymentDriver {
     const { view, clock, readyTimes } = this.#deps;
     const { app, deployment, operation, policy } = state;
     const { rollout } = deployment;
-    const askedAt = operation?.createdAt ?? app.sleep?.since;
+    const startedMs = stopChangedMs(catalogViewOf(this.#deps.catalog), app.stack);
+    const startedAt = startedMs > 0 ? new Date(startedMs).toISOString() : undefined;
+    const askedAt = operation?.createdAt ?? app.sleep?.since ?? startedAt;
     return planStep(state, {
       volumesOf: (number) => this.#volumesOf(state, number),
       isProven: (c) => {
@@ -221,10 +226,8 @@ export class DeploymentDriver {
   async #stopFirstForData(state: DeploymentState): Promise<boolean> {
     const { activeRollout } = state;
     if (activeRollout === undefined) return false;
-    if (this.#volumesOf(state).isExclusive) return this.#rollout.stopsFirst(activeRollout, STOPS_FOR_VOLUMES);
-    return (
-      stopsForFiles(state, this.#deps.view.conditions()) && this.#rollout.stopsFirst(activeRollout, STOPS_FOR_FILES)
-    );
+    const reason = dataStopReason(state, this.#volumesOf(state), this.#deps.view.conditions().mustLeave);
+    return reason !== undefined && this.#rollout.stopsFirst(activeRollout, reason);
   }
 
   #heldByVolumes(state: DeploymentState, container: PlacedContainer): Stuck {
@@ -295,10 +298,11 @@ export class DeploymentDriver {
     const { deployment, operation } = activeRollout;
     if (deployment.rollout.paused !== undefined) return false;
     const crashing = containers.find(
-      (c) => c.version === deployment.version && c.operationId === operation.id && isInCrashLoop(c),
+      (c) => c.version === deployment.version && c.operationId === operation.id && isInCrashLoop(c, deployment.rollout),
     );
     if (crashing === undefined) return false;
-    const { name, reason, restarts } = crashing;
+    const { name, restarts } = crashing;
+    const reason = crashing.phase === 'backoff' ? crashing.reason : crashing.lastCrash;
     const message =
       reason === undefined
         ? msg('apps.crash-loop', { name, restarts })
@@ -311,7 +315,8 @@ export class DeploymentDriver {
   async #rollBackIfCrashed({ app, deployment, containers }: DeploymentState): Promise<boolean> {
     const { operations, clock, view } = this.#deps;
     const reason = probationFailure(deployment, containers, (atMs) => elapsedMs(clock, atMs));
-    const previous = reason && deployment.probation && this.#version(app, deployment.probation.previous);
+    const number = deployment.probation?.previous;
+    const previous = reason && number !== undefined ? this.#version(app, number) : undefined;
     if (reason === undefined || previous === undefined || view.conditions().isolated) return false;
     this.#deps.requeueAfter(RECHECK_MS);
     try {
@@ -344,4 +349,8 @@ const readyAfterRestartMs = ({ minHealthyMs, healthyDeadlineMs, progressDeadline
 /** The number of restarts after which a container of a rollout counts as crash-looping. */
 const CRASHES_MAX = 2;
 
-const isInCrashLoop = (c: PlacedContainer): boolean => c.phase === 'backoff' && c.restarts >= CRASHES_MAX;
+/** After a long run, the backoff can be too short for the steward to see. An app that is down meanwhile cannot wait for another one. */
+const isInCrashLoop = ({ phase, restarts, lastCrash }: PlacedContainer, { stopFirst }: ResolvedPolicy): boolean =>
+  phase === 'backoff'
+    ? restarts >= CRASHES_MAX
+    : stopFirst !== undefined && lastCrash !== undefined && restarts > CRASHES_MAX;

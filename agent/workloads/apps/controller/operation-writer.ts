@@ -98,6 +98,17 @@ export class OperationWriter {
     });
   }
 
+  /** Cancels the operations of an app whose stack is stopped, and ends its probation. A rollout goes back to its origin. */
+  async interrupt(app: App): Promise<void> {
+    for (const deployment of app.deployments) {
+      const operation = this.running(deployment.operationId);
+      const problem = problemOf('cancelled', msg('stopped-stacks.interrupted'), deployment.operationId);
+      if (operation !== undefined) await this.#finish(app, operation, problem, () => []);
+      if (isRolling(deployment)) await this.endOrphan(app, deployment);
+      if (deployment.probation) await this.changeDeployment(app, deployment, ({ probation: _, ...rest }) => rest);
+    }
+  }
+
   /** Returns how far the team's quota lets a deployment grow, or undefined if it allows `wanted` replicas. */
   replicaCap(app: App, deployment: Deployment, wanted: number): ReplicaCap | undefined {
     const { steward, clock } = this.#deps;

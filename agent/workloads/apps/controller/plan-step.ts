@@ -1,23 +1,14 @@
-import { msg } from '../../../../protocol/messages/message.ts';
 import type { AppOperationRecord, Refusal } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
-import {
-  isReachable,
-  isSettled,
-  type MeshConditions,
-  type PlacedContainer,
-} from '../../../foundation/hosts/core/placed-container.ts';
+import { isSettled, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import { writableFilesOf } from '../../runtime/core/changed-files.ts';
 import { planBlueGreen } from '../core/deploy/blue-green.ts';
 import { type Pins, type PlaceAction, type Plan, type PlanInput, planDeployment } from '../core/deploy/plan.ts';
 import type { Pace } from '../core/deploy/replacements.ts';
+import { dataStopReason } from '../core/rollout/data-stop-reason.ts';
 import type { ResolvedPolicy } from '../core/rollout/policy.ts';
 import { isBlockedByOldContainers, mustKeepOld } from '../core/rollout/rollout.ts';
-
-/** The reason why a version with volumes stops its old containers first. */
-export const STOPS_FOR_VOLUMES = msg('apps.stop-first-volumes');
-export const STOPS_FOR_FILES = msg('apps.stop-first-files');
 
 /** The state of one deployment that planning needs. */
 interface PlannedState {
@@ -40,9 +31,8 @@ export function planStep(state: PlannedState, { areMovesStuck = false, nowMs, ..
   const { rollout, replicas } = deployment;
   const volumesOf = memoize(observed.volumesOf);
   const stopFirst =
-    volumesOf(deployment.version).isExclusive ||
     policy.stopFirst !== undefined ||
-    stopsForFiles(state, observed.conditions);
+    dataStopReason(state, volumesOf(deployment.version), observed.conditions.mustLeave) !== undefined;
   const pace = {
     batch: policy.batch,
     isPaused: rollout?.paused !== undefined,
@@ -70,20 +60,6 @@ export function planStep(state: PlannedState, { areMovesStuck = false, nowMs, ..
   const plan = isBlueGreen ? planBlueGreen(keepingOld, rollout.from) : planDeployment(keepingOld);
   return mustKeepOld(rollout, replicas, plan.proven, nowMs) ? plan : planDeployment(removingOld);
 }
-
-/** Checks whether an outgoing container writes to its files. Its replacement needs its last writes, unless the user allows no downtime. */
-export const stopsForFiles = (
-  { deployment, containers, policy, version }: PlannedState,
-  { mustLeave }: Pick<MeshConditions, 'mustLeave'>,
-): boolean =>
-  policy.maxUnavailable !== 0 &&
-  containers.some(
-    (c) =>
-      isReachable(c) &&
-      (c.version !== deployment.version || c.phase === 'removing' || mustLeave(c)) &&
-      (c.changedFiles !== undefined ||
-        writableFilesOf(version?.spec ?? {}).some(({ file }) => file.writable?.stopFirst)),
-  );
 
 const usesSlots = ({ hostname = '', env = {}, binds = [] }: Version['spec']): boolean =>
   [hostname, ...Object.values(env), ...binds].some((text) => text.includes('.Task.Slot'));

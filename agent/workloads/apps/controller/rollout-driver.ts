@@ -73,7 +73,7 @@ export class RolloutDriver {
     if (isDone && rollout.reverting !== undefined && !isWanted)
       return operations.endRevert(app, operation, rollout.reverting);
     if (isDone && rollout.open >= replicas)
-      return operations.succeed(app, operation, startProbation(deployment, operation.kind, containers, clock.nowMs()));
+      return operations.succeed(app, operation, startProbation(deployment, operation, containers, clock.nowMs()));
     const next = advance(
       rollout,
       {

@@ -40,7 +40,7 @@ export function dropVersions(view: CatalogView, app: App, numbers: readonly numb
     deployments: app.deployments.map(({ reached, probation, ...deployment }) => ({
       ...deployment,
       ...(reached && { reached: reached.filter(isKept) }),
-      ...(probation && isKept(probation.previous) && { probation }),
+      ...(probation && isKept(probation.previous ?? probation.version) && { probation }),
     })),
   };
   const kept = view.list(versionRecords.prefix(stack, name)).filter(({ value }) => isKept(value.number));

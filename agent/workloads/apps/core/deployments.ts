@@ -177,7 +177,15 @@ type Target = Pick<Deployment, 'cluster' | 'version' | 'replicas'>;
 /** The rollout options of a request. */
 type RolloutOptions = Pick<
   CommandOf<'app.deploy'>,
-  'rollout' | 'canary' | 'traffic' | 'hold' | 'ifRunning' | 'awaitedPorts' | 'version'
+  | 'rollout'
+  | 'canary'
+  | 'traffic'
+  | 'hold'
+  | 'ifRunning'
+  | 'awaitedPorts'
+  | 'version'
+  | 'stackOperationId'
+  | 'plannedHostId'
 >;
 
 /** A validated request to change the desired state of an app in one cluster. */
@@ -362,6 +370,8 @@ function operationFor(
     ...(isRollout ? {} : createdBy(change, running)),
     ...reductionOf(current, change.target),
     ...(change.options?.awaitedPorts && { awaitedPorts: change.options.awaitedPorts }),
+    ...(change.options?.stackOperationId && { stackOperationId: change.options.stackOperationId }),
+    ...(change.options?.plannedHostId && { plannedHostId: change.options.plannedHostId }),
     ...rolloutOptionsOf(change.options),
   } as const;
   const isGlobal = change.app.mode === 'global' && change.kind !== 'undeploy';

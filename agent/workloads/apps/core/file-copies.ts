@@ -9,6 +9,8 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
 import { writableFilesOf } from '../../runtime/core/changed-files.ts';
 import { readApp } from './apps.ts';
+import { restoreHolding } from './restore-holds.ts';
+import { isStackStopped } from './stopped-stacks.ts';
 import { readVersion } from './versions.ts';
 
 type Replica = Pick<Container, 'cluster' | 'replica'>;
@@ -60,8 +62,8 @@ export function awaitsCopies(
   const deployment = app?.deployments.find(({ cluster }) => cluster === move.cluster);
   if (app === undefined || deployment === undefined || app.mode === 'global' || isJob(app) || deployment.ended?.length)
     return false;
-  if (isAsleep(app) || writableFilesOf(readVersion(view, app, deployment.version)?.spec ?? {}).length === 0)
-    return false;
+  if (isAsleep(app) || isStackStopped(view, app.stack) || restoreHolding(view, app.stack, app.name)) return false;
+  if (writableFilesOf(readVersion(view, app, deployment.version)?.spec ?? {}).length === 0) return false;
   const created = containers.filter((c) => c.appUid === app.uid && c.cluster === move.cluster && c.engineId);
   return created.length < deployment.replicas && created.every(({ replica }) => replica !== move.replica);
 }

@@ -81,7 +81,11 @@ function rollingProgress(
       const message =
         failed === undefined
           ? msg('apps.step-old-version', { old })
-          : msg('apps.step-old-version-failed', { old, version, reason: fromDetail(failed) });
+          : msg('apps.step-old-version-failed', {
+              old,
+              version: failed.version ?? version,
+              reason: fromDetail(failed),
+            });
       const { codedDetail: _replaced, ...step } = stepOf(container);
       return { ...step, step: 'waiting', ...toDetail(message) };
     });

@@ -14,6 +14,7 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
+import { runningOperationsOf } from '../../../foundation/operations/core/locks.ts';
 import { stackRecords } from '../records.ts';
 
 export const readStack = (view: CatalogView, name: string): StackRecord | undefined => view.get(stackRecords.key(name));
@@ -22,13 +23,27 @@ export const readStack = (view: CatalogView, name: string): StackRecord | undefi
 export const deployStateOf = (view: Pick<CatalogView, 'get'>, stack: string): DeployState | undefined =>
   view.get(stackRecords.key(stack))?.deploys;
 
-/** Returns a stack's record as it is without a source. */
-export const withoutDeploys = ({ deploys: _, changed: __, ...stack }: StackRecord): StackRecord => stack;
+/** Returns a stack's record as it is without a source, and without the stop that an operation has made. */
+export function withoutDeploys(record: StackRecord) {
+  const {
+    deploys: _deploys,
+    changed: _changed,
+    history: _history,
+    stop: _stop,
+    lastRename: _rename,
+    ...stack
+  } = record;
+  return stack;
+}
 
-/** Records that one half of a stack's record has changed. Without a time, the change directly follows the previous one. */
-export const markChanged = (stack: StackRecord, half: 'settingsMs' | 'deploysMs', nowMs = 0): StackRecord => ({
+/** Records that one part of a stack's record has changed. Without a time, the change directly follows the previous one. */
+export const markChanged = (
+  stack: StackRecord,
+  part: keyof NonNullable<StackRecord['changed']>,
+  nowMs = 0,
+): StackRecord => ({
   ...stack,
-  changed: { ...stack.changed, [half]: Math.max(Math.floor(nowMs), (stack.changed?.[half] ?? 0) + 1) },
+  changed: { ...stack.changed, [part]: Math.max(Math.floor(nowMs), (stack.changed?.[part] ?? 0) + 1) },
 });
 
 /** Checks whether a user has given a stack a description or defaults. */
@@ -72,11 +87,21 @@ export const newStack = (view: CatalogView, name: string, createdAt: string): St
   createdAt,
 });
 
-/** Refuses to create a stack when the mesh has the most that it can have. */
-export const refuseNewStack = (view: CatalogView, name: string): Refused | undefined =>
-  readStack(view, name) === undefined && view.list(stackRecords.prefix()).length >= limits.stacks
+/** Names the lock with which a rename keeps other stacks from its old or its new name. */
+export const nameLockOf = (name: string): string => `name ${name}`;
+
+export function refuseLockedName(view: CatalogView, name: string): Refused | undefined {
+  const isLocked = runningOperationsOf(view).some(({ locks }) => locks?.includes(nameLockOf(name)));
+  return isLocked ? refuse('in-progress', msg('renames.name-locked', { name })) : undefined;
+}
+
+/** Refuses to create a stack when the mesh has the most that it can have, or while a rename has its name. */
+export function refuseNewStack(view: CatalogView, name: string): Refused | undefined {
+  if (readStack(view, name) !== undefined) return undefined;
+  return view.list(stackRecords.prefix()).length >= limits.stacks
     ? refuse('conflict', msg('apps.too-many-stacks', { max: limits.stacks }))
-    : undefined;
+    : refuseLockedName(view, name);
+}
 
 /** Creates or updates a stack. Settings that the command omits keep their values. */
 export function putStack(command: CommandOf<'stack.put'>, view: CatalogView, context: DecideContext): Verdict {

@@ -24,7 +24,7 @@ export interface RebalancePlanDeps extends WithVolumePlacement {
   readonly view: Pick<MeshView, 'hosts' | 'containers'>;
 }
 
-/** Proposes the moves that would balance the hosts, from this member's view. Stopped containers, global apps and those with volumes never move. */
+/** Proposes the moves that would balance the hosts, from this member's view. Stopped containers, global apps, related apps and those with volumes never move. */
 export function rebalancePlan(
   { catalog, view, volumePlacement }: RebalancePlanDeps,
   maxMoves: number,
@@ -43,6 +43,8 @@ export function rebalancePlan(
   });
   const settled = view.containers().filter((c) => c.ready && c.wanted === 'running' && labels.has(c.hostId));
   const countOn = countByHost(view.containers());
+  const stacks = new Set(settled.map(({ stack }) => stack));
+  const related = new Map([...stacks].map((stack) => [stack, volumePlacement().relatedAppsOf(stack)]));
   const movable = settled.flatMap((container): RebalanceContainer[] => {
     const app = catalog.get(appRecords.key(container.stack, container.app))?.value;
     const version = catalog.get(versionRecords.key(container.stack, container.app, container.version))?.value;
@@ -60,7 +62,7 @@ export function rebalancePlan(
     )
       return [];
     const volumes = volumePlacement().ofVersion(app, container.cluster, version);
-    if (container.changedFiles !== undefined) return [];
+    if (container.changedFiles !== undefined || related.get(app.stack)?.includes(app.name)) return [];
     if (volumes.isExclusive || volumes.of(container.replica).volumeHost !== undefined) return [];
     const rules = requirementOf(app, container, version, selector, volumePlacement().pluginsOf(app, version));
     const from = labels.get(container.hostId) ?? {};

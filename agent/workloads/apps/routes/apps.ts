@@ -1,7 +1,7 @@
 import Type from 'typebox';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
-import { App } from '../../../../protocol/schemas/workloads/app.ts';
+import { type App, AppItem } from '../../../../protocol/schemas/workloads/app.ts';
 import { sendItem } from '../../../foundation/http/command.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
 import { inReadableStacks } from '../../../foundation/http/permission.ts';
@@ -11,18 +11,22 @@ import { matchApps, Selector } from './selection.ts';
 const params = Type.Object({ stack: Name, app: AppName });
 
 export const appRoutes = defineRoutes<AppsPlatform>('apps', (api, { platform }) => {
+  const itemOf = (app: App): AppItem => ({ ...app, ...platform.appHealth(app) });
+
   api.list('/v1/apps', {
     id: 'listApps',
     needs: ['read', 'app'],
     query: { stack: Type.Optional(Name), selector: Type.Optional(Selector) },
-    item: App,
+    item: AppItem,
     handle(request) {
       const apps = inReadableStacks(
         request,
         platform.apps(request.query.stack).map(({ item }) => item),
       );
       const { selector } = request.query;
-      return selector === undefined ? apps : matchApps(platform, apps, selector).map((match) => match.app);
+      return selector === undefined
+        ? apps.map(itemOf)
+        : matchApps(platform, apps, selector).map((match) => itemOf(match.app));
     },
     keyOf: ({ stack, name }) => `${stack}/${name}`,
   });
@@ -31,10 +35,15 @@ export const appRoutes = defineRoutes<AppsPlatform>('apps', (api, { platform }) 
     id: 'getApp',
     needs: ['read', 'app'],
     params,
-    returns: App,
+    returns: AppItem,
     handle(request, reply) {
       const { stack, app: name } = request.params;
-      return sendItem(reply, platform.app(stack, name), msg('apps.app-not-found', { stack, app: name }));
+      const found = platform.app(stack, name);
+      return sendItem(
+        reply,
+        found && { ...found, item: itemOf(found.item) },
+        msg('apps.app-not-found', { stack, app: name }),
+      );
     },
   });
 });

@@ -5,15 +5,8 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import { FileDigest } from '../../../../protocol/schemas/workloads/file.ts';
 import { defineRoutes } from '../../../foundation/http/define-routes.ts';
+import { downloadHeaders } from '../../../foundation/http/upload.ts';
 import type { AppsPlatform } from '../api.ts';
-
-/** File contents are untrusted. These headers make a browser download them, without sniffing their type or running them. */
-const downloadHeaders = {
-  'content-disposition': 'attachment',
-  'content-security-policy': "default-src 'none'; sandbox",
-  'x-content-type-options': 'nosniff',
-  'cross-origin-resource-policy': 'same-origin',
-} as const;
 
 const bytes = {
   description: 'The raw content of the file.',

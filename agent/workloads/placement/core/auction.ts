@@ -11,7 +11,7 @@ import { type AskTarget, describeRound, planAsks } from './rounds.ts';
 import type { Assignment, Bid, Offer } from './types.ts';
 
 export const ROUNDS_MAX = 8;
-/** A round of asks ends this long after most hosts have responded, and at the latest {@link ASK_MS} after it started. */
+/** A round of asks ends this long after most hosts have responded with enough offers, and at the latest {@link ASK_MS} after it started. */
 export const STRAGGLERS_MS = 300;
 export const ASK_MS = 2_000;
 /** A host in another zone is never a straggler, because connecting to it can take longer than the others' responses. It gets this long. */
@@ -205,7 +205,9 @@ export class Auction {
 
   #closeWhenAllReplied(phase: Asking, ctx: Context): AuctionEffect[] {
     if (phase.waiting.size === 0) return this.#closeAsking(phase, ctx);
-    if (phase.waiting.size * 2 < phase.asked.size) phase.mostAtMs ??= ctx.nowMs;
+    // With fewer offers than replicas, a host that is slow for a moment would leave two of them on one host for good.
+    const canSpread = this.#held.size >= this.#missing.length;
+    if (canSpread && phase.waiting.size * 2 < phase.asked.size) phase.mostAtMs ??= ctx.nowMs;
     return [];
   }
 

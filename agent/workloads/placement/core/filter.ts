@@ -63,6 +63,8 @@ export interface HostLimits {
   readonly failedOn?: ReadonlyMap<HostId, Message> | undefined;
   /** How many of the app's `near` rules each zone meets. Hosts in the best zones are asked first. */
   readonly nearMatches?: ReadonlyMap<string, number> | undefined;
+  /** One choice of a `HostPreference`. Other hosts are not asked. */
+  readonly preferred?: readonly HostId[] | undefined;
   /** Present in a preemption: the hosts that run replicas of a lower rank. They are asked however full they are. */
   readonly withVictims?: ReadonlySet<HostId> | undefined;
 }
@@ -116,6 +118,8 @@ export function refuseHost(host: HostView, requirement: Requirement, limited: Ho
   if (host.engine.state === 'unreachable') {
     return refusal(host, 'engine-unreachable', msg('placement.engine-unreachable'));
   }
+  if (limited.preferred?.includes(host.id) === false)
+    return unsuitable ?? refusal(host, 'lower-score', msg('placement.not-preferred'));
   const failure = failedOn?.get(host.id);
   const plugin = pluginProblem(host, requirement);
   return (

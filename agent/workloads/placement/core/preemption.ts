@@ -39,7 +39,7 @@ export function preemptionNotes(offers: readonly Offer[], placed: readonly Place
 }
 
 /** Combines an auction with the preemption that followed it for `asked` of its missing replicas. */
-export function withPreemption(
+export function withSecondAuction(
   first: AuctionOutcome,
   second: AuctionOutcome,
   asked: readonly number[],

@@ -46,6 +46,14 @@ export interface Requirement {
   readonly priority?: Priority;
 }
 
+/** The hosts that get an auction of their own before all others are asked, so that a slow or busy one is not passed over. */
+export interface HostPreference {
+  /** Sets of hosts, the best first. */
+  readonly choices: readonly (readonly HostId[])[];
+  /** Checks whether the old container should make way for its replacement, instead of that going to a worse host. */
+  mustStopFirst(refusals: readonly Refusal[]): boolean;
+}
+
 /** The auctioneer's request for a bid: how many replicas can the host take, up to `replicas`? */
 export interface Ask {
   readonly auctionId: string;

@@ -6,6 +6,7 @@ const PORTS_SHOWN_MAX = 12;
 /** Says where a container listens, for a user who expected it on `port`. */
 export function describeListening(port: number, listening: ListeningPorts | undefined): Message {
   if (listening === undefined) return msg('health.listening-unknown');
+  if (listening.isStarting) return msg('health.still-starting');
   const { ports, loopbackPorts } = listening;
   const shown = (all: readonly number[]) => ({ ports: all.slice(0, PORTS_SHOWN_MAX).map(String) });
   if (loopbackPorts.includes(port)) return msg('health.listens-on-loopback', shown([port]));

@@ -1,42 +1,49 @@
 import type { BackupTarget } from '../../../../protocol/schemas/data/backup-target.ts';
 import { backupTargets } from '../../../../protocol/schemas/data/backup-target.ts';
-import type { BackupOperationKind } from '../../../../protocol/schemas/data/offsite-backup.ts';
+import { defaultBackups } from '../../../../protocol/schemas/data/backups/default-backups.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';
-import { refresh, useItem } from '../../../store/resource.ts';
-import { goTo } from '../../../store/router.ts';
-import { offsiteText as text } from '../../../text/offsite-text.ts';
+import { refresh } from '../../../store/resource.ts';
+import { route } from '../../../store/router.ts';
+import { backupTargetText as text } from '../../../text/backup-target-text.ts';
+import { backupText } from '../../../text/backup-text.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
-import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { MoreMenu } from '../../../ui/menu.tsx';
 import { Notices } from '../../../ui/notices.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
-import { BackupPanels } from '../../foundation/access/backup-panels.tsx';
 import { textOf } from '../../foundation/resources/cells.tsx';
-import { BackupList } from './backup-list.tsx';
-import { SchedulePanel, useBackupTargets } from './schedule-panel.tsx';
+import { ResourcePanel } from '../../foundation/resources/resource-panel.tsx';
+import { follow, isMeshAdmin, useBackupTargets } from './display.tsx';
+import { MeshRestorePanels } from './mesh-restore-panels.tsx';
 import { TargetDialog } from './target-dialog.tsx';
+import { Timeline } from './timeline.tsx';
 
-/** Shows the off-site backups. Mesh admins also manage their targets and their schedule here. */
-export const BackupsTab = () => (
-  <div class="column">
-    <IfAllowed permission="backup-target.put">
-      <Settings />
-    </IfAllowed>
-    <BackupList />
-    <BackupPanels />
-  </div>
-);
+/** Shows all backups, or those of one stack, which may have been removed. Mesh admins also manage the targets here. */
+export function BackupsTab() {
+  const stack = route.value.query.get('stack');
+  return stack ? (
+    <div class="column">
+      <a href={linkTo(['settings'], { tab: 'backups' })}>{backupText('all')}</a>
+      <Timeline stack={stack} title={backupText('backupsOf', { stack })} />
+    </div>
+  ) : (
+    <div class="column">
+      {isMeshAdmin() && <MeshRestorePanels />}
+      <Timeline />
+      {isMeshAdmin() && <Targets />}
+      {isMeshAdmin() && <ResourcePanel kind={defaultBackups} />}
+    </div>
+  );
+}
 
-function Settings() {
+function Targets() {
   const targets = useBackupTargets();
-  const schedule = useItem('getSettings', { topics: ['volumes'] }).value?.['backup-schedule'];
   const add = (
     <button type="button" onClick={() => openDialog(() => <TargetDialog />)}>
       {text('addTarget')}
@@ -52,23 +59,17 @@ function Settings() {
                 {text('purpose')}
               </Empty>
             ) : (
-              <Table
-                caption={text('targets')}
-                columns={columns(schedule?.target)}
-                items={items}
-                keyOf={({ name }) => name}
-              />
+              <Table caption={text('targets')} columns={columns()} items={items} keyOf={({ name }) => name} />
             )}
           </Panel>
           <Notices of={items.flatMap(({ problems }) => problems)} />
-          {items.length > 0 && <SchedulePanel />}
         </>
       )}
     </ResourceView>
   );
 }
 
-const columns = (scheduled: string | undefined): readonly Column<BackupTarget>[] => [
+const columns = (): readonly Column<BackupTarget>[] => [
   { label: t('form.name'), cell: ({ name }) => name },
   { label: text('address'), cell: ({ address }) => <span class="wrap">{address}</span> },
   { label: text('checked'), cell: ({ checkedAt }) => <Age at={checkedAt} /> },
@@ -76,35 +77,25 @@ const columns = (scheduled: string | undefined): readonly Column<BackupTarget>[]
     label: t('column.actions'),
     isActions: true,
     cell: (target) => (
-      <>
-        <button type="button" onClick={() => askToStart('backup-run', target.name)}>
-          {text('backup-run')}
-        </button>
-        <MoreMenu
-          name={target.name}
-          items={[
-            { label: text('backup-check'), onChoose: () => askToStart('backup-check', target.name) },
-            !target.isAppendOnly &&
-              scheduled === target.name && {
-                label: text('backup-prune'),
-                onChoose: () => askToStart('backup-prune', target.name),
-              },
-            { label: text('changeKeys'), onChoose: () => openDialog(() => <TargetDialog target={target} />) },
-            can('backup-target.delete') && {
-              label: t('action.delete'),
-              isDanger: true,
-              onChoose: () => askToDelete(target.name),
-            },
-          ]}
-        />
-      </>
+      <MoreMenu
+        name={target.name}
+        items={[
+          { label: text('check'), onChoose: () => askToStart('check', target.name) },
+          !target.isAppendOnly && { label: text('prune'), onChoose: () => askToStart('prune', target.name) },
+          { label: text('changeKeys'), onChoose: () => openDialog(() => <TargetDialog target={target} />) },
+          can('backup-target.delete') && {
+            label: t('action.delete'),
+            isDanger: true,
+            onChoose: () => askToDelete(target.name),
+          },
+        ]}
+      />
     ),
   },
 ];
 
-function askToStart(kind: BackupOperationKind, target: string): void {
-  const start = async () =>
-    goTo(linkTo(['operations', (await call('startBackupOperation', { body: { kind, target } })).id]));
+function askToStart(kind: 'check' | 'prune', target: string): void {
+  const start = () => follow(call('maintainBackupTarget', { params: { name: target }, body: { kind } }));
   openDialog(() => (
     <ActionDialog title={`${text(kind)}: ${target}`} action={text(kind)} onSubmit={start}>
       <p>{text(`${kind}.description`)}</p>

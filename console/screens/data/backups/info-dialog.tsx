@@ -4,7 +4,7 @@ import { closeDialog } from '../../../ui/dialog.tsx';
 
 /** A dialog that only shows something. */
 export const InfoDialog = ({ title, children }: { readonly title: string; readonly children: ComponentChildren }) => (
-  <form>
+  <form class="is-wide">
     <h2 id="dialog-title">{title}</h2>
     {children}
     <footer>

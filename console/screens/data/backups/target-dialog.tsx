@@ -1,19 +1,21 @@
 import { useState } from 'preact/hooks';
 import type { BackupTarget } from '../../../../protocol/schemas/data/backup-target.ts';
 import { backupTargets } from '../../../../protocol/schemas/data/backup-target.ts';
-import type { BackupHostCheck } from '../../../../protocol/schemas/data/offsite-backup.ts';
 import { call } from '../../../api/client.ts';
 import { backupAddress, type Cells } from '../../../format/row-formats.ts';
 import { refresh } from '../../../store/resource.ts';
+import { backupTargetText as text } from '../../../text/backup-target-text.ts';
 import { fieldText } from '../../../text/field-text.ts';
-import { offsiteText as text } from '../../../text/offsite-text.ts';
 import { detailText, t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog, openDialog, STAY_OPEN } from '../../../ui/dialog.tsx';
+import { Notices } from '../../../ui/notices.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { resources } from '../../foundation/resources/item-dialogs.tsx';
 import { LineRows, type RowColumn } from '../../workloads/fields/rows.tsx';
+import { useSchedule } from './display.tsx';
 import { InfoDialog } from './info-dialog.tsx';
+import { ScheduleDialog } from './schedule-dialog.tsx';
 
 /** The test of a target waits for every host. */
 const timeoutMs = 330_000;
@@ -50,8 +52,9 @@ const addressColumns = ({ type }: Cells): RowColumn[] => [
 const newPassphrase = () =>
   [...crypto.getRandomValues(new Uint8Array(20))].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 
-/** Adds a target, or changes the keys of one. An SFTP server's host key is read first, and must be confirmed. */
+/** Adds a target and offers a schedule, or changes the keys of one. An SFTP server's host key is read first, and must be confirmed. */
 export function TargetDialog({ target }: { readonly target?: BackupTarget }) {
+  const { schedule } = useSchedule();
   const [name, setName] = useState(target?.name ?? '');
   const [form, setForm] = useState<Partial<Record<Field, string>>>({});
   const [isAppendOnly, setAppendOnly] = useState(target?.isAppendOnly ?? false);
@@ -69,9 +72,9 @@ export function TargetDialog({ target }: { readonly target?: BackupTarget }) {
     onText: (value: string) => setForm({ ...form, [key]: value }),
   });
   const scan = async () => {
-    const found = await call('scanBackupHostKey', { body: { address } });
-    setScanned(found);
-    setForm((latest) => ({ ...latest, hostKey: found.hostKey }));
+    const { hostKey = '', fingerprint = '' } = await call('probeBackupTarget', { body: { address } });
+    setScanned({ hostKey, fingerprint });
+    setForm((latest) => ({ ...latest, hostKey }));
     return STAY_OPEN;
   };
   const save = async () => {
@@ -81,8 +84,16 @@ export function TargetDialog({ target }: { readonly target?: BackupTarget }) {
     };
     await resources.put(backupTargets, { name }, { address, ...secrets, isAppendOnly });
     refresh('listBackupTargets');
-    const { unreachable } = await call('checkBackupHosts', { query: { target: name }, timeoutMs });
-    if (unreachable.length > 0) openDialog(() => <UnreachableDialog unreachable={unreachable} />);
+    const { unreachable } = await call('probeBackupTarget', { body: { target: name }, timeoutMs });
+    const failures = unreachable.map((each) => ({ detail: `${each.hostName}: ${detailText(each)}` }));
+    const warning = failures.length > 0 && <Notices of={[{ detail: text('unreachable') }, ...failures]} />;
+    if (!target && schedule && !(schedule.isEnabled && schedule.places.includes(name)))
+      openDialog(() => (
+        <ScheduleDialog schedule={schedule} newTarget={name}>
+          {warning}
+        </ScheduleDialog>
+      ));
+    else if (warning) openDialog(() => <InfoDialog title={name}>{warning}</InfoDialog>);
   };
   const isPassphraseReady = passphrase === undefined ? target !== undefined : stored === passphrase;
   const canSave = name !== '' && isPassphraseReady && (unconfirmed === undefined || unconfirmed.isConfirmed === true);
@@ -138,13 +149,3 @@ export function TargetDialog({ target }: { readonly target?: BackupTarget }) {
     </ActionDialog>
   );
 }
-
-const UnreachableDialog = ({ unreachable }: BackupHostCheck) => (
-  <InfoDialog title={text('unreachable')}>
-    {unreachable.map((each) => (
-      <p key={each.hostName}>
-        <strong>{each.hostName}</strong> {detailText(each)}
-      </p>
-    ))}
-  </InfoDialog>
-);

@@ -14,7 +14,9 @@ import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Facts, PageHead, Panel } from '../../../ui/panel.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
+import { ProblemsOf } from '../../health/problem-list.tsx';
 import { DialogButton } from '../../stacks/builds/dialog-button.tsx';
+import { Timeline } from '../backups/timeline.tsx';
 import { ConnectionDialog, RemoveDialog, RestoreDialog, UpgradeDialog } from './database-dialogs.tsx';
 import { type DatabaseId, DatabaseStatus, databaseTopics, engineOf, nameOf, paramsOf } from './display.tsx';
 import { DumpDialog, ImportDialog } from './dump-dialogs.tsx';
@@ -45,7 +47,7 @@ function DatabaseView({ database }: Props) {
           <RestoreDialog database={database} />
         </DialogButton>
       )}
-      {status === 'ready' && (
+      {status === 'active' && containerId !== undefined && (
         <>
           <DialogButton permission="database.upgrade" label={databaseText('upgrade')}>
             <UpgradeDialog database={database} />
@@ -80,8 +82,10 @@ function DatabaseView({ database }: Props) {
       />
       <div class="column">
         {problem && <ProblemBox problem={problem} />}
+        <ProblemsOf stack={database.stack} app={database.name} />
         <DetailsPanel database={database} />
         <DatabaseLinksPanel database={database} />
+        <Timeline stack={database.stack} part={database.name} />
       </div>
     </>
   );
@@ -92,7 +96,7 @@ function DetailsPanel({ database }: Props) {
   const volumeLink = (each: string) => <a href={linkTo(['volumes', stack, each])}>{each}</a>;
   const state = (
     <span class="row">
-      <DatabaseStatus status={status} />
+      <DatabaseStatus of={database} />
       {operationId && <a href={linkTo(['operations', operationId])}>{t('column.progress')}</a>}
       {status !== 'removed' && <a href={linkTo(['apps', stack, name])}>{databaseText('logs')}</a>}
     </span>

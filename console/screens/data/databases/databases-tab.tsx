@@ -13,7 +13,7 @@ export function DatabasesTab() {
   const links = Map.groupBy(useLinks().value ?? [], ({ database }) => nameOf(database));
   const columns: readonly Column<Database>[] = [
     { label: t('form.name'), cell: (database) => <a href={databaseHref(database)}>{nameOf(database)}</a> },
-    { label: t('column.state'), cell: ({ status }) => <DatabaseStatus status={status} /> },
+    { label: t('column.state'), cell: (database) => <DatabaseStatus of={database} /> },
     { label: databaseText('engine'), cell: engineOf },
     {
       label: databaseText('linkedTo'),

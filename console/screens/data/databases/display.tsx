@@ -1,11 +1,10 @@
 import { databaseEngines } from '../../../../protocol/database-engines.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { DatabaseLink } from '../../../../protocol/schemas/data/database-link.ts';
-import type { Tone } from '../../../format/tone.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useList } from '../../../store/resource.ts';
 import { databaseText } from '../../../text/database-text.ts';
-import { Status } from '../../../ui/status.tsx';
+import { HealthStatus } from '../../../ui/health.tsx';
 
 export type DatabaseId = DatabaseLink['database'];
 
@@ -16,21 +15,14 @@ export const linkKeyOf = (link: DatabaseLink): string => `${targetOf(link)} ${li
 export const engineOf = ({ engine, version }: Database): string => `${databaseEngines[engine].label} ${version}`;
 export const databaseHref = ({ stack, name }: DatabaseId): string => linkTo(['databases', stack, name]);
 
-export const databaseTopics = ['apps', 'containers', 'operations'] as const;
+export const databaseTopics = ['apps', 'containers', 'hosts', 'operations'] as const;
 export const useDatabases = () => useList('listDatabases', { topics: databaseTopics, keyOf: nameOf });
 /** Loads the links of one stack and its apps, or all links. */
 export const useLinks = (stack?: string) =>
   useList('listDatabaseLinks', { query: { stack }, topics: ['apps'], keyOf: linkKeyOf });
 
-const tones: Readonly<Record<Database['status'], Tone>> = {
-  ready: 'ok',
-  starting: 'busy',
-  busy: 'busy',
-  unavailable: 'bad',
-  stopped: 'idle',
-  removed: 'idle',
-};
-
-export const DatabaseStatus = ({ status }: Pick<Database, 'status'>) => (
-  <Status tone={tones[status]}>{databaseText(`status.${status}`)}</Status>
+export const DatabaseStatus = ({ of }: { readonly of: Database }) => (
+  <HealthStatus of={of}>
+    {of.status !== 'active' && <span class="badge">{databaseText(`status.${of.status}`)}</span>}
+  </HealthStatus>
 );

@@ -2,34 +2,25 @@ import { useState } from 'preact/hooks';
 import { databaseEngines } from '../../../../protocol/database-engines.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import { call, open } from '../../../api/client.ts';
-import { saveFile } from '../../../api/files.ts';
-import { unreachable } from '../../../api/problem.ts';
+import { compressed, readWhole, saveFile, TRANSFER_MS } from '../../../api/files.ts';
 import { linkTo } from '../../../store/link.ts';
 import { goTo } from '../../../store/router.ts';
 import { databaseText } from '../../../text/database-text.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
-import { Field } from '../../../ui/field.tsx';
+import { FileField } from '../../../ui/file-field.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { nameOf, paramsOf } from './display.tsx';
 
 type Props = { readonly database: Database };
 
-const TRANSFER_MS = 24 * 3_600_000;
 const POLL_MS = 500;
 
 export function DumpDialog({ database }: Props) {
   const { stack, name, engine } = database;
   const download = async () => {
     const response = await open('dumpDatabase', { params: paramsOf(database), timeoutMs: TRANSFER_MS });
-    let dump: Blob;
-    try {
-      dump = await response.blob();
-      // Behind a proxy, only the missing gzip trailer may show that a dump broke off.
-      await dump.stream().pipeThrough(new DecompressionStream('gzip')).pipeTo(new WritableStream());
-    } catch {
-      throw unreachable(databaseText('dumpBroken'));
-    }
+    const dump = await readWhole(response, databaseText('dumpBroken'));
     saveFile(dump, `${stack}-${name}-${new Date().toISOString().slice(0, 10)}.${databaseEngines[engine].extension}.gz`);
   };
   return (
@@ -37,12 +28,6 @@ export function DumpDialog({ database }: Props) {
       <p>{databaseText('dumpHint', { name: nameOf(database) })}</p>
     </ActionDialog>
   );
-}
-
-async function compressed(file: File): Promise<Blob> {
-  const [first, second] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
-  if (first === 0x1f && second === 0x8b) return file;
-  return new Response(file.stream().pipeThrough(new CompressionStream('gzip'))).blob();
 }
 
 /** Starts an import, and sends the dump once its server is ready. Returns the ID of the operation. */
@@ -79,11 +64,7 @@ export function ImportDialog({ database }: Props) {
       onSubmit={start}
     >
       <p>{databaseText('importHint')}</p>
-      <Field label={databaseText('file')}>
-        {(inputProps) => (
-          <input {...inputProps} type="file" onChange={({ currentTarget }) => setFile(currentTarget.files?.[0])} />
-        )}
-      </Field>
+      <FileField label={databaseText('file')} onFile={setFile} />
       <TextField label={t('form.typeName', { name })} value={typed} onText={setTyped} />
     </ActionDialog>
   );

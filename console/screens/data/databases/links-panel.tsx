@@ -88,7 +88,7 @@ function LinkedDatabases({
     },
     {
       label: t('column.state'),
-      cell: (link) => of(link).map(({ status }) => <DatabaseStatus key={status} status={status} />),
+      cell: (link) => of(link).map((database) => <DatabaseStatus key={database.name} of={database} />),
     },
     { label: databaseText('engine'), cell: (link) => of(link).map(engineOf) },
     { label: databaseText('linkedTo'), cell: targetOf },

@@ -15,8 +15,8 @@ import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { TokensPanel } from '../users/tokens-panel.tsx';
-import { SupportBundlePanel } from './backup-panels.tsx';
 import { showSecret } from './show-secret.tsx';
+import { SupportBundlePanel } from './support-bundle-panel.tsx';
 import { TrustPanels } from './trust-panels.tsx';
 
 const HOUR_MS = 3_600_000;

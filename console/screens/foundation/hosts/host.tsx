@@ -1,7 +1,6 @@
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { HostImageUsage } from '../../../../protocol/schemas/images/image.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
-import { hostState } from '../../../format/state.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useContainersOf, useEvents, useImageUsage, useOperation } from '../../../store/lists.ts';
 import { canReadMesh } from '../../../store/permissions.ts';
@@ -12,16 +11,17 @@ import { Collapsible } from '../../../ui/collapsible.tsx';
 import { Copyable } from '../../../ui/copy-button.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { EventList } from '../../../ui/event-list.tsx';
+import { HostStatus } from '../../../ui/health.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { lazy } from '../../../ui/lazy.tsx';
 import { Progress } from '../../../ui/meter.tsx';
-import { Notices } from '../../../ui/notices.tsx';
 import { Empty, Facts, PageHead, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
-import { Badge, Status } from '../../../ui/status.tsx';
+import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
+import { ProblemsOf } from '../../health/problem-list.tsx';
 import { LazyHostMetrics } from '../../inspection/metrics/lazy-metrics.tsx';
-import { VolumeProblems, VolumesPanel } from '../../storage/volumes/related-volumes.tsx';
+import { VolumesPanel } from '../../storage/volumes/related-volumes.tsx';
 import { ContainerTable } from '../../workloads/apps/container-table.tsx';
 import { Steps } from '../operations/steps.tsx';
 import { HostActions } from './host-actions.tsx';
@@ -41,7 +41,6 @@ export function HostScreen({ id }: { readonly id: string }) {
 }
 
 function HostView({ host }: { readonly host: Host }) {
-  const { tone, label } = hostState(host);
   const containers = useContainersOf({ host: host.id });
   const { value: events = [] } = useEvents({ host: host.id, limit: 20 });
   return (
@@ -50,15 +49,14 @@ function HostView({ host }: { readonly host: Host }) {
         crumbs={<a href={linkTo(['hosts'])}>{t('nav.hosts')}</a>}
         title={
           <span class="row">
-            {host.name} <Badge tone={tone}>{t(label)}</Badge>
+            {host.name} <HostStatus of={host} isBadge />
             {host.isSelf && <span class="badge">{t('host.self')}</span>}
           </span>
         }
         actions={<HostActions host={host} />}
       />
       <div class="column">
-        <Notices of={[host.networkProblem, host.proxyProblem].filter((problem) => problem !== undefined)} />
-        <VolumeProblems of={{ host: host.id }} />
+        <ProblemsOf host={host.id} />
         {host.drainedBy !== undefined && <DrainPanel id={host.drainedBy} />}
         <div class="columns is-even">
           {canReadMesh() ? <HostDetailsWithUsage host={host} /> : <HostDetails host={host} />}

@@ -1,8 +1,7 @@
-import { isBehind } from '../../../../protocol/host-problems.ts';
+import { isBehind } from '../../../../protocol/is-behind.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import { formatBytes, formatCores } from '../../../../protocol/units.ts';
 import { formatCpu } from '../../../format/cpu.ts';
-import { hostState, stateSince } from '../../../format/state.ts';
 import { SectionHead } from '../../../shell/section-head.tsx';
 import { linkTo } from '../../../store/link.ts';
 import { useHosts } from '../../../store/lists.ts';
@@ -13,13 +12,14 @@ import { useBackfill, useRecentUsage } from '../../../store/usage.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
+import { HostStatus } from '../../../ui/health.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { lazy } from '../../../ui/lazy.tsx';
 import { Meter } from '../../../ui/meter.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { SearchField } from '../../../ui/search-field.tsx';
-import { Badge, Status } from '../../../ui/status.tsx';
+import { Badge } from '../../../ui/status.tsx';
 import { type Column, Table, TwoLines } from '../../../ui/table.tsx';
 import { CpuUsed, MemoryUsed } from '../../inspection/metrics/usage-cells.tsx';
 
@@ -136,14 +136,17 @@ const columns = (
   },
   {
     label: t('column.state'),
-    cell: (host) => {
-      const { tone, label } = hostState(host);
-      return (
-        <TwoLines detail={tone !== 'ok' && <Age at={stateSince(host)} />}>
-          <Status tone={tone}>{t(label)}</Status>
-        </TwoLines>
-      );
-    },
+    cell: (host) => (
+      <TwoLines
+        detail={
+          (host.status !== 'alive' || host.drainedAt) && (
+            <Age at={host.status === 'alive' ? host.drainedAt : host.since} />
+          )
+        }
+      >
+        <HostStatus of={host} />
+      </TwoLines>
+    ),
   },
   ...(hasClasses ? [{ label: t('column.class'), cell: ({ labels }: Host) => labels.class ?? '–' }] : []),
   { label: t('container.many'), isNumber: true, cell: ({ containers }) => containers },

@@ -22,12 +22,14 @@ const linkOf = ({ kind, subject }: LossFinding): string =>
 
 function Findings({ loss: { subject, findings, omitted } }: { readonly loss: Loss }) {
   const more = omitted + Math.max(0, findings.length - SHOWN_FINDINGS);
+  const byStack = [...Map.groupBy(findings.slice(0, SHOWN_FINDINGS), ({ stack }) => stack).values()];
   return (
     <ul class="findings">
-      {findings.slice(0, SHOWN_FINDINGS).map((finding) => (
+      {byStack.flat().map((finding) => (
         <li key={finding.detail}>
           <Status tone={tones[finding.severity]}>{whatIfText(finding.severity)}</Status>
           <div>
+            {byStack.some(([first]) => first === finding) && <strong>{finding.stack}</strong>}
             <div>{detailText(finding)}</div>
             <a href={linkOf(finding)}>{detailText(finding.remedy)}</a>
 

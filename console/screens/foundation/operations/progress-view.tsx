@@ -11,7 +11,6 @@ import { detailText, t } from '../../../text/text.ts';
 import { Collapsible } from '../../../ui/collapsible.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Progress } from '../../../ui/meter.tsx';
-import { Notices } from '../../../ui/notices.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
@@ -73,7 +72,6 @@ export function ProgressView({ children, ...props }: Props & { readonly children
       {isDeploy && state === 'succeeded' && <DeployResult stack={stack} app={ofApp?.app} linking={linking} />}
       {linking && state === 'running' && <p class="note">{newText('willLink')}</p>}
       <Failure {...props} retryLink={retryLink} />
-      {operation && 'notices' in operation && <Notices of={operation.notices} />}
       {operation && <DeployWarnings operation={operation} />}
       <PlanNotices title={newText('warnings')} of={notices.filter(({ level }) => level !== 'note')} />
       {ofApp?.rollout && (

@@ -29,10 +29,14 @@ export const Checklist = (props: ChecklistProps) =>
 function Steps({ hostCount }: ChecklistProps) {
   const { value: settings } = useItem('getSettings', { topics: ['hosts'] });
   const { value: channels } = useItem('listNotificationChannels', {});
+  const { value: schedules } = useItem('listBackupSchedules', {});
+  const isOffSite = schedules?.items.some(
+    ({ isEnabled, places }) => isEnabled && places.some((place) => place !== 'mesh'),
+  );
   const steps = [
     { id: 'domain', isDone: Boolean(settings?.ingress?.domain), href: '#/settings?tab=domains' },
     { id: 'host', isDone: hostCount > 1, href: undefined },
-    { id: 'backups', isDone: settings?.['backup-schedule'] !== undefined, href: '#/settings?tab=backups' },
+    { id: 'backups', isDone: isOffSite, href: '#/settings?tab=backups' },
     { id: 'alerts', isDone: Boolean(channels?.items.length), href: '#/settings?tab=notifications' },
   ] as const;
   const count = steps.filter(({ isDone }) => isDone).length;
@@ -41,7 +45,7 @@ function Steps({ hostCount }: ChecklistProps) {
   useEffect(() => {
     if (isComplete) dismiss();
   }, [isComplete]);
-  if (isComplete || settings === undefined || channels === undefined) return null;
+  if (isComplete || !settings || !channels || !schedules) return null;
   return (
     <Panel
       title={homeText('checklist')}

@@ -1,27 +1,28 @@
 import { useMemo, useState } from 'preact/hooks';
+import { bySeverity, needsAttention } from '../../../../protocol/problem-kinds.ts';
 import type { Operation } from '../../../../protocol/schemas/foundation/operation.ts';
-import { appState, hostState, operationState } from '../../../format/state.ts';
-import { minuteMs } from '../../../store/clock.ts';
+import { operationState } from '../../../format/state.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useAlerts, useApps, useContainers, useHosts, useRoutes, useStacks } from '../../../store/lists.ts';
-import { canCreate, canManage, canReadMesh, me } from '../../../store/permissions.ts';
+import { useApps, useContainers, useHosts, useProblems, useRoutes, useStacks } from '../../../store/lists.ts';
+import { canCreate, canReadMesh, me } from '../../../store/permissions.ts';
 import { type ResourceState, useList } from '../../../store/resource.ts';
 import { route, setQuery } from '../../../store/router.ts';
 import { homeText } from '../../../text/home-text.ts';
-import { detailText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { Icon } from '../../../ui/icon.tsx';
 import { lazy } from '../../../ui/lazy.tsx';
 import { Empty, Loading, PageHead, Panel } from '../../../ui/panel.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
+import { ResourceView } from '../../../ui/resource-view.tsx';
 import { SearchField } from '../../../ui/search-field.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { useDatabases } from '../../data/databases/display.tsx';
 import { operationTitle } from '../../foundation/operations/subject.tsx';
+import { ProblemList, toneOfProblem } from '../problem-list.tsx';
 import { CapacityPanel } from './capacity-panel.tsx';
 import { Checklist } from './checklist.tsx';
 import { useTraffic } from './traffic-chart.tsx';
-import { isStepOfStack, type Warning, warningsOf } from './warnings.ts';
 import { WorkloadCard } from './workload-card.tsx';
 import { matches, type Workload, workloadsOf } from './workloads.ts';
 
@@ -30,10 +31,8 @@ const NewChoices = lazy(async () => (await import('../../stacks/new/new-choices.
 
 const CARDS = 12;
 const CARDS_MAX = 48;
-const WARNINGS = 6;
-const WARNINGS_MAX = 100;
 const OPERATIONS = 6;
-/** Failed operations are looked for among this many of the newest. */
+/** More are read than shown, because the steps of a stack's operation are left out. */
 const OPERATIONS_READ = 30;
 
 /** The home page: the user's stacks, apps and databases, then what needs attention and the state of the mesh. */
@@ -64,42 +63,39 @@ function useHome() {
   const orEmpty = <T,>({ value, problem }: ResourceState<readonly T[]>) => value ?? (problem && []);
   const [{ value: hosts }, { value: apps }, { value: containers }] = lists;
   const [stacks, databases, routes] = [orEmpty(lists[3]), orEmpty(lists[4]), orEmpty(lists[5])] as const;
-  const { value: alerts } = useAlerts();
+  const problems = useProblems();
   const query = { limit: OPERATIONS_READ };
   const { value: operations } = useList('listOperations', { query, topics: ['operations'], keyOf: ({ id }) => id });
-  const nowMs = minuteMs.value;
   const workloads = useMemo(() => {
     if (!apps || !containers || !stacks || !databases || !routes) return undefined;
     const containersOf = Map.groupBy(containers, ({ stack, app }) => `${stack}/${app}`);
-    const failing = routes.filter(({ problem }) => problem !== undefined);
-    const items = workloadsOf({ stacks, apps, databases, routes }, (app) => {
-      const own = containersOf.get(`${app.stack}/${app.name}`) ?? [];
-      return { ...appState(app, own, nowMs, failing), image: own.at(-1)?.image };
-    });
-    return { items, state: { apps, stacks, containersOf, routes: failing, nowMs } };
-  }, [apps, containers, stacks, databases, routes, nowMs]);
+    return workloadsOf(
+      { stacks, apps, databases, routes },
+      (app) => containersOf.get(`${app.stack}/${app.name}`)?.at(-1)?.image,
+    );
+  }, [apps, containers, stacks, databases, routes]);
   const problem = lists.find((list) => list.problem !== undefined)?.problem;
   if (hosts === undefined || workloads === undefined) return { problem };
-  const warnings = warningsOf({ ...workloads.state, hosts: hosts.filter(canManage), alerts, operations }, detailText);
-  return { problem, home: { hosts, workloads: workloads.items, warnings, operations } };
+  return { problem, home: { hosts, workloads, problems, operations } };
 }
 
 function Home() {
   const { problem, home } = useHome();
   const search = route.value.query.get('q') ?? '';
   if (home === undefined) return problem === undefined ? <Loading lines={6} /> : <ProblemBox problem={problem} />;
-  const { hosts, workloads, warnings, operations } = home;
-  const ready = hosts.filter((host) => hostState(host).tone === 'ok').length;
+  const { hosts, workloads, problems, operations } = home;
+  const urgent = (problems.value ?? []).filter(needsAttention).sort(bySeverity);
+  const ready = hosts.filter((host) => host.health === 'healthy').length;
   return (
     <div class="home">
       <PageHead
         title={t('nav.home')}
         actions={
           <>
-            {warnings.length > 0 && (
+            {urgent[0] && (
               <button type="button" class="quiet" onClick={() => document.getElementById('attention')?.focus()}>
-                <Status tone={warnings[0]?.shown.tone ?? 'warn'}>
-                  {homeText(warnings.length === 1 ? 'problem' : 'problems', { count: warnings.length })}
+                <Status tone={toneOfProblem(urgent[0])}>
+                  {homeText(urgent.length === 1 ? 'problem' : 'problems', { count: urgent.length })}
                 </Status>
               </button>
             )}
@@ -122,7 +118,7 @@ function Home() {
         <Checklist hostCount={hosts.length} />
         <div id="attention" class="home-panels" tabIndex={-1}>
           <div class="column">
-            <Attention warnings={warnings} />
+            <ResourceView of={problems}>{(all) => <ProblemList problems={all} />}</ResourceView>
             {canReadMesh() && <RecentOperations operations={operations} />}
           </div>
           <div class="column">
@@ -184,40 +180,17 @@ function Workloads({ workloads, search }: { readonly workloads: readonly Workloa
   );
 }
 
-function Attention({ warnings }: { readonly warnings: readonly Warning[] }) {
-  const [limit, setLimit] = useState(WARNINGS);
-  const shown = warnings.slice(0, limit);
-  const more = warnings.length > limit && (
-    <>
-      <span class="muted small">{homeText('shown', { count: shown.length, total: warnings.length })}</span>
-      {limit < WARNINGS_MAX && (
-        <button type="button" onClick={() => setLimit(WARNINGS_MAX)}>
-          {homeText('more')}
-        </button>
-      )}
-    </>
+/** Checks whether an operation on an app is a step of one of the operations on its stack. */
+const isStepOfStack = (operation: Operation, all: readonly Operation[]): boolean =>
+  'app' in operation &&
+  all.some(
+    (other) =>
+      other.kind.startsWith('stack-') &&
+      'stack' in other &&
+      other.stack === operation.stack &&
+      other.createdAt <= operation.createdAt &&
+      operation.createdAt <= (other.finishedAt ?? operation.createdAt),
   );
-  return (
-    <Panel title={t('overview.attention')} isFlush actions={more}>
-      {warnings.length === 0 && (
-        <p class="all-clear">
-          <Status tone="ok">{t('overview.noIssues')}</Status>
-        </p>
-      )}
-      <ul class="item-list">
-        {shown.map(({ key, href, name, shown: { tone, label }, detail }) => (
-          <li key={key}>
-            <a class="truncate" href={href}>
-              {typeof name === 'string' ? name : t(name.key)}
-            </a>
-            <Status tone={tone}>{t(label)}</Status>
-            {detail && <p title={detail}>{detail}</p>}
-          </li>
-        ))}
-      </ul>
-    </Panel>
-  );
-}
 
 const RecentOperations = ({ operations }: { readonly operations: readonly Operation[] | undefined }) => (
   <Panel title={homeText('recent')} isFlush actions={<a href="#/operations">{t('action.all')}</a>}>

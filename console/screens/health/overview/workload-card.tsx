@@ -2,24 +2,31 @@ import type { ComponentChildren } from 'preact';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { RecentTraffic } from '../../../../protocol/schemas/traffic/traffic.ts';
-import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
+import { deployStatusOf, isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { formatImage } from '../../../format/image.ts';
 import { linkTo } from '../../../store/link.ts';
 import { homeText } from '../../../text/home-text.ts';
 import { stackText } from '../../../text/stack-text.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
+import { AppStatus, HealthStatus, readyText } from '../../../ui/health.tsx';
 import { Icon, type IconName } from '../../../ui/icon.tsx';
-import { Status } from '../../../ui/status.tsx';
+import { Badge } from '../../../ui/status.tsx';
 import { DatabaseStatus, databaseHref, engineOf } from '../../data/databases/display.tsx';
 import { stackTones } from '../../stacks/deploys/display.ts';
 import { canOpen } from '../../traffic/network/display.ts';
 import { TrafficChart } from './traffic-chart.tsx';
-import { urlsOfStack, type Workload } from './workloads.ts';
+import { stackSeverity, urlsOfStack, type Workload } from './workloads.ts';
 
-export const StackStatus = ({ stack: { status } }: { readonly stack: Stack }) => (
-  <Status tone={stackTones[status]}>{stackText(`status.${status}`)}</Status>
-);
+/** Shows whether a stack serves and, beside that, how its last deploy ended unless it succeeded. */
+export function StackStatus({ stack, isBadge }: { readonly stack: Stack; readonly isBadge?: boolean }) {
+  const status = deployStatusOf(stack);
+  return (
+    <HealthStatus of={stack} isBadge={isBadge}>
+      {status !== 'deployed' && <Badge tone={stackTones[status]}>{stackText(`status.${status}`)}</Badge>}
+    </HealthStatus>
+  );
+}
 
 /** Shows the first URL on one line, as a link if a browser can open it, and how many others there are. */
 export function MainUrl({ urls: [url, ...others] }: { readonly urls: readonly string[] }) {
@@ -45,13 +52,13 @@ export function MainUrl({ urls: [url, ...others] }: { readonly urls: readonly st
 /** Shows the commit that a stack runs, or where else its files came from. */
 export function StackSource({ stack }: { readonly stack: Stack }) {
   if (!isDeployedFromSource(stack)) return <span class="truncate muted">{stackText('noSource')}</span>;
-  const { git, fork, revisions } = stack;
-  const commit = revisions.at(-1)?.commit;
+  const { git, fork, deploy } = stack;
+  const { commit, subject } = deploy ?? {};
   const other = git?.branch ?? (fork ? homeText('forkOf', { source: fork.source }) : stackText('compose'));
   if (commit === undefined) return <span class="truncate muted">{other}</span>;
   return (
-    <span class="truncate" title={[git?.url, git?.branch, git?.subject].filter(Boolean).join('\n')}>
-      <code title={commit}>{commit.slice(0, 7)}</code> {git?.subject ?? git?.branch}
+    <span class="truncate" title={[git?.url, git?.branch, subject].filter(Boolean).join('\n')}>
+      <code title={commit}>{commit.slice(0, 7)}</code> {subject ?? git?.branch}
     </span>
   );
 }
@@ -78,26 +85,26 @@ function contentOf(workload: Workload): CardContent {
       address,
       source: <StackSource stack={stack} />,
       summary: homeText(count === 1 ? 'app' : 'apps', { count }),
-      changedAt: stack.revisions.at(-1)?.createdAt ?? stack.createdAt,
+      changedAt: stack.deploy?.createdAt ?? stack.createdAt,
     };
   }
   if (workload.kind === 'app') {
-    const { app, state } = workload;
+    const { app, image } = workload;
     const versions = [...new Set(app.deployments.map(({ version }) => version))].join(', v');
     return {
       icon: 'apps',
       href: linkTo(['apps', app.stack, app.name]),
-      status: <Status tone={state.tone}>{t(state.label)}</Status>,
+      status: <AppStatus of={app} />,
       address,
       source: (
-        <span class="truncate" title={state.image}>
+        <span class="truncate" title={image}>
           {versions ? <code>v{versions}</code> : t('app.notDeployed')}{' '}
-          {app.description ?? (state.image && formatImage(state.image))}
+          {app.description ?? (image && formatImage(image))}
         </span>
       ),
       summary: isJob(app)
         ? homeText(app.cron ? 'cronJob' : 'job')
-        : homeText('replicas', { ready: state.ready, wanted: state.wanted }),
+        : homeText('replicas', { ready: readyText(app), wanted: app.desiredReplicas }),
       changedAt: app.updatedAt,
     };
   }
@@ -105,7 +112,7 @@ function contentOf(workload: Workload): CardContent {
   return {
     icon: 'volumes',
     href: databaseHref(database),
-    status: <DatabaseStatus status={database.status} />,
+    status: <DatabaseStatus of={database} />,
     address: <span class="truncate muted mono">{`${database.host}:${database.port}`}</span>,
     source: <span class="truncate">{engineOf(database)}</span>,
     summary: homeText('database'),
@@ -147,7 +154,7 @@ export function WorkloadCard({ workload, traffic }: WorkloadCardProps) {
 }
 
 function Previews({ previews }: { readonly previews: readonly Stack[] }) {
-  const failing = previews.filter(({ status }) => status === 'failed' || status === 'degraded').length;
+  const failing = previews.filter((preview) => stackSeverity(preview) > 0).length;
   return (
     <details class="previews">
       <summary>

@@ -2,13 +2,10 @@ import { urlToOpen } from '../../../../protocol/main-url.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
-import { isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stack-parts.ts';
-import type { appState } from '../../../format/state.ts';
+import type { AppItem } from '../../../../protocol/schemas/workloads/app.ts';
+import { deployStatusOf, isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stack-parts.ts';
+import { healthState } from '../../../format/state.ts';
 import { severityOf } from '../../../format/tone.ts';
-
-/** `image` is that of one of the app's containers. */
-type AppState = ReturnType<typeof appState> & { readonly image?: string | undefined };
 
 /** What Home shows as one card. */
 export type Workload = {
@@ -19,13 +16,13 @@ export type Workload = {
   readonly servingApps: readonly string[];
 } & (
   | { readonly kind: 'stack'; readonly stack: Stack; readonly previews: readonly Stack[] }
-  | { readonly kind: 'app'; readonly app: App; readonly state: AppState }
+  | { readonly kind: 'app'; readonly app: AppItem; readonly image: string | undefined }
   | { readonly kind: 'database'; readonly database: Database }
 );
 
 interface Inventory {
   readonly stacks: readonly Stack[];
-  readonly apps: readonly App[];
+  readonly apps: readonly AppItem[];
   readonly databases: readonly Database[];
   readonly routes: readonly Route[];
 }
@@ -33,14 +30,13 @@ interface Inventory {
 const fullName = ({ stack, name }: { readonly stack: string; readonly name: string }): string => `${stack}/${name}`;
 const isHttp = (url: string): boolean => url.startsWith('http');
 
-/** Ranks a stack for sorting: failed ones first, then degraded ones. */
-export const stackSeverity = ({ status }: Stack): number =>
-  severityOf(status === 'failed' ? 'bad' : status === 'degraded' ? 'warn' : 'ok');
+/** Ranks a stack for sorting: by its state, and a failed deploy counts as a warning. */
+export const stackSeverity = (stack: Stack): number =>
+  Math.max(severityOf(healthState(stack).tone), Number(deployStatusOf(stack) === 'failed'));
 
 function severity(workload: Workload): number {
   if (workload.kind === 'stack') return stackSeverity(workload.stack);
-  if (workload.kind === 'app') return severityOf(workload.state.tone);
-  return severityOf(workload.database.status === 'unavailable' ? 'bad' : 'ok');
+  return severityOf(healthState(workload.kind === 'app' ? workload.app : workload.database).tone);
 }
 
 /** Returns the main URL of each app of a stack, those that a browser can open first. */
@@ -62,9 +58,12 @@ export const stackWorkload = (stack: Stack, previews: readonly Stack[] = []): Wo
  * Returns the stacks that have a source, the apps that no source has created, and the databases, failing ones first. A preview is
  * part of its parent's card, and so are its databases.
  */
-export function workloadsOf({ stacks: all, apps, databases, routes }: Inventory, stateOf: (app: App) => AppState) {
+export function workloadsOf(
+  { stacks: all, apps, databases, routes }: Inventory,
+  imageOf: (app: AppItem) => string | undefined,
+) {
   const stacks = all
-    .filter((stack) => isDeployedFromSource(stack) && stack.status !== 'empty')
+    .filter((stack) => isDeployedFromSource(stack) && (stack.status !== 'empty' || stack.git))
     .map((stack) => ({ ...stack, apps: sourceAppsOf(stack) }));
   const names = new Set(stacks.map(({ name }) => name));
   const byParent = Map.groupBy(stacks, ({ preview }) => (preview && names.has(preview.parent) ? preview.parent : ''));
@@ -79,12 +78,12 @@ export function workloadsOf({ stacks: all, apps, databases, routes }: Inventory,
     routes.filter(({ internal }) => internal !== true),
     ({ stack, app }) => `${stack}/${app}`,
   );
-  const ofApp = (app: App): Workload => {
+  const ofApp = (app: AppItem): Workload => {
     const name = fullName(app);
     const urls = routesOf.get(name)?.flatMap((route) => route.urls) ?? [];
     const url = urlToOpen({ urls });
     const servingApps = urls.some(isHttp) ? [name] : [];
-    return { kind: 'app', name, urls: url ? [url] : [], servingApps, app, state: stateOf(app) };
+    return { kind: 'app', name, urls: url ? [url] : [], servingApps, app, image: imageOf(app) };
   };
   return [
     ...(byParent.get('') ?? []).map((stack) => stackWorkload(stack, byParent.get(stack.name))),

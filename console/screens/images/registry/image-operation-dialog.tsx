@@ -3,6 +3,7 @@ import { parseDurationOrSeconds } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useClusters, useHosts } from '../../../store/lists.ts';
+import { useItem } from '../../../store/resource.ts';
 import { goTo } from '../../../store/router.ts';
 import type { MessageKey } from '../../../text/messages.ts';
 import { t } from '../../../text/text.ts';
@@ -48,6 +49,7 @@ export function ImageOperationDialog({ operationKind }: { readonly operationKind
       onSubmit={start}
     >
       <p>{t(descriptions[operationKind])}</p>
+      {operationKind === 'collect' && <UnusedImages />}
       {operationKind === 'preheat' && (
         <TextField label={t('column.image')} placeholder="127.0.0.1:5000/shop/web:1" value={image} onText={setImage} />
       )}
@@ -76,6 +78,15 @@ export function ImageOperationDialog({ operationKind }: { readonly operationKind
       {where === 'hosts' && <Hosts chosen={chosen} onChosen={setChosen} />}
     </ActionDialog>
   );
+}
+
+const UNUSED_SHOWN = 10;
+
+function UnusedImages() {
+  const { unused = [] } = useItem('getImageStorage', { query: { unused: true }, topics: ['images'] }).value ?? {};
+  const names = unused.slice(0, UNUSED_SHOWN).map(({ repository, tag }) => `${repository}:${tag}`);
+  if (unused.length > UNUSED_SHOWN) names.push('…');
+  return unused.length > 0 ? <p>{t('storage.unused', { count: unused.length, names: names.join(', ') })}</p> : null;
 }
 
 interface HostsProps {

@@ -1,5 +1,5 @@
 import type { HostImageUsage } from '../../../../protocol/schemas/images/image.ts';
-import { imageLimits } from '../../../../protocol/schemas/images/image-settings.ts';
+import { imageCleanup, imageLimits } from '../../../../protocol/schemas/images/image-settings.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useImageUsage } from '../../../store/lists.ts';
@@ -20,12 +20,13 @@ const operations = [
   ['collect', 'image.gc'],
 ] as const;
 
-/** Shows the bandwidth limits and each host's image storage, with buttons to pre-pull, verify and collect garbage. */
+/** Shows the settings and each host's image storage, with buttons to pre-pull, verify and collect garbage. */
 export function StorageTab() {
   const usage = useImageUsage();
   return (
     <div class="column">
       <ResourcePanel kind={imageLimits} />
+      <ResourcePanel kind={imageCleanup} />
       <ResourceView of={usage}>
         {({ hosts }) => (
           <Panel

@@ -20,8 +20,8 @@ const LINES_MAX = 6;
 /** Each app needs its own requests. */
 const APPS_MAX = 24;
 
-/** Shows the requests and the usage of a stack, with one line for each app and a mark for each revision. */
-export function StackMetrics({ stack: { name: stack, apps, revisions } }: { readonly stack: Stack }) {
+/** Shows the requests and the usage of a stack, with one line for each app and a mark for each deploy. */
+export function StackMetrics({ stack: { name: stack, apps, deploys = [] } }: { readonly stack: Stack }) {
   const range = chosenRange();
   const running = apps.filter((app) => !isJob(app));
   const all = running.slice(0, APPS_MAX).map(({ name }) => name);
@@ -30,10 +30,10 @@ export function StackMetrics({ stack: { name: stack, apps, revisions } }: { read
   const polling = { pollMs: range.pollMs * Math.max(1, Math.ceil(all.length / LINES_MAX)) };
   const usage = useEach('getAppMetrics', requestsOf(all), polling);
   const traffic = useEach('getAppRequests', requestsOf(routed), polling);
-  const marks = revisions
+  const marks = deploys
+    .filter(({ apps: changed }) => changed?.length)
     .map(({ number, createdAt }) => ({ atMs: Date.parse(createdAt), label: `#${number}` }))
-    .filter(({ atMs }) => atMs > range.sinceMs)
-    .reverse();
+    .filter(({ atMs }) => atMs > range.sinceMs);
   const ofTraffic = { range, marks, names: routed, histories: traffic.value ?? [] };
   const ofUsage = { range, marks, names: all, histories: usage.value?.map((each) => each?.history) ?? [] };
   const results = [...(usage.value ?? []), ...(traffic.value ?? [])];

@@ -125,8 +125,8 @@ function Details({ build }: { readonly build: Build }) {
     [buildText('trigger'), buildText(`trigger.${build.trigger}`)],
     [buildText('host'), attempts.map(({ hostName }) => hostName).join(' → ')],
     [buildText('duration'), <BuildDuration key="duration" build={build} />],
-    [buildText('memory'), formatBytes(limits.memoryBytes)],
-    [buildText('cpu'), writeCores(limits.cpuMilli)],
+    [buildText('buildMemory'), formatBytes(limits.memoryBytes)],
+    [buildText('buildCpu'), writeCores(limits.cpuMilli)],
     [t('column.created'), <Age key="created" at={build.createdAt} />],
     [t('column.by'), build.createdBy],
   ];

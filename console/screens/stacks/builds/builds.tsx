@@ -62,7 +62,7 @@ export function BuildsScreen() {
 const columns = (builds: readonly Build[]): readonly Column<BuildDefinition>[] => [
   { label: t('form.name'), cell: (each) => <a href={linkTo(['builds', each.stack, each.name])}>{nameOf(each)}</a> },
   { label: buildText('git'), cell: ({ spec }) => <span class="wrap">{spec.git.url}</span> },
-  { label: buildText('ref'), cell: ({ spec }) => refPatterns(spec) },
+  { label: buildText('ref'), cell: ({ spec }) => refPatterns(spec.git) || buildText('defaultBranch') },
   {
     label: buildText('deploy'),
     cell: ({ stack, spec: { deploy } }) =>

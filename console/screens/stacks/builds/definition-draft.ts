@@ -37,11 +37,15 @@ export const draftOf = (before?: BuildDefinition): Draft => ({
 
 export const tokenSecretName = ({ definition }: Draft): string => `${definition}-git-token`;
 
+/** Finds the fields that cannot be parsed. */
+export const parseErrors = (settings: Partial<BuildSettings>): DraftErrors =>
+  Object.fromEntries(
+    unreadableSettings(settings).map((name) => [name, buildText('example', { example: SETTING_EXAMPLES[name] })]),
+  );
+
 /** Finds the errors that need no request. */
 export function checkDraft(draft: Draft): DraftErrors {
-  const errors: DraftErrors = {};
-  for (const name of unreadableSettings(draft))
-    errors[name] = buildText('example', { example: SETTING_EXAMPLES[name] });
+  const errors = parseErrors(draft);
   for (const name of ['stack', 'definition'] as const) if (!isName(draft[name])) errors[name] = t('deploy.nameError');
   if (draft.git === '') errors.git = buildText('required');
   if (draft.recipe === 'script' && draft.baseImage === '') errors.baseImage = buildText('required');

@@ -1,18 +1,16 @@
-import { SETTING_EXAMPLES, specOf } from '../../../../protocol/build-settings.ts';
+import { specOf } from '../../../../protocol/build-settings.ts';
 import { call } from '../../../api/client.ts';
-import { useApps, useClusters, useStacks } from '../../../store/lists.ts';
+import { useApps, useStacks } from '../../../store/lists.ts';
 import { useList } from '../../../store/resource.ts';
 import { buildText } from '../../../text/build-text.ts';
 import { t } from '../../../text/text.ts';
-import { CheckField } from '../../../ui/check-field.tsx';
 import { Collapsible } from '../../../ui/collapsible.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { PairRows, SecretNames } from '../../workloads/fields/common-rows.tsx';
-import { QuantityField } from '../../workloads/fields/quantity-field.tsx';
 import { type Draft, type DraftErrors, tokenSecretName } from './definition-draft.ts';
 import { DockerfileEditor } from './dockerfile-editor.tsx';
-import { GitLoginFields } from './git-login-fields.tsx';
+import { FollowFields, GitLoginFields } from './git-source-fields.tsx';
 
 interface Form {
   readonly draft: Draft;
@@ -48,8 +46,6 @@ export function SourceFields({ form, isNew }: Props & { readonly isNew: boolean 
           placeholder="https://git.example.com/shop/web.git"
           isWide
         />
-        <TextField {...bind(form, 'branch')} placeholder={draft.gitTag === '' ? 'main' : ''} />
-        <TextField {...bind(form, 'gitTag')} hint={buildText('patternHint')} />
         <GitLoginFields
           stack={draft.stack}
           login={draft}
@@ -57,13 +53,7 @@ export function SourceFields({ form, isNew }: Props & { readonly isNew: boolean 
           tokenSecret={tokenSecretName(draft)}
           onChange={onChange}
         />
-        <div class="whole">
-          <CheckField
-            label={buildText('submodules')}
-            isChecked={draft.submodules}
-            onCheck={(submodules) => onChange({ submodules })}
-          />
-        </div>
+        <FollowFields {...form} />
       </div>
     </Panel>
   );
@@ -142,11 +132,9 @@ function GeneratedDockerfile({ form: { draft, errors, onChange } }: Props) {
 }
 
 const LISTS = ['buildArg', 'secret'] as const;
-const LIMITS = ['memory', 'cpu', 'disk', 'buildTimeout'] as const;
 
 export function OptionalFields({ form }: Props) {
   const { draft, errors, onChange } = form;
-  const clusters = useClusters().value ?? [];
   const listed = LISTS.flatMap((name) => draft[name]).flatMap((line) => line.split('=')[0] || []);
   const list = (name: (typeof LISTS)[number]) => ({
     label: buildText(name),
@@ -155,46 +143,17 @@ export function OptionalFields({ form }: Props) {
     value: draft[name].join('\n'),
     onText: (text: string) => onChange({ [name]: text.split('\n') }),
   });
-  const limits = LIMITS.map((name) => `${buildText(name)} ${draft[name] || SETTING_EXAMPLES[name]}`);
   return (
-    <>
-      <Collapsible
-        title={buildText('advanced')}
-        summary={listed.join(', ')}
-        hasError={LISTS.some((name) => name in errors)}
-      >
-        <div class="form-grid">
-          <PairRows {...list('buildArg')} />
-          <SecretNames {...list('secret')} stack={draft.stack} />
-        </div>
-      </Collapsible>
-      <Collapsible
-        title={buildText('limits')}
-        summary={limits.join(' · ')}
-        hasError={[...LIMITS, 'cluster'].some((name) => name in errors)}
-      >
-        <div class="form-grid">
-          {LIMITS.map((name) =>
-            name === 'cpu' ? (
-              <TextField key={name} {...bind(form, name)} placeholder={SETTING_EXAMPLES[name]} />
-            ) : (
-              <QuantityField
-                key={name}
-                unit={name === 'buildTimeout' ? 'duration' : 'size'}
-                {...bind(form, name)}
-                placeholder={SETTING_EXAMPLES[name]}
-              />
-            ),
-          )}
-          <TextField {...bind(form, 'cluster')} placeholder="default" suggestions={clusters.map(({ name }) => name)} />
-          <CheckField
-            label={buildText('allowWorkers')}
-            isChecked={draft.allowWorkers}
-            onCheck={(allowWorkers) => onChange({ allowWorkers })}
-          />
-        </div>
-      </Collapsible>
-    </>
+    <Collapsible
+      title={buildText('advanced')}
+      summary={listed.join(', ')}
+      hasError={LISTS.some((name) => name in errors)}
+    >
+      <div class="form-grid">
+        <PairRows {...list('buildArg')} />
+        <SecretNames {...list('secret')} stack={draft.stack} />
+      </div>
+    </Collapsible>
   );
 }
 
@@ -228,12 +187,6 @@ export function AutomationFields({ form }: Props) {
             <TextField {...bind(form, 'deployCluster')} hint={buildText('deployClusterHint')} />
           </div>
         )}
-        <QuantityField unit="duration" suffix="m" {...bind(form, 'poll')} hint={buildText('pollHint')} />
-        <CheckField
-          label={buildText('rebuildOnBaseChange')}
-          isChecked={draft.rebuildOnBaseChange}
-          onCheck={(rebuildOnBaseChange) => onChange({ rebuildOnBaseChange })}
-        />
       </div>
     </Panel>
   );

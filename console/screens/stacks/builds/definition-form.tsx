@@ -21,6 +21,7 @@ import {
   saveDraft,
 } from './definition-draft.ts';
 import { AutomationFields, OptionalFields, RecipeFields, SourceFields } from './definition-fields.tsx';
+import { LimitFields } from './git-source-fields.tsx';
 
 /** Loads a definition once, so that saving fails if another user has changed it since. */
 export function EditScreen(params: DefinitionName) {
@@ -73,6 +74,7 @@ export function DefinitionForm({ original }: { readonly original?: Original }) {
           <SourceFields form={form} isNew={original === undefined} />
           <RecipeFields form={form} />
           <OptionalFields form={form} />
+          <LimitFields {...form} />
         </div>
         <aside class="column">
           <AutomationFields form={form} />

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { settingsOf } from '../../../../protocol/build-settings.ts';
-import { type DefinitionName, deployKeyOf, queueName, refPatterns } from '../../../../protocol/build-summary.ts';
+import { type DefinitionName, queueName, refPatterns } from '../../../../protocol/build-summary.ts';
 import type { BuildDefinition, BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
@@ -13,13 +13,12 @@ import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog } from '../../../ui/dialog.tsx';
 import { DeleteButton } from '../../../ui/edit-and-delete.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
-import { Facts, PageHead, Panel } from '../../../ui/panel.tsx';
+import { PageHead, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
-import { Status } from '../../../ui/status.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { BuildTable, buildLink, useBuilds } from './build-table.tsx';
-import { CopyField } from './copy-field.tsx';
 import { DialogButton } from './dialog-button.tsx';
+import { SourceFacts } from './source-facts.tsx';
 import { WebhookPanel } from './webhook-panel.tsx';
 
 /** Shows a build definition with its builds, settings, deploy key and webhook. */
@@ -34,29 +33,17 @@ export function DefinitionScreen(params: DefinitionName) {
         actions={result.value && <Actions params={params} spec={result.value.spec} />}
       />
       <ResourceView of={result}>
-        {(definition) => {
-          const key = deployKeyOf(definition);
-          return (
-            <div class="column">
-              <ResourceView of={builds}>{(all) => <BuildTable builds={all} />}</ResourceView>
-              <div class="grid">
-                <div class="column">
-                  {key !== undefined && (
-                    <Panel title={buildText('auth.deploy-key')}>
-                      <CopyField label={buildText('keyHint')} value={key} />
-                    </Panel>
-                  )}
-                  <WebhookPanel
-                    webhook={definition.webhook}
-                    permission="build-webhook.set"
-                    set={(body) => call('setBuildWebhook', { params, body })}
-                  />
-                </div>
-                <Settings definition={definition} />
+        {(definition) => (
+          <div class="column">
+            <ResourceView of={builds}>{(all) => <BuildTable builds={all} />}</ResourceView>
+            <div class="grid">
+              <div class="column">
+                <WebhookPanel {...params} webhook={definition.webhook} />
               </div>
+              <Settings definition={definition} />
             </div>
-          );
-        }}
+          </div>
+        )}
       </ResourceView>
     </>
   );
@@ -105,7 +92,7 @@ function RunDialog({ params, spec }: ActionsProps) {
     <ActionDialog title={buildText('run')} action={buildText('build')} onSubmit={start}>
       <TextField
         label={buildText('ref')}
-        hint={buildText('refHint', { refs: refPatterns(spec) })}
+        hint={buildText('refHint', { refs: refPatterns(spec.git) || buildText('defaultBranch') })}
         value={ref}
         onText={setRef}
       />
@@ -115,37 +102,15 @@ function RunDialog({ params, spec }: ActionsProps) {
 }
 
 function Settings({ definition: { spec, revision, updatedAt, updatedBy } }: { readonly definition: BuildDefinition }) {
-  const {
-    git,
-    branch: _branch,
-    gitTag: _tag,
-    auth,
-    recipe,
-    submodules,
-    rebuildOnBaseChange,
-    allowWorkers,
-    ...texts
-  } = settingsOf(spec);
-  const given = (Object.keys(texts) as (keyof typeof texts)[]).filter((name) => texts[name].length > 0);
+  const more = [
+    [buildText('recipe'), buildText(`recipe.${spec.recipe.type}`)],
+    [buildText('revision'), revision],
+    [t('column.changed'), <Age key="updated" at={updatedAt} />],
+    [t('column.by'), updatedBy],
+  ] as const;
   return (
     <Panel title={buildText('settings')}>
-      <div class="column-tight">
-        <Facts
-          facts={[
-            [buildText('git'), git],
-            [buildText('ref'), refPatterns(spec)],
-            [buildText('recipe'), buildText(`recipe.${recipe}`)],
-            [buildText('auth'), buildText(`auth.${auth}`)],
-            ...given.map((name) => [buildText(name), <pre key={name}>{[texts[name]].flat().join('\n')}</pre>] as const),
-            [buildText('revision'), revision],
-            [t('column.changed'), <Age key="updated" at={updatedAt} />],
-            [t('column.by'), updatedBy],
-          ]}
-        />
-        {submodules && <Status tone="ok">{buildText('submodules')}</Status>}
-        {rebuildOnBaseChange && <Status tone="ok">{buildText('rebuildOnBaseChange')}</Status>}
-        {allowWorkers && <Status tone="ok">{buildText('allowWorkers')}</Status>}
-      </div>
+      <SourceFacts source={spec.git} settings={settingsOf(spec)} more={more} />
     </Panel>
   );
 }

@@ -1,7 +1,7 @@
-import type { AccessAction } from '../../../../protocol/actions.ts';
 import { refName } from '../../../../protocol/build-summary.ts';
 import { publicOrigin } from '../../../../protocol/public-origin.ts';
 import type { BuildWebhook, WebhookDelivery } from '../../../../protocol/schemas/stacks/build-trigger.ts';
+import { call } from '../../../api/client.ts';
 import { useHosts } from '../../../store/lists.ts';
 import { buildText } from '../../../text/build-text.ts';
 import { detailText, t } from '../../../text/text.ts';
@@ -14,15 +14,15 @@ import { BuildStatus } from './build-table.tsx';
 import { CopyField } from './copy-field.tsx';
 import { DialogButton } from './dialog-button.tsx';
 
-interface WebhookActions {
-  readonly permission: AccessAction;
-  /** Enabling it generates a new secret. */
-  readonly set: (body: { readonly isEnabled: boolean }) => Promise<BuildWebhook>;
+interface Props {
+  readonly stack: string;
+  readonly definition?: string;
+  readonly webhook: BuildWebhook;
 }
 
 /** Shows the webhook of a definition or a stack, its latest deliveries, and any problem with polling. */
-export function WebhookPanel({ webhook, ...actions }: WebhookActions & { readonly webhook: BuildWebhook }) {
-  const { path, isEnabled, deliveries, pollProblem } = webhook;
+export function WebhookPanel(props: Props) {
+  const { path, isEnabled, deliveries, pollProblem } = props.webhook;
   return (
     <>
       {pollProblem && (
@@ -30,7 +30,7 @@ export function WebhookPanel({ webhook, ...actions }: WebhookActions & { readonl
           {buildText('trigger.poll')}: {detailText(pollProblem)}
         </p>
       )}
-      <Panel title={buildText('trigger.webhook')} actions={<Actions {...actions} isEnabled={isEnabled} />} isFlush>
+      <Panel title={buildText('trigger.webhook')} actions={<Actions {...props} />} isFlush>
         <div class="panel-body column-tight">
           {isEnabled && <WebhookUrl path={path} />}
           {(!isEnabled || deliveries.length === 0) && (
@@ -45,7 +45,9 @@ export function WebhookPanel({ webhook, ...actions }: WebhookActions & { readonl
   );
 }
 
-function Actions({ permission, set, isEnabled }: WebhookActions & { readonly isEnabled: boolean }) {
+function Actions({ stack, definition, webhook: { isEnabled } }: Props) {
+  const set = (body: { readonly isEnabled: boolean }) =>
+    call('setWebhook', { params: { stack }, body: { ...body, definition } });
   const label = buildText(isEnabled ? 'rotate' : 'enable');
   const generate = async (): Promise<void> => {
     const webhook = await set({ isEnabled: true });
@@ -53,13 +55,13 @@ function Actions({ permission, set, isEnabled }: WebhookActions & { readonly isE
   };
   return (
     <>
-      <DialogButton permission={permission} label={label}>
+      <DialogButton permission="webhook.set" label={label}>
         <ActionDialog title={label} action={label} isDanger={isEnabled} onSubmit={generate}>
           <p>{buildText(isEnabled ? 'rotateHint' : 'webhookHint')}</p>
         </ActionDialog>
       </DialogButton>
       {isEnabled && (
-        <DialogButton permission={permission} label={buildText('disable')}>
+        <DialogButton permission="webhook.set" label={buildText('disable')}>
           <ConfirmDialog
             title={buildText('trigger.webhook')}
             action={buildText('disable')}

@@ -5,13 +5,13 @@ import { linkTo } from '../../../store/link.ts';
 import { stackText } from '../../../text/stack-text.ts';
 import { language } from '../../../text/text.ts';
 
-export const stackTones: Readonly<Record<Stack['status'], Tone>> = {
+export const stackTones: Readonly<Record<Exclude<Stack['status'], 'deployed'> | 'waiting', Tone>> = {
   deploying: 'busy',
   removing: 'busy',
-  running: 'ok',
-  degraded: 'warn',
+  waiting: 'warn',
   failed: 'bad',
   empty: 'idle',
+  'in-bin': 'idle',
 };
 
 /** Formats the time at which a stack is removed automatically. */

@@ -55,6 +55,7 @@ export function ReviewView({ review: { plan, git } }: { readonly review: Review 
   return (
     <div class="column-tight">
       {git !== undefined && <Commit of={git} />}
+      {git?.headCommit && <p class="note">{sourceText('keepsCommit', { commit: git.headCommit.slice(0, 7) })}</p>}
       {built.length > 0 && <p class="muted">{sourceText('willBuild', { services: built.join(', ') })}</p>}
       <StackPlanView plan={plan} />
     </div>

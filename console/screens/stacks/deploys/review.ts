@@ -44,7 +44,7 @@ export async function reviewRollback(stack: string, to: number): Promise<Review>
   };
 }
 
-/** Plans the deploy of a branch's head, with changed settings. */
+/** Plans the deploy of a commit with changed settings. It is the head of the branch only if the request says so. */
 export async function reviewHead(stack: string, body: GitStackRequest): Promise<Review> {
   const request = { params: { stack }, body, timeoutMs: GIT_TIMEOUT_MS };
   const git = await call('planGitStack', request);
@@ -52,8 +52,8 @@ export async function reviewHead(stack: string, body: GitStackRequest): Promise<
     plan: git.plan,
     git,
     deploy: async (acceptedRisks) => {
-      const { pushes } = await call('connectStack', { ...request, body: { ...body, acceptedRisks } });
-      return pushLink(stack, pushes[0]?.id ?? '');
+      const { push } = await call('connectStack', { ...request, body: { ...body, acceptedRisks } });
+      return pushLink(stack, push?.id ?? '');
     },
   };
 }

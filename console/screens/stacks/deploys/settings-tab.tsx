@@ -10,14 +10,15 @@ import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
+import { RestoreDialog } from '../../data/backups/restore-dialog.tsx';
 import { DialogButton } from '../builds/dialog-button.tsx';
 import { CompareDialog } from './compare-dialog.tsx';
 import { formatExpiry } from './display.ts';
 import { EditStackDialog } from './edit-stack-dialog.tsx';
-import { ForkDialog } from './forks/fork-dialog.tsx';
 import { ForkPanel } from './forks/fork-panel.tsx';
 import { RepositoryPanels } from './git/repository-panels.tsx';
 import { OverridesPanel } from './overrides-panel.tsx';
+import { RenameDialog } from './rename-dialog.tsx';
 import { PromoteDialog } from './source/promote-dialog.tsx';
 import { RemoveDialog } from './stack-dialogs.tsx';
 import { TemplatePanel } from './templates/template-panel.tsx';
@@ -58,7 +59,7 @@ export function SettingsTab({ stack }: Props) {
 }
 
 function Actions({ stack }: Props) {
-  const { name, preview, hasSource, revisions } = stack;
+  const { name, preview, hasSource, deploy } = stack;
   const canDeploy = !preview && isDeployedFromSource(stack) && can('stack.deploy');
   const actions = [
     {
@@ -74,13 +75,19 @@ function Actions({ stack }: Props) {
       dialog: () => <PromoteDialog stack={stack} />,
     },
     {
-      isShown: !preview && revisions.length > 0 && can('stack.fork'),
+      isShown: !preview && deploy !== undefined && can('backup.restore'),
       label: forkText('fork'),
       hint: stackPageText('forkHint'),
-      dialog: () => <ForkDialog source={name} />,
+      dialog: () => <RestoreDialog stack={name} />,
     },
     {
-      isShown: can('stack.delete'),
+      isShown: !preview && !stack.fork && can('stack.rename'),
+      label: stackPageText('rename'),
+      hint: stackPageText('renameHint'),
+      dialog: () => <RenameDialog stack={name} />,
+    },
+    {
+      isShown: !stack.bin && can('stack.delete'),
       isDanger: true,
       label: t('kind.stack-remove'),
       hint: stackPageText('removeHint'),

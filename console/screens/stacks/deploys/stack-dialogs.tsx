@@ -1,22 +1,20 @@
 import { useState } from 'preact/hooks';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
-import { isDeployedFromSource, othersToConfirm } from '../../../../protocol/stack-parts.ts';
+import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useStack } from '../../../store/lists.ts';
 import { goTo } from '../../../store/router.ts';
+import { binText } from '../../../text/bin-text.ts';
 import { forkText } from '../../../text/fork-text.ts';
 import { stackText } from '../../../text/stack-text.ts';
-import { templateText } from '../../../text/template-text.ts';
 import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { KeptDatabases } from '../../data/databases/links-panel.tsx';
 import { reviewRollback } from './review.ts';
 import { ReviewDialog } from './review-dialog.tsx';
-import { useSource } from './source/use-stack-edits.ts';
 
-/** Deploys an earlier revision of a stack, and opens the operation. */
+/** Returns a stack to an earlier deploy, and opens the operation. */
 export function RollbackDialog({ name, number }: { readonly name: string; readonly number: number }) {
   return (
     <ReviewDialog
@@ -29,53 +27,32 @@ export function RollbackDialog({ name, number }: { readonly name: string; readon
   );
 }
 
-/** Removes a stack, optionally with its volumes, and opens the operation. */
-export function RemoveDialog({ stack: opened }: { readonly stack: Stack }) {
-  // The list of what is removed stays current while the dialog is open.
-  const stack = useStack(opened.name).value ?? opened;
-  const { name, preview, fork } = stack;
-  const [hasVolumes, setVolumes] = useState(false);
-  const [isKeeping, setKeeping] = useState(false);
-  const hasSource = isDeployedFromSource(stack);
-  const others = othersToConfirm(stack, hasVolumes);
-  // Without a choice, the API refuses if an app was added that the list does not show.
-  const choice = isKeeping ? 'keep' : others.length > 0 ? 'remove' : undefined;
+/** Moves a stack to the bin or deletes it, optionally with its volumes, and opens the operation. */
+export function RemoveDialog({ stack }: { readonly stack: Stack }) {
+  const { name, preview, fork, others = [] } = stack;
+  const [volumes, setVolumes] = useState(false);
+  const [purge, setPurge] = useState(false);
+  const [sourceOnly, setSourceOnly] = useState(false);
+  const isCopy = (preview ?? fork) !== undefined;
+  const isAtOnce = isCopy || purge || sourceOnly;
+  const description = isAtOnce ? stackText('removeDescription') : binText('moveDescription');
   return (
     <ConfirmDialog
       title={stackText('removeTitle', { name })}
       action={t('kind.stack-remove')}
-      description={fork ? forkText('removeDescription') : stackText('removeDescription')}
+      description={fork ? forkText('removeDescription') : description}
       name={name}
       onSubmit={async () => {
-        const { id } = await call('deleteStack', {
-          params: { stack: name },
-          query: { volumes: hasVolumes, others: choice },
-        });
+        const { id } = await call('deleteStack', { params: { stack: name }, query: { volumes, purge, sourceOnly } });
         goTo(linkTo(['operations', id]));
       }}
     >
-      {hasSource && !hasVolumes && !fork && <LostPasswords stack={name} />}
-      {others.length > 0 && (
-        <div class="column-tight">
-          <p>{stackText(isKeeping ? 'others.kept' : hasSource ? 'others.removed' : 'others.all')}</p>
-          <ul class="stack-others">
-            {others.map((part) => (
-              <li key={`${part.kind} ${part.name}`}>
-                {stackText(`part.${part.kind}`)} <code class="wrap">{`${name}/${part.name}`}</code>
-              </li>
-            ))}
-          </ul>
-          {hasSource && <CheckField label={stackText('others.keep')} isChecked={isKeeping} onCheck={setKeeping} />}
-        </div>
+      {!fork && <CheckField label={stackText('removeVolumes')} isChecked={volumes} onCheck={setVolumes} />}
+      {!isCopy && <CheckField label={binText('skip')} isChecked={purge} onCheck={setPurge} />}
+      {!isCopy && isDeployedFromSource(stack) && others.length > 0 && (
+        <CheckField label={binText('sourceOnly')} isChecked={sourceOnly} onCheck={setSourceOnly} />
       )}
-      {!preview && !fork && <KeptDatabases stack={name} removesOthers={choice === 'remove'} />}
-      {!fork && <CheckField label={stackText('removeVolumes')} isChecked={hasVolumes} onCheck={setVolumes} />}
+      {!isCopy && isAtOnce && <KeptDatabases stack={name} removesOthers={!sourceOnly} />}
     </ConfirmDialog>
   );
-}
-
-/** Warns that the volumes of a template's stack may need the generated passwords that its removal deletes. */
-function LostPasswords({ stack }: { readonly stack: string }) {
-  const hasPasswords = useSource(stack).value?.template?.variables.some(({ kind }) => kind === 'generated');
-  return hasPasswords ? <p class="note">{templateText('losesPasswords')}</p> : null;
 }

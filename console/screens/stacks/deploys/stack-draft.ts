@@ -1,3 +1,4 @@
+import { unreadableSettings } from '../../../../protocol/build-settings.ts';
 import { isName } from '../../../../protocol/names.ts';
 import type { GitSettings } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import type { GitStackRequest } from '../../../../protocol/schemas/stacks/git-stack-requests.ts';
@@ -5,7 +6,7 @@ import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts'
 import type { ComposeSource, StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { parseDuration } from '../../../../protocol/units.ts';
 import { lines } from '../../../format/rules.ts';
-import { type GitDraft, gitDraftOf, isComplete, settingsOfDraft, unreadableFields } from './git/git-draft.ts';
+import { type GitDraft, gitDraftOf, isComplete, settingsOfDraft } from './git/git-draft.ts';
 import { textOf } from './source/file-content.ts';
 import {
   answersOf,
@@ -45,6 +46,8 @@ export interface StackDraft extends DraftFiles {
   readonly kind: 'git' | 'compose';
   /** Adds the route that the plan suggests. */
   readonly wantsUrl: boolean;
+  /** Deploys the head of the branch. Otherwise a git stack keeps its commit. */
+  readonly wantsHead?: boolean;
   readonly stored: StoredStack;
   readonly git: GitDraft;
   readonly variables: VariableEdits;
@@ -123,7 +126,7 @@ export const storedVariables = ({ source }: StoredStack) =>
 export const hasValidOptions = (draft: StackDraft): boolean =>
   [draft.ttl, draft.healthyDeadline].every(isOptionalDuration) &&
   changesOf(draft.variables, storedVariables(draft.stored)) !== undefined &&
-  unreadableFields(draft.git).length === 0 &&
+  unreadableSettings(draft.git).length === 0 &&
   draft.files.every((file) => hasValidPath(draft, file));
 
 export const isValid = (draft: StackDraft): boolean =>
@@ -146,13 +149,13 @@ function fileChanges(draft: StackDraft): ComposeSource {
     [...after].flatMap(([path, text]) => (text === undefined || text === before.get(path) ? [] : [[path, text]])),
   );
   if (stored.compose === '') return { files, composeFiles };
-  const ifRevision = draft.stored.source?.revision;
+  const ifDeploy = draft.stored.source?.deploy;
   return {
     files,
     keepFiles: true,
     removeFiles: without([...before.keys()], [...after.keys()]),
     ...(composeFiles.join() !== composeFilesOf(stored).join() && { composeFiles }),
-    ...(ifRevision !== undefined && { ifRevision }),
+    ...(ifDeploy !== undefined && { ifDeploy }),
   };
 }
 
@@ -190,5 +193,10 @@ export const requestOf = (draft: StackDraft): StackRequest => ({
 /** Converts a valid form with a repository to a request. A push always prunes. */
 export function gitRequestOf(draft: StackDraft): GitStackRequest {
   const { prune: _, ...options } = optionsOf(draft);
-  return { ...settingChanges(draft), ...settingsOfDraft(draft.git, draft.stored.settings), ...options };
+  return {
+    ...settingChanges(draft),
+    ...settingsOfDraft(draft.git, draft.stored.settings),
+    ...options,
+    ...(draft.wantsHead && { head: true }),
+  };
 }

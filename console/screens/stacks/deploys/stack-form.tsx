@@ -67,7 +67,7 @@ async function openDraft(name: string): Promise<StackDraft> {
     unlessMissing(call('getGitStack', { params })),
   ]);
   const fresh = newDraft(name, { source, settings: git?.settings });
-  const baseOf = ({ stored }: StackDraft) => JSON.stringify([stored.source?.revision, stored.settings]);
+  const baseOf = ({ stored }: StackDraft) => JSON.stringify([stored.source?.deploy, stored.settings]);
   // An older draft would undo what has been deployed since.
   return earlier !== undefined && baseOf(earlier) === baseOf(fresh) ? earlier : fresh;
 }
@@ -115,7 +115,7 @@ function Form({ initial, suggest }: { readonly initial: StackDraft; readonly sug
     setDraft((before) => {
       const after = { ...before, ...change };
       const nameOf = (each: StackDraft) =>
-        suggest?.(isFromGit(each) ? nameInUrl(each.git.url) : nameInCompose(each.compose));
+        suggest?.(isFromGit(each) ? nameInUrl(each.git.git) : nameInCompose(each.compose));
       const isSuggested = isNew && change.name === undefined && ['', nameOf(before)].includes(before.name);
       return isSuggested ? { ...after, name: nameOf(after) ?? '' } : after;
     });
@@ -173,7 +173,7 @@ function Form({ initial, suggest }: { readonly initial: StackDraft; readonly sug
             label={buildText('git')}
             hint={sourceText('urlHint')}
             placeholder="https://git.example.com/team/shop.git"
-            value={git.url}
+            value={git.git}
             onText={(text) => onChange({ git: withUrl(git, text.trim()) })}
           />
         ) : (
@@ -187,6 +187,13 @@ function Form({ initial, suggest }: { readonly initial: StackDraft; readonly sug
           canUnset={!isFirst}
           onChange={(values) => onChange({ values })}
         />
+        {!isFirst && draft.stored.settings !== undefined && (
+          <CheckField
+            label={sourceText('wantsHead')}
+            isChecked={draft.wantsHead === true}
+            onCheck={(wantsHead) => onChange({ wantsHead })}
+          />
+        )}
         {!isFirst && draft.stored.settings === undefined && (
           <CheckField
             label={newText('connect')}

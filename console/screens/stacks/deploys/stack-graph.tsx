@@ -145,13 +145,11 @@ function JobState({ runState = '' }: { readonly runState: string | undefined }) 
 }
 
 function AppCard({ stack: whole, card, volumes, onStarted }: AppCardProps) {
-  const { name: stack, apps, revisions } = whole;
+  const { name: stack, apps } = whole;
   const { app, containers } = card.tree;
   const { name } = app;
   const described = apps.find((each) => each.name === name);
-  const { image = '', isFromSource } = described ?? {};
-  const isBuilt = isFromSource && image.startsWith(`${stack}/`) && image.includes('@');
-  const commit = isBuilt ? revisions.at(-1)?.commit : undefined;
+  const { image = '', commit } = described ?? {};
   const running = containers.find(({ phase, hostStatus }) => phase === 'running' && hostStatus === 'alive');
   const origin = (
     <code class="muted" title={image}>
@@ -216,7 +214,7 @@ function DatabaseCard({ id, links }: DatabaseNode) {
         <Icon name="volumes" />
       </div>
       <div class="graph-row graph-state">
-        {database && <DatabaseStatus status={database.status} />}
+        {database && <DatabaseStatus of={database} />}
         <span class="muted">{database && engineOf(database)}</span>
       </div>
       {links.map(({ app, env }) => (

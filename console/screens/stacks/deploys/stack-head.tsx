@@ -5,14 +5,17 @@ import { forkText } from '../../../text/fork-text.ts';
 import { sourceText } from '../../../text/source-text.ts';
 import { stackPageText } from '../../../text/stack-page-text.ts';
 import { stackText } from '../../../text/stack-text.ts';
+import { teamText } from '../../../text/team-text.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { Icon } from '../../../ui/icon.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { PageHead } from '../../../ui/panel.tsx';
-import { Badge } from '../../../ui/status.tsx';
+import { StackStatus } from '../../health/overview/workload-card.tsx';
+import { DialogButton } from '../../tenancy/teams/parts.tsx';
+import { ShareDialog } from '../../tenancy/teams/share-dialog.tsx';
 import { canOpen } from '../../traffic/network/display.ts';
-import { formatExpiry, stackTones } from './display.ts';
+import { formatExpiry } from './display.ts';
 import { DeployHeadButton } from './git/deploy-head-button.tsx';
 import { CommitId } from './git/push-status.tsx';
 
@@ -20,9 +23,9 @@ type Props = { readonly stack: Stack };
 
 const hasPath = (url: string): boolean => /\/\/[^/]+\/./.test(url);
 
-/** Shows a stack's state, its main URL, the revision that runs, and its one primary action. */
+/** Shows a stack's state, its main URL, the deploy that runs, and its one primary action. */
 export function StackHead({ stack }: Props) {
-  const { name, status, git, preview, fork, revisions, expiresAt, description } = stack;
+  const { name, git, preview, fork, deploy, expiresAt, description } = stack;
   const apps = isDeployedFromSource(stack) ? sourceAppsOf(stack) : stack.apps;
   // A whole site comes before a path of it, such as that of an API.
   const urls = apps
@@ -30,7 +33,6 @@ export function StackHead({ stack }: Props) {
     .filter((url) => canOpen({}, url))
     .sort((a, b) => Number(hasPath(a)) - Number(hasPath(b)));
   const url = urls.find((each) => each.startsWith('https:')) ?? urls[0];
-  const revision = revisions.at(-1);
   return (
     <PageHead
       crumbs={
@@ -41,7 +43,7 @@ export function StackHead({ stack }: Props) {
       }
       title={
         <span class="row">
-          {name} <Badge tone={stackTones[status]}>{stackText(`status.${status}`)}</Badge>
+          {name} <StackStatus stack={stack} isBadge />
         </span>
       }
       subtitle={
@@ -53,15 +55,15 @@ export function StackHead({ stack }: Props) {
             </a>
           )}
           {fork && <a href={linkTo(['stacks', name, 'settings'])}>{forkText('forkOf', { source: fork.source })}</a>}
-          {revision?.commit && (
+          {deploy?.commit && (
             <span>
               <Icon name="builds" size={14} />
-              {git?.branch} <CommitId commit={revision.commit} />
+              {git?.branch} <CommitId commit={deploy.commit} />
             </span>
           )}
-          {revision && (
+          {deploy && (
             <span>
-              {stackPageText('revision', { number: revision.number })} · <Age at={revision.createdAt} />
+              {stackPageText('deploy', { number: deploy.number })} · <Age at={deploy.createdAt} />
             </span>
           )}
           {expiresAt && <span>{`${stackText('expires')} ${formatExpiry(stack)}`}</span>}
@@ -69,7 +71,18 @@ export function StackHead({ stack }: Props) {
           {!preview && description && <p class="wrap">{description}</p>}
         </div>
       }
-      actions={preview ? undefined : <PrimaryAction stack={stack} />}
+      actions={
+        preview ? undefined : (
+          <>
+            <IfAllowed permission="owner.set">
+              <DialogButton label={teamText('share')}>
+                <ShareDialog stack={name} />
+              </DialogButton>
+            </IfAllowed>
+            <PrimaryAction stack={stack} />
+          </>
+        )
+      }
     />
   );
 }

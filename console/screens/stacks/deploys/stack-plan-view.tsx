@@ -1,3 +1,4 @@
+import { planRemarks } from '../../../../protocol/plan-remarks.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import { formatImage } from '../../../format/image.ts';
@@ -11,12 +12,8 @@ const tones = { error: 'bad', warning: 'warn', note: 'idle' } as const;
 
 /** Shows the notices of a plan, errors first, and what happens to each app. */
 export function StackPlanView({ plan }: { readonly plan: StackPlan }) {
-  const { apps, diff = [], overrides = [], risks = [] } = plan;
-  const unreported = risks.filter(({ detail }) => plan.notices.every((notice) => notice.detail !== detail));
-  const notices: StackPlan['notices'] = [
-    ...unreported.map((risk) => ({ ...risk, level: 'warning' as const })),
-    ...plan.notices,
-  ];
+  const { apps, diff = [], overrides = [] } = plan;
+  const notices = planRemarks(plan);
   const changesOf = (name: string | undefined) => (
     <>
       <FieldChanges changes={diff.filter(({ app }) => app === name)} />

@@ -4,6 +4,7 @@ import { linkTo } from '../../../store/link.ts';
 import { useStack } from '../../../store/lists.ts';
 import { route } from '../../../store/router.ts';
 import { Domains } from '../../traffic/network/domains.tsx';
+import { BinNote } from './bin.tsx';
 import '../../../style/stack-page.css';
 import { sourceText } from '../../../text/source-text.ts';
 import { stackPageText } from '../../../text/stack-page-text.ts';
@@ -68,7 +69,8 @@ function StackView({ stack, section }: { readonly stack: Stack; readonly section
         tabs={tabsOf(stack).map((id) => ({ id, label: stackPageText(id), href: linkTo(['stacks', name, id]) }))}
       />
       <div class="column">
-        {tab === 'overview' && <OverviewTab stack={stack} />}
+        {stack.bin && <BinNote name={name} />}
+        {tab === 'overview' && !stack.bin && <OverviewTab stack={stack} />}
         {tab === 'deploys' && <DeploysTab stack={stack} />}
 
         {(tab === 'source' || tab === 'variables') && !git && !hasSource && (

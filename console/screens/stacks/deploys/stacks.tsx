@@ -10,6 +10,7 @@ import { sourceText } from '../../../text/source-text.ts';
 import { stackText } from '../../../text/stack-text.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
+import { HealthStatus } from '../../../ui/health.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { SearchField } from '../../../ui/search-field.tsx';
@@ -18,6 +19,7 @@ import { ResourcePanel } from '../../foundation/resources/resource-panel.tsx';
 import { MainUrl, StackSource, StackStatus } from '../../health/overview/workload-card.tsx';
 import { matches, stackSeverity, stackWorkload, urlsOfStack } from '../../health/overview/workloads.ts';
 import { DialogButton } from '../builds/dialog-button.tsx';
+import { BinPanel } from './bin.tsx';
 import { formatExpiry, pushLink } from './display.ts';
 import { EditStackDialog } from './edit-stack-dialog.tsx';
 import { PushStatus } from './git/push-status.tsx';
@@ -40,15 +42,13 @@ function sorted(stacks: readonly Stack[]): Stack[] {
 /** Shows a stack's status, and its latest push unless that has succeeded. */
 function State({ stack }: { readonly stack: Stack }) {
   const push = stack.git?.push;
+  if (push === undefined || push.state === 'succeeded') return <StackStatus stack={stack} />;
   return (
-    <span class="row">
-      <StackStatus stack={stack} />
-      {push && push.state !== 'succeeded' && (
-        <a href={pushLink(stack.name, push.id)}>
-          <PushStatus push={push} isBadge />
-        </a>
-      )}
-    </span>
+    <HealthStatus of={stack}>
+      <a href={pushLink(stack.name, push.id)}>
+        <PushStatus push={push} isBadge />
+      </a>
+    </HealthStatus>
   );
 }
 
@@ -84,7 +84,7 @@ export function StacksScreen() {
     { label: stackText('apps'), cell: ({ apps }) => apps.length, isNumber: true },
     {
       label: t('column.changed'),
-      cell: ({ revisions, createdAt }) => <Age at={revisions.at(-1)?.createdAt ?? createdAt} />,
+      cell: ({ deploy, createdAt }) => <Age at={deploy?.createdAt ?? createdAt} />,
     },
     ...(result.value?.some(({ expiresAt }) => expiresAt) ? [{ label: stackText('expires'), cell: formatExpiry }] : []),
   ];
@@ -122,6 +122,7 @@ export function StacksScreen() {
                 <Table caption={t('nav.stacks')} columns={columns} items={found} keyOf={({ name }) => name} />
               )}
             </Panel>
+            <BinPanel />
             <ResourcePanel kind={stackDefaults} />
           </div>
         )}

@@ -17,6 +17,7 @@ import { t } from '../../../text/text.ts';
 import { PageHead } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import { BinNote } from '../deploys/bin.tsx';
 import { uniqueName } from './suggest-name.ts';
 import '../../../style/new.css';
 
@@ -37,7 +38,9 @@ export type Suggest = (text: string) => string;
 
 /** Loads the names in use once, so that a suggested name does not change while the user types. */
 export function WithNames({ children }: { readonly children: (suggest: Suggest) => ComponentChildren }) {
-  const result = useAsync('stacks', (signal) => listAll('listStacks', {}, signal));
+  const result = useAsync('stacks', async (signal) =>
+    (await Promise.all([false, true].map((bin) => listAll('listStacks', { query: { bin } }, signal)))).flat(),
+  );
   // Names are unique in the mesh, and a team cannot see those of the others.
   const [team, other] = ownTeams();
   const withTeam = (text: string) => (text && team && !other && !text.startsWith(team) ? `${team}-${text}` : text);
@@ -111,6 +114,7 @@ export function StackNameField({ name, isNew, onText }: StackNameProps) {
           {sourceText('nameTaken')} <a href={linkTo(['deploy-stack', name])}>{buildText('edit', { name })}</a>
         </p>
       )}
+      {isNew && <BinNote name={name} />}
       {isNew && <TeamField />}
     </>
   );

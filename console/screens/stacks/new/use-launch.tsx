@@ -1,4 +1,5 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { planRemarks } from '../../../../protocol/plan-remarks.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
@@ -40,6 +41,7 @@ const existingApps = ({ apps }: StackPlan) => apps.flatMap(({ name, change }) =>
 const needsReview = (review: Review): boolean =>
   !isDeployable(review) ||
   (review.plan.risks ?? []).length + existingApps(review.plan).length > 0 ||
+  review.plan.notices.some(({ codedDetail }) => codedDetail?.code.startsWith('traps.')) ||
   hasNotice(review.plan, 'loader.unset-variable');
 
 /** Plans and deploys the input of a stack's form, and opens its progress. Render `footer` at the end of the form. */
@@ -61,13 +63,13 @@ export function useLaunch({ input, newName, isFirst, isValid, action, load, onSt
   const checkName = async (): Promise<void> => {
     if (!newName) return;
     const found = await unlessMissing(call('getStack', { params: { stack: newName } }));
-    if (found && isDeployedFromSource(found)) throw nameTaken(newName);
+    if (found && !found.bin && isDeployedFromSource(found)) throw nameTaken(newName);
   };
   const start = async (planned: Review, accepted: string[]): Promise<void> => {
     setBusy('starting');
     await checkName();
     const link = await planned.deploy(accepted);
-    startedDeploys.save(link, { notices: planned.plan.notices, retryLink: onStart() });
+    startedDeploys.save(link, { notices: planRemarks(planned.plan), retryLink: onStart() });
     goTo(link);
   };
   const plan = async (mayStart: boolean): Promise<void> => {

@@ -63,12 +63,12 @@ export function CreateDialog() {
     error: isValid || form[field] === '' ? undefined : t('form.invalid'),
     onText: (value: string) => change({ [field]: value }),
   });
-  const { stack, name, multiWriter, backup } = form;
+  const { stack, name, multiWriter, backup, backupMode, backupCommand } = form;
   const source = sourceOf(form);
   const onSubmit = async (): Promise<void> => {
     const { operationId } = await call('createVolume', {
       params: { stack },
-      body: { name, multiWriter, backup, ...source },
+      body: { name, multiWriter, backup, backupMode, backupCommand, ...source },
     });
     goTo(linkTo(operationId === undefined ? ['volumes', stack, name] : ['operations', operationId]));
   };

@@ -4,6 +4,7 @@ import type { AppName } from '../../../store/lists.ts';
 import { detailText, t } from '../../../text/text.ts';
 import { Icon } from '../../../ui/icon.tsx';
 import { Panel } from '../../../ui/panel.tsx';
+import { stillRespondsWarning } from './still-responds-warning.ts';
 import { useVolumes, volumeName } from './use-volumes.ts';
 import { VolumeTable, volumeLink } from './volume-table.tsx';
 
@@ -23,18 +24,6 @@ export function VolumeProblem({ volume }: { readonly volume: Volume }) {
         <p class="lines">{detailText(volume) || t(`volume.status.${status}`)}</p>
       </div>
     </div>
-  );
-}
-
-/** Shows the problems of the volumes of an app or a host. */
-export function VolumeProblems({ of }: Props) {
-  const { value: volumes = [] } = useVolumes(of);
-  return (
-    <>
-      {volumes.map((volume) => (
-        <VolumeProblem key={volumeName(volume)} volume={volume} />
-      ))}
-    </>
   );
 }
 
@@ -69,7 +58,9 @@ export function LostVolumes({ host }: { readonly host: string }) {
   if (volumes.length === 0) return null;
   return (
     <p class="wrap">
-      <strong>{t('volume.lostWithHost', { names: volumes.map(volumeName).join(', ') })}</strong>
+      <strong>
+        {t('volume.lostWithHost', { names: volumes.map(volumeName).join(', ') }) + stillRespondsWarning(volumes[0])}
+      </strong>
     </p>
   );
 }

@@ -11,6 +11,7 @@ import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
+import { stillRespondsWarning } from './still-responds-warning.ts';
 import { volumeName } from './use-volumes.ts';
 import { standbyOf } from './volume-table.tsx';
 
@@ -56,7 +57,10 @@ function Failover({ volume, standby: { volumes, hostName = '', takenAt = '' } }:
     <ConfirmDialog
       title={t('standby.failOverTitle', { name: volumeName(volume) })}
       action={t('standby.failOver')}
-      description={t('standby.failOverDescription', { names: volumes.join(', '), host: hostName, time })}
+      description={
+        t('standby.failOverDescription', { names: volumes.join(', '), host: hostName, time }) +
+        stillRespondsWarning(volume)
+      }
       name={volume.name}
       onSubmit={onSubmit}
     />

@@ -10,6 +10,7 @@ import { t } from '../../../text/text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { MoreMenu } from '../../../ui/menu.tsx';
+import { stillRespondsWarning } from './still-responds-warning.ts';
 import { volumeName } from './use-volumes.ts';
 import { HostField, SettingFields, type VolumeSettings } from './volume-fields.tsx';
 
@@ -94,7 +95,7 @@ function Reset({ volume }: Props) {
     <ConfirmDialog
       title={t('volume.resetTitle', { name: volumeName(volume) })}
       action={t('volume.reset')}
-      description={t('volume.resetDescription')}
+      description={t('volume.resetDescription') + stillRespondsWarning(volume)}
       name={volume.name}
       onSubmit={onSubmit}
     >

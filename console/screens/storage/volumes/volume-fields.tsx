@@ -4,6 +4,7 @@ import { useHosts } from '../../../store/lists.ts';
 import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ChoiceField } from '../../../ui/text-field.tsx';
+import { type Preparation, PreparationFields } from '../../data/backups/backup-fields.tsx';
 
 interface HostFieldProps {
   /** A host's id, or an empty string. */
@@ -24,7 +25,8 @@ export function HostField({ value, onChoice, isRequired, except }: HostFieldProp
   return <ChoiceField label={t('host.one')} value={value} choices={[none, ...choices]} onChoice={onChoice} />;
 }
 
-export type VolumeSettings = Pick<Volume, 'multiWriter' | 'failover' | 'backup' | 'standbyIntervalMs' | 'autoFailover'>;
+export type VolumeSettings = Preparation &
+  Pick<Volume, 'multiWriter' | 'failover' | 'backup' | 'standbyIntervalMs' | 'autoFailover'>;
 
 interface SettingFieldsProps {
   readonly isRemote: boolean;
@@ -78,6 +80,7 @@ export const SettingFields = ({ isRemote, value, onChange }: SettingFieldsProps)
         onCheck={(backup) => onChange({ backup })}
       />
     )}
+    {!isRemote && <PreparationFields value={{ backupMode: 'pause', ...value }} onChange={onChange} />}
     {!isRemote && <StandbyFields value={value} onChange={onChange} />}
     {isRemote && (
       <CheckField

@@ -32,8 +32,8 @@ export function locationOf({ nfs, plugin, hostId, hostName }: Volume) {
 export const sizeOf = ({ sizeBytes }: Pick<Volume, 'sizeBytes'>) =>
   sizeBytes === undefined ? '–' : formatBytes(sizeBytes);
 
-export const lastSnapshotOf = ({ lastSnapshotAt }: Volume) =>
-  lastSnapshotAt === undefined ? t('volume.never') : <Age at={lastSnapshotAt} />;
+export const lastBackupOf = ({ lastBackupAt }: Volume) =>
+  lastBackupAt === undefined ? t('volume.never') : <Age at={lastBackupAt} />;
 
 export const standbyOf = ({ standby }: Volume) => (standby === undefined ? '–' : <StandbyState standby={standby} />);
 
@@ -76,13 +76,14 @@ export function VolumeTable({ volumes }: { readonly volumes: readonly Volume[] }
       cell: (volume) => (
         <Status tone={volumeTones[volume.status]} title={detailText(volume)}>
           {t(`volume.status.${volume.status}`)}
+          {volume.isInBin && `, ${t('volume.inBin')}`}
         </Status>
       ),
     },
     { label: t('host.one'), cell: locationOf },
     { label: t('column.size'), cell: sizeOf, isNumber: true },
     { label: t('secret.usedBy'), cell: usersOf },
-    { label: t('volume.lastSnapshot'), cell: lastSnapshotOf },
+    { label: t('volume.lastBackup'), cell: lastBackupOf },
     ...(volumes.some(({ standby }) => standby) ? [{ label: t('standby.one'), cell: standbyOf }] : []),
   ];
   return <Table caption={t('nav.volumes')} columns={columns} items={volumes} keyOf={volumeName} />;

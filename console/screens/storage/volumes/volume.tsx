@@ -8,14 +8,13 @@ import { Facts, PageHead, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Badge } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
+import { Timeline } from '../../data/backups/timeline.tsx';
 import { Steps } from '../../foundation/operations/steps.tsx';
-import { RestoreBackupButton } from './backup-dialog.tsx';
 import { VolumeProblem } from './related-volumes.tsx';
-import { SnapshotsPanel } from './snapshots-panel.tsx';
 import { OldCopyActions, StandbyPanel } from './standby-panel.tsx';
 import { useVolume, volumeName } from './use-volumes.ts';
 import { VolumeActions } from './volume-actions.tsx';
-import { lastSnapshotOf, locationOf, sizeOf, usersOf, volumeTones } from './volume-table.tsx';
+import { lastBackupOf, locationOf, sizeOf, usersOf, volumeTones } from './volume-table.tsx';
 
 /** Shows one volume: its location, users, settings and old copies. */
 export function VolumeScreen({ stack, name }: { readonly stack: string; readonly name: string }) {
@@ -33,19 +32,14 @@ function VolumeView({ volume }: { readonly volume: Volume }) {
             {volumeName(volume)} <Badge tone={volumeTones[status]}>{t(`volume.status.${status}`)}</Badge>
           </span>
         }
-        actions={
-          <>
-            {!isRemote(volume) && <RestoreBackupButton name={volumeName(volume)} />}
-            <VolumeActions volume={volume} />
-          </>
-        }
+        actions={<VolumeActions volume={volume} />}
       />
       <div class="column">
         <VolumeProblem volume={volume} />
         {operationId !== undefined && <OperationPanel id={operationId} />}
         <DetailsPanel volume={volume} />
         {volume.standby && <StandbyPanel volume={volume} standby={volume.standby} />}
-        {!isRemote(volume) && <SnapshotsPanel volume={volume} />}
+        {!isRemote(volume) && <Timeline stack={volume.stack} part={volume.name} />}
         {oldCopies.length > 0 && <OldCopiesPanel volume={volume} />}
       </div>
     </>
@@ -82,7 +76,7 @@ function DetailsPanel({ volume }: { readonly volume: Volume }) {
       t('volume.onHostLoss'),
       isRemote(volume) ? t(volume.failover ? 'volume.failover' : 'volume.noFailover') : undefined,
     ],
-    [t('volume.lastSnapshot'), lastSnapshotOf(volume)],
+    [t('volume.lastBackup'), lastBackupOf(volume)],
     [t('column.created'), <Age key="created" at={volume.createdAt} />],
   ] as const;
   return (

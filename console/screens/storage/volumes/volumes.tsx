@@ -7,9 +7,7 @@ import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { ResourcePanel } from '../../foundation/resources/resource-panel.tsx';
-import { RestoreBackupButton } from './backup-dialog.tsx';
 import { CreateDialog } from './create-dialog.tsx';
-import { OrphanSnapshotsPanel } from './snapshots-panel.tsx';
 import { useVolumePlugins, useVolumes } from './use-volumes.ts';
 import { VolumeTable } from './volume-table.tsx';
 
@@ -20,14 +18,11 @@ export function VolumesScreen() {
     <>
       <SectionHead
         actions={
-          <>
-            <RestoreBackupButton />
-            <IfAllowed permission="volume.create">
-              <button type="button" class="primary" onClick={() => openDialog(CreateDialog)}>
-                {t('volume.create')}
-              </button>
-            </IfAllowed>
-          </>
+          <IfAllowed permission="volume.create">
+            <button type="button" class="primary" onClick={() => openDialog(CreateDialog)}>
+              {t('volume.create')}
+            </button>
+          </IfAllowed>
         }
       />
       <ResourceView of={result}>
@@ -42,7 +37,6 @@ export function VolumesScreen() {
                 <VolumeTable volumes={volumes} />
               )}
             </Panel>
-            <OrphanSnapshotsPanel volumes={volumes} />
             <PluginsPanel />
           </div>
         )}

@@ -54,7 +54,7 @@ export function QuotaDialog({ quota }: { readonly quota: Quota }) {
     ['imageBytes', bytes],
     ['volumes', count],
     ['volumeBytes', bytes],
-    ['snapshotBytes', bytes],
+    ['backupBytes', bytes],
     ['builds', count],
     ['defaultMemoryBytes', bytes, '256m'],
     ['defaultCpuMilli', cores, '0.25'],

@@ -111,5 +111,5 @@ const storageColumns = (): readonly Column<QuotaStatus>[] => [
   totalColumn('imageBytes', formatBytes),
   totalColumn('volumes', String),
   totalColumn('volumeBytes', formatBytes),
-  totalColumn('snapshotBytes', formatBytes),
+  totalColumn('backupBytes', formatBytes),
 ];

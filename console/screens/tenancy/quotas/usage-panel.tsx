@@ -118,7 +118,7 @@ function columns({ prices, rows }: UsageReport, by: UsageDetail): readonly Colum
     amount('memoryGibHours'),
     amount('cpuHours'),
     amount('storageGibDays'),
-    ...(['volumeGibDays', 'snapshotGibDays', 'buildHours'] as const)
+    ...(['volumeGibDays', 'backupGibDays', 'buildHours'] as const)
       .filter((field) => rows.some((row) => row[field]))
       .map(amount),
     rows[0]?.cost !== undefined && {

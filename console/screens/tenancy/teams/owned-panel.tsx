@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import type { OwnedKind, Ownership } from '../../../../protocol/schemas/tenancy/team.ts';
 import { acquirableKinds, ownedKinds } from '../../../../protocol/team-values.ts';
 import { call } from '../../../api/client.ts';
+import { useList } from '../../../store/resource.ts';
 import { teamText } from '../../../text/team-text.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
@@ -16,9 +17,12 @@ import {
   type TeamProps,
   useTeams,
 } from './parts.tsx';
+import { ShareDialog } from './share-dialog.tsx';
 
 export function OwnedPanel({ team }: TeamProps) {
   const role = roleIn(team);
+  const stacks = useList('listStacks', { topics: ['apps'], keyOf: ({ name }) => name }).value ?? [];
+  const isStack = ({ kind, name }: Ownership) => kind === 'stack' && stacks.some((each) => each.name === name);
   const canTransfer = (kind: OwnedKind) =>
     isMeshAdmin() || (role === 'admin' && kind !== 'domain' && kind !== 'cluster');
   return (
@@ -42,10 +46,10 @@ export function OwnedPanel({ team }: TeamProps) {
         <>
           {canTransfer(owned.kind) && (
             <DialogButton label={teamText('transfer')}>
-              <TransferDialog {...owned} />
+              {isStack(owned) ? <ShareDialog stack={owned.name} /> : <TransferDialog {...owned} />}
             </DialogButton>
           )}{' '}
-          {isMeshAdmin() && (
+          {isMeshAdmin() && !isStack(owned) && (
             <ConfirmButton
               label={teamText('release')}
               subject={owned.name}

@@ -4,7 +4,7 @@ import { call } from '../../../api/client.ts';
 import { refresh } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
-import { Field } from '../../../ui/field.tsx';
+import { FileField } from '../../../ui/file-field.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 
 /** Larger files are not read. The API's own limit is lower. */
@@ -49,13 +49,10 @@ interface PemFieldProps {
 }
 
 const PemField = ({ kind, file, onFile }: PemFieldProps) => (
-  <Field
+  <FileField
     label={t(`certificate.${kind}`)}
     hint={t(`certificate.${kind}Hint`)}
     error={file === undefined || isUsable(file) ? undefined : t('certificate.tooLarge')}
-  >
-    {(inputProps) => (
-      <input {...inputProps} type="file" onChange={({ currentTarget }) => onFile(currentTarget.files?.[0])} />
-    )}
-  </Field>
+    onFile={onFile}
+  />
 );

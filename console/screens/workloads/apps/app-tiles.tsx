@@ -1,22 +1,21 @@
 import type { ComponentChildren } from 'preact';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { AppItem } from '../../../../protocol/schemas/workloads/app.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { formatCpu } from '../../../format/cpu.ts';
-import { appState } from '../../../format/state.ts';
 import { type AppName, useRoutes } from '../../../store/lists.ts';
 import { useList } from '../../../store/resource.ts';
 import { useRecentUsage } from '../../../store/usage.ts';
 import { appText } from '../../../text/app-text.ts';
 import { t } from '../../../text/text.ts';
+import { readyText } from '../../../ui/health.tsx';
 import { formatLatency, formatRate, POLL_MS } from '../../traffic/network/display.ts';
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
 
 /** Shows an app's health, traffic and usage. */
-export function AppTiles({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
+export function AppTiles({ app, containers }: { readonly app: AppItem; readonly containers: readonly Container[] }) {
   const name = { stack: app.stack, app: app.name };
-  const { ready, wanted } = appState(app, containers);
   const { value: routes = [] } = useRoutes(name);
   const usage = useRecentUsage();
   const usageTile = (label: string, measure: 'cpuMilli' | 'memoryBytes', format: (value: number) => string) => {
@@ -30,7 +29,7 @@ export function AppTiles({ app, containers }: { readonly app: App; readonly cont
   };
   return (
     <div class="tiles">
-      <Tile label={appText('ready')} figure={`${ready} / ${wanted}`}>
+      <Tile label={appText('ready')} figure={`${readyText(app)} / ${app.desiredReplicas}`}>
         {appText('restarts', { count: sum(containers.map(({ restarts }) => restarts)) })}
       </Tile>
       {routes.length > 0 && <TrafficTiles name={name} />}

@@ -1,30 +1,28 @@
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
-import { appState } from '../../../format/state.ts';
-import { minuteMs } from '../../../store/clock.ts';
+import type { AppItem } from '../../../../protocol/schemas/workloads/app.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useApp, useContainersOf, useEvents, useFailingRoutes, useOperations } from '../../../store/lists.ts';
+import { useApp, useContainersOf, useEvents, useOperations } from '../../../store/lists.ts';
 import { can } from '../../../store/permissions.ts';
 import { route } from '../../../store/router.ts';
 import { appText } from '../../../text/app-text.ts';
 import { t } from '../../../text/text.ts';
 import { EventList } from '../../../ui/event-list.tsx';
+import { AppStatus } from '../../../ui/health.tsx';
 import { Icon } from '../../../ui/icon.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { lazy } from '../../../ui/lazy.tsx';
 import { Empty, PageHead, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
-import { Badge } from '../../../ui/status.tsx';
 import { Tabs } from '../../../ui/tabs.tsx';
 import { OperationTable } from '../../foundation/operations/operation-table.tsx';
+import { ProblemsOf } from '../../health/problem-list.tsx';
 import { LazyLogs } from '../../inspection/logs/lazy-logs.tsx';
 import { LazyAppMetrics } from '../../inspection/metrics/lazy-metrics.tsx';
 import { AddRouteButton } from '../../traffic/network/add-route-button.tsx';
 import { AppUrls } from '../../traffic/network/app-urls.tsx';
 import { ContainerChoice } from '../containers/extra-containers.tsx';
-import { AppProblem, FailedFirstDeploy } from './app-problem.tsx';
 import { appChanges, pageOf } from './edit/app-changes.ts';
+import { FailedFirstDeploy } from './failed-first-deploy.tsx';
 import { OverviewTab } from './overview-tab.tsx';
 import '../../../style/app.css';
 import { formatImage } from '../../../format/image.ts';
@@ -52,7 +50,7 @@ const tabs = ['overview', 'versions', 'variables', 'network', 'logs', 'metrics',
 const history = ['versions', 'operations', 'events', 'placement'] as const;
 const views = [...tabs, ...history, 'shell'] as const;
 
-const linkToView = ({ stack, name }: App, view: (typeof views)[number]): string =>
+const linkToView = ({ stack, name }: AppItem, view: (typeof views)[number]): string =>
   view === 'logs' || view === 'metrics' || view === 'shell'
     ? linkTo(['apps', stack, name, view])
     : linkTo(['apps', stack, name], { tab: view });
@@ -73,14 +71,13 @@ export function AppScreen({ stack, app, section }: AppScreenProps) {
 }
 
 interface AppViewProps {
-  readonly app: App;
+  readonly app: AppItem;
   readonly containers: readonly Container[];
   readonly section: string | undefined;
 }
 
 function AppView({ app, containers, section }: AppViewProps) {
   const name = { stack: app.stack, app: app.name };
-  const { tone, label, ready, wanted } = appState(app, containers, minuteMs.value, useFailingRoutes());
   const wantedView = section ?? route.value.query.get('tab');
   const tab = views.find((one) => one === wantedView && (one !== 'shell' || can('shell.open'))) ?? 'overview';
   const isHistory = history.some((one) => one === tab);
@@ -107,9 +104,7 @@ function AppView({ app, containers, section }: AppViewProps) {
               <span class="muted">{app.stack}/</span>
               {app.name}
             </span>
-            <Badge tone={tone}>
-              {t(label)} {!isJob(app) && `${ready}/${wanted}`}
-            </Badge>
+            <AppStatus of={app} isBadge hasCount />
           </span>
         }
         actions={
@@ -132,7 +127,7 @@ function AppView({ app, containers, section }: AppViewProps) {
           </>
         }
       />
-      {tab !== 'logs' && <AppProblem app={app} containers={containers} />}
+      {tab !== 'logs' && <ProblemsOf stack={app.stack} app={app.name} />}
       <Tabs
         label={app.name}
         current={isHistory ? 'versions' : tab}
@@ -165,7 +160,7 @@ function AppView({ app, containers, section }: AppViewProps) {
 }
 
 /** Shows the commit or the image of each deployed version. */
-function DeployedVersions({ app }: { readonly app: App }) {
+function DeployedVersions({ app }: { readonly app: AppItem }) {
   return (
     <>
       {useCurrentVersions(app).map(({ number, spec, resolvedImage, createdAt, createdBy }) => (

@@ -1,25 +1,23 @@
-import { useMemo } from 'preact/hooks';
 import { parseSelector } from '../../../../protocol/label-selector.ts';
 import { urlToOpen } from '../../../../protocol/main-url.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
-import { appState } from '../../../format/state.ts';
+import type { AppItem } from '../../../../protocol/schemas/workloads/app.ts';
+import { healthState } from '../../../format/state.ts';
 import { severityOf } from '../../../format/tone.ts';
 import { SectionHead } from '../../../shell/section-head.tsx';
-import { minuteMs } from '../../../store/clock.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useApps, useContainers, useRoutes } from '../../../store/lists.ts';
+import { useApps, useRoutes } from '../../../store/lists.ts';
 import { canCreate } from '../../../store/permissions.ts';
 import { route, setQuery } from '../../../store/router.ts';
 import { bulkText } from '../../../text/bulk-text.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
+import { AppStatus, readyText } from '../../../ui/health.tsx';
 import { lazy } from '../../../ui/lazy.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { SearchField } from '../../../ui/search-field.tsx';
-import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { MainUrl } from '../../health/overview/workload-card.tsx';
 import { BulkActions, LabelFilter } from './bulk-actions.tsx';
@@ -61,18 +59,13 @@ export function AppsScreen() {
 
 function AppList({ search, selector }: { readonly search: string; readonly selector: string }) {
   const all = useApps(selector || undefined);
-  const { value: containers, problem } = useContainers();
   const { value: routes = [] } = useRoutes();
-  const byApp = useMemo(() => Map.groupBy(containers ?? [], ({ stack, app }) => `${stack}/${app}`), [containers]);
-  const failing = routes.filter(({ problem }) => problem !== undefined);
-  const stateOf = (app: App) => appState(app, byApp.get(nameOf(app)) ?? [], minuteMs.value, failing);
   return (
-    // Wait for the containers too, or every app would appear to be down.
-    <ResourceView of={{ value: containers && all.value, problem: all.problem ?? problem }}>
+    <ResourceView of={all}>
       {(apps) => {
         const found = apps
           .filter((app) => nameOf(app).includes(search))
-          .map((app) => ({ app, severity: severityOf(stateOf(app).tone) }))
+          .map((app) => ({ app, severity: severityOf(healthState(app).tone) }))
           .sort((a, b) => b.severity - a.severity)
           .map(({ app }) => app);
         const hasNone = apps.length === 0 && selector === '';
@@ -81,7 +74,7 @@ function AppList({ search, selector }: { readonly search: string; readonly selec
         return (
           <Panel actions={actions} title={t('app.count', { apps: found.length })} isFlush>
             {found.length > 0 && (
-              <Table caption={t('nav.apps')} columns={columns(stateOf, routes)} items={found} keyOf={nameOf} />
+              <Table caption={t('nav.apps')} columns={columns(routes)} items={found} keyOf={nameOf} />
             )}
             {found.length === 0 && !hasNone && <Empty title={t('filter.noResults')} />}
             {hasNone && (
@@ -106,9 +99,9 @@ function AppList({ search, selector }: { readonly search: string; readonly selec
   );
 }
 
-const nameOf = ({ stack, name }: App): string => `${stack}/${name}`;
+const nameOf = ({ stack, name }: AppItem): string => `${stack}/${name}`;
 
-function columns(stateOf: (app: App) => ReturnType<typeof appState>, routes: readonly Route[]): readonly Column<App>[] {
+function columns(routes: readonly Route[]): readonly Column<AppItem>[] {
   const routesOf = Map.groupBy(
     routes.filter(({ internal }) => internal !== true),
     ({ stack, app }) => `${stack}/${app}`,
@@ -117,17 +110,14 @@ function columns(stateOf: (app: App) => ReturnType<typeof appState>, routes: rea
     { label: t('app.one'), cell: (app) => <a href={linkTo(['apps', app.stack, app.name])}>{nameOf(app)}</a> },
     {
       label: t('column.state'),
-      cell: (app) => {
-        const { tone, label } = stateOf(app);
-        return <Status tone={tone}>{t(label)}</Status>;
-      },
+      cell: (app) => <AppStatus of={app} />,
     },
     {
       label: t('column.replicas'),
       isNumber: true,
       cell: (app) => {
         if (isJob(app)) return '–';
-        const { ready, wanted } = stateOf(app);
+        const [ready, wanted] = [readyText(app), app.desiredReplicas];
         return app.mode === 'global' ? t('app.readyGlobal', { ready, wanted }) : `${ready}/${wanted}`;
       },
     },

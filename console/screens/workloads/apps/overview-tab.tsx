@@ -1,6 +1,6 @@
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { AppItem } from '../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import { operationState } from '../../../format/state.ts';
 import { linkTo } from '../../../store/link.ts';
@@ -10,7 +10,7 @@ import { Age } from '../../../ui/age.tsx';
 import { lazy } from '../../../ui/lazy.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { Status } from '../../../ui/status.tsx';
-import { VolumeProblems, VolumesPanel } from '../../storage/volumes/related-volumes.tsx';
+import { VolumesPanel } from '../../storage/volumes/related-volumes.tsx';
 import { isDeploy } from './app-facts.ts';
 import { AppTiles } from './app-tiles.tsx';
 import { DeploymentPanel } from './deployment-panel.tsx';
@@ -22,11 +22,10 @@ const RunsPanel = lazy(async () => (await import('./runs-panel.tsx')).RunsPanel)
 const DEPLOYS_MAX = 5;
 
 /** Shows an app's replicas or runs, with its recent deploys and volumes. */
-export function OverviewTab({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
+export function OverviewTab({ app, containers }: { readonly app: AppItem; readonly containers: readonly Container[] }) {
   const name = { stack: app.stack, app: app.name };
   return (
     <div class="column">
-      <VolumeProblems of={name} />
       {app.cron !== undefined && <SchedulePanel app={app} cron={app.cron} />}
       {isJob(app) ? <RunsPanel name={name} /> : <Deployments app={app} containers={containers} />}
       <RecentDeploys app={app} />
@@ -35,7 +34,7 @@ export function OverviewTab({ app, containers }: { readonly app: App; readonly c
   );
 }
 
-function Deployments({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
+function Deployments({ app, containers }: { readonly app: AppItem; readonly containers: readonly Container[] }) {
   if (app.deployments.length === 0) return <Empty title={t('app.notDeployed')} />;
   return (
     <>
@@ -54,7 +53,7 @@ function Deployments({ app, containers }: { readonly app: App; readonly containe
   );
 }
 
-function RecentDeploys({ app }: { readonly app: App }) {
+function RecentDeploys({ app }: { readonly app: AppItem }) {
   const deploys = useRecentOperations(app)?.filter(isDeploy).slice(0, DEPLOYS_MAX) ?? [];
   if (deploys.length === 0) return null;
   return (

@@ -9,7 +9,7 @@ import { linkTo } from '../../../store/link.ts';
 import { refresh } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
 import { ActionDialog, closeDialog, openDialog } from '../../../ui/dialog.tsx';
-import { Field } from '../../../ui/field.tsx';
+import { FileField } from '../../../ui/file-field.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 
@@ -75,14 +75,11 @@ export function SecretDialog({ secret, onCreated, ...initial }: SecretDialogProp
         <TextField label={t('secret.value')} hint={t('secret.valueHint')} isSecret value={text} onText={setText} />
       )}
       {source === 'file' && (
-        <Field
+        <FileField
           label={t('secret.file')}
           error={isTooLarge ? t('secret.tooLarge', { max: formatBytes(limits.secretBytes) }) : undefined}
-        >
-          {(inputProps) => (
-            <input {...inputProps} type="file" onChange={({ currentTarget }) => setFile(currentTarget.files?.[0])} />
-          )}
-        </Field>
+          onFile={setFile}
+        />
       )}
       {secret !== undefined && secret.apps.length > 0 && (
         <ChoiceField

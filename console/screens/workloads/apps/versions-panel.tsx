@@ -1,13 +1,16 @@
 import { useState } from 'preact/hooks';
+import { deployOfVersion } from '../../../../protocol/deploy-history.ts';
+import type { Deploy } from '../../../../protocol/schemas/stacks/deploy.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { call } from '../../../api/client.ts';
 import { formatImage } from '../../../format/image.ts';
 import { memoryText } from '../../../format/memory.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useVersions } from '../../../store/lists.ts';
+import { useStack, useVersions } from '../../../store/lists.ts';
 import { refresh, useItem } from '../../../store/resource.ts';
 import { route, setQuery } from '../../../store/router.ts';
+import { stackPageText } from '../../../text/stack-page-text.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { DeleteButton } from '../../../ui/edit-and-delete.tsx';
@@ -26,6 +29,7 @@ import { YamlPanel } from './yaml-panel.tsx';
 export function VersionsPanel({ app }: { readonly app: App }) {
   const name = { stack: app.stack, app: app.name };
   const result = useVersions(name);
+  const deploys = useStack(app.stack).value?.deploys ?? [];
   const chosen = Number(route.value.query.get('version') ?? app.latestVersion);
   return (
     <ResourceView of={result}>
@@ -39,7 +43,7 @@ export function VersionsPanel({ app }: { readonly app: App }) {
               ) : (
                 <Table
                   caption={t('app.tab.versions')}
-                  columns={columns(app, versions)}
+                  columns={columns(app, versions, deploys)}
                   items={versions}
                   keyOf={({ number }) => String(number)}
                 />
@@ -69,7 +73,7 @@ export function VersionsPanel({ app }: { readonly app: App }) {
   );
 }
 
-function columns(app: App, versions: readonly Version[]): readonly Column<Version>[] {
+function columns(app: App, versions: readonly Version[], deploys: readonly Deploy[]): readonly Column<Version>[] {
   const appLink = ['apps', app.stack, app.name];
   const deployed = new Map(app.deployments.map(({ cluster, version }) => [version, cluster]));
   return [
@@ -97,7 +101,20 @@ function columns(app: App, versions: readonly Version[]): readonly Column<Versio
       ? [{ label: t('column.description'), cell: ({ spec }: Version) => <span class="wrap">{spec.description}</span> }]
       : []),
     { label: t('capacity.memory'), isNumber: true, cell: memoryText },
-    { label: t('column.by'), cell: ({ createdBy }) => createdBy },
+    {
+      label: t('column.by'),
+      cell: (version) => {
+        const { number } = deployOfVersion(deploys, app.name, version) ?? {};
+        const link = number && (
+          <a href={linkTo(['stacks', app.stack, 'deploys'])}>{stackPageText('deploy', { number })}</a>
+        );
+        return (
+          <span class="wrap">
+            {version.createdBy} {link}
+          </span>
+        );
+      },
+    },
     { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
     {
       label: t('column.actions'),

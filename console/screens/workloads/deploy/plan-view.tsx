@@ -2,6 +2,7 @@ import { mainUrl } from '../../../../protocol/main-url.ts';
 import type { OfferView, Refusal } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../../protocol/schemas/workloads/plan.ts';
 import { apiText, detailText, t } from '../../../text/text.ts';
+import { Notices } from '../../../ui/notices.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { RouteWarnings } from '../../traffic/network/route-marks.tsx';
@@ -23,6 +24,7 @@ export function PlanView({ planned: { plan, routes, isStale, problem } }: { read
           {t('plan.route', { url: mainUrl(route) ?? '–' })}
         </p>
       ))}
+      <Notices of={plan.warnings ?? []} />
       <RouteWarnings routes={routes} />
       {plan.auctions.map((auction) => (
         <Placements key={`${auction.version} ${auction.wanted[0]}`} auction={auction} />

@@ -2,17 +2,15 @@ import type { ComponentChildren } from 'preact';
 import { memo } from 'preact/compat';
 import { mainUrl } from '../../../../protocol/main-url.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
-import { isJob } from '../../../../protocol/run-state.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
-import { appState, containerState } from '../../../format/state.ts';
-import { minuteMs } from '../../../store/clock.ts';
+import { containerState } from '../../../format/state.ts';
 import { linkTo } from '../../../store/link.ts';
-import { useFailingRoutes } from '../../../store/lists.ts';
 import { t } from '../../../text/text.ts';
 import { topologyText } from '../../../text/topology-text.ts';
+import { AppStatus } from '../../../ui/health.tsx';
 import { Icon } from '../../../ui/icon.tsx';
 import { openMenu } from '../../../ui/menu.tsx';
-import { Shape, Status } from '../../../ui/status.tsx';
+import { Shape } from '../../../ui/status.tsx';
 import { type Card, CHIPS_MAX, ROUTES_MAX } from './graph-of.ts';
 import { clusterMenu, containerMenu } from './menus.tsx';
 import type { AppNode } from './tree-of.ts';
@@ -35,7 +33,6 @@ interface AppBoxProps {
 export function AppBox({ card, search = '', isOutOfView, state, detail, onStarted, children }: AppBoxProps) {
   const { name, tree, dependsOn, isInStack, isSplit } = card;
   const { app, containers, clusters } = tree;
-  const { tone, label, ready, wanted } = appState(app, containers, minuteMs.value, useFailingRoutes());
   const [cluster] = isSplit || isOutOfView ? [] : clusters;
   return (
     <>
@@ -63,7 +60,7 @@ export function AppBox({ card, search = '', isOutOfView, state, detail, onStarte
         )}
       </div>
       <div class="graph-row graph-state">
-        {state ?? <Status tone={tone}>{isJob(app) ? t(label) : `${t(label)} ${ready}/${wanted}`}</Status>}
+        {state ?? <AppStatus of={app} hasCount />}
         {detail}
       </div>
       {dependsOn.length > 0 && <p class="graph-depends">{topologyText('dependsOn', { apps: dependsOn.join(', ') })}</p>}

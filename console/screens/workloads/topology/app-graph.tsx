@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'preact/hooks';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
-import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { AppItem } from '../../../../protocol/schemas/workloads/app.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useRoutes } from '../../../store/lists.ts';
 import { useItem } from '../../../store/resource.ts';
@@ -23,7 +23,7 @@ const EAGER_APPS_MAX = 20;
 const FRAME_MARGINS = 40;
 
 interface AppGraphProps {
-  readonly apps: readonly App[];
+  readonly apps: readonly AppItem[];
   readonly containers: readonly Container[];
   readonly search: string;
 }

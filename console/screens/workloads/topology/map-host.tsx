@@ -2,7 +2,7 @@ import { memo } from 'preact/compat';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import { formatBytes, formatCores } from '../../../../protocol/units.ts';
 import { memoryText } from '../../../format/memory.ts';
-import { containerState, hostState } from '../../../format/state.ts';
+import { containerState, healthState } from '../../../format/state.ts';
 import { linkTo } from '../../../store/link.ts';
 import { t } from '../../../text/text.ts';
 import { openMenu } from '../../../ui/menu.tsx';
@@ -26,7 +26,7 @@ const share = (part: number, whole: number): string => `${whole <= 0 ? 0 : Math.
 
 export const MapHost = memo(
   ({ lanes: { host, containers, apps }, isDense, colours, picked, onHover }: MapHostProps) => {
-    const { tone, label } = hostState(host);
+    const { tone, label } = healthState(host);
     const sorted = containers.toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const { capacity } = host;
     const whole = capacity.allocatableBytes + capacity.unmanagedBytes;

@@ -1,10 +1,10 @@
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
-import type { App, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
+import type { AppItem, Deployment } from '../../../../protocol/schemas/workloads/app.ts';
 import { isSameList } from '../../../format/same.ts';
 
 /** The root of the tree app > cluster > version > containers. */
 export interface AppNode {
-  readonly app: App;
+  readonly app: AppItem;
   readonly containers: readonly Container[];
   readonly clusters: readonly ClusterNode[];
 }
@@ -21,10 +21,10 @@ export interface VersionNode {
   readonly containers: readonly Container[];
 }
 
-const nameOf = ({ stack, name }: App): string => `${stack}/${name}`;
+const nameOf = ({ stack, name }: AppItem): string => `${stack}/${name}`;
 
 /** Builds the trees of the apps that match the search by app, cluster, host or container name. */
-export function treeOf(apps: readonly App[], containers: readonly Container[], search: string): readonly AppNode[] {
+export function treeOf(apps: readonly AppItem[], containers: readonly Container[], search: string): readonly AppNode[] {
   const byApp = Map.groupBy(containers, ({ app }) => app);
   const wanted = search.trim().toLowerCase();
   return apps
@@ -34,9 +34,9 @@ export function treeOf(apps: readonly App[], containers: readonly Container[], s
 }
 
 /** An unchanged app keeps its node, so that it is not rendered again. */
-const known = new WeakMap<App, AppNode>();
+const known = new WeakMap<AppItem, AppNode>();
 
-function nodeOf(app: App, containers: readonly Container[]): AppNode {
+function nodeOf(app: AppItem, containers: readonly Container[]): AppNode {
   const before = known.get(app);
   if (before !== undefined && isSameList(before.containers, containers)) return before;
   const byCluster = Map.groupBy(containers, ({ cluster }) => cluster);

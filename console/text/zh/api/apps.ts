@@ -94,6 +94,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.waiting-for-lost-hosts': '{count} 个副本正在等待失联的主机。',
   'apps.restart-in-progress': '操作 {id}（{kind}）正在进行。请等它结束后再重启应用。',
   'apps.crashed-after-rollout': '版本 {version} 在发布后 {seconds} 秒内崩溃：{name} {reason}。',
+  'apps.became-unhealthy': '变为不健康',
   'apps.crash-loop': '{name} 重启 {restarts} 次后仍然退出。',
   'apps.crash-loop-reason': '{name} 重启 {restarts} 次后仍然退出：{reason}',
   'apps.stop-first-no-surge': '不允许额外的副本（maxSurge 0）',
@@ -131,6 +132,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.plan-canaries': '先更新金丝雀 {canaries}，然后等待你继续发布',
   'apps.plan-start-first': '先启动替代容器，其就绪 {minHealthy} 后再移除旧容器',
   'apps.plan-stop-first': '旧容器先停止：{reason}；同时最多 {max} 个不可用',
+  'apps.plan-outage': '在替代容器就绪前，应用不可用',
   'apps.plan-pause': '若一批未在 {deadline} 内就绪则暂停',
   'apps.plan-roll-back': '若一批未在 {deadline} 内就绪则回滚到 v{version}',
 
@@ -280,6 +282,6 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.stuck-volumes-moving': '其卷尚未迁移完成；可运行 shoal op ls 查看进度',
   'apps.stuck-volumes': '其卷位于此主机上；请使用 shoal host drain --move-volumes 排空，或运行 shoal volume move',
   'apps.stuck-no-failover':
-    '其主机不可达，且它可能仍在写入 NFS 卷或插件卷；如果主机已关机，请移除该主机或运行 shoal volume set --failover',
+    '其主机不可达，且它可能仍在写入 NFS 卷或插件卷；第二个写入者可能损坏数据，因此仅当主机已关机时，才移除该主机或运行 shoal volume set --failover',
   'apps.move-volume-failed': '有卷无法迁移，排空已结束',
 };

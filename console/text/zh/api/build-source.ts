@@ -18,7 +18,7 @@ export const buildSource = {
   'build-source.too-complex':
     '仓库的文件、引用或子模块过多，或 git 所需内存过大。请改用“shoal build DIR”上传检出的目录。',
   'build-source.submodules-skipped':
-    '未检出子模块，因此这些目录为空：{paths}。如需检出，请使用 shoal stack deploy --submodules 或 shoal build set --submodules',
+    '未检出子模块，因此这些目录为空：{paths}；如需检出，请使用 shoal stack deploy --submodules 或 shoal build set --submodules',
   'build-source.submodule': '子模块“{path}”：{reason}',
   'build-source.unsafe-path': '提交包含不安全的路径“{path}”。请将其从仓库中删除。',
   'build-source.bad-link': '“{path}”使用了无效或指向源码之外的符号链接。请用目标的副本替换该链接。',

@@ -5,9 +5,12 @@ export const builds: Record<keyof typeof english, string> = {
   'builds.not-found': '堆栈 {stack} 没有构建 {id}。只保留最近的构建。',
   'builds.too-many-definitions': '一个堆栈最多有 {max} 个构建定义。请先删除一个。',
   'builds.secret-missing': '密钥 {stack}/{name} 不存在。创建密钥：shoal secret set {stack}/{name}',
+  'builds.variable-missing':
+    '构建密钥“{id}”需要 {name}，但它没有值。提供该值：shoal stack deploy {stack} --env {name}=VALUE',
+  'builds.secrets-too-large':
+    '构建从变量和文件获得的密钥超过了 {max}。请用“shoal secret set”保存较大的密钥，并将其声明为 external。',
   'builds.secret-in-use': '构建定义 {stack}/{name} 正在使用此密钥。请先修改或删除该定义。',
   'builds.stack-not-empty': '堆栈 {stack} 仍有构建定义。删除它：shoal build rm {stack}/{name}',
-  'builds.owner-changed': '堆栈 {stack} 的所有者已变更。请检查构建定义并重新保存。',
   'builds.repository-denied': '堆栈 {stack} 的构建不能推送到 {repository}。请选择该堆栈所属团队的命名空间中的仓库。',
   'builds.recipe-too-large': '脚本和构建参数超过 {max} 个字符。请将其移入源码仓库。',
   'builds.ref-not-found': 'Git 仓库中没有与“{name}”匹配的分支或标签。请先推送，或选择其他分支或标签。',

@@ -4,7 +4,7 @@ export const dnsSync: Record<keyof typeof english, string> = {
   'dns-sync.server-invalid': 'RFC 2136 需要主服务器，格式为 HOST、HOST:PORT 或 [IPV6]:PORT。',
   'dns-sync.secret-invalid': 'TSIG 密钥值必须是 base64。请只提供密钥值，而不是整个密钥文件。',
   'dns-sync.no-majority':
-    '当一半或更多的主机无法连接时，DNS 服务商处的记录不会改变。请启动这些主机，或将其移除：shoal host rm HOST',
+    '当一半或更多的主机无法连接时，DNS 服务商处的记录不会改变。请启动这些主机。若主机已永久丢失，可将其移除（其卷将丢失）：shoal host rm HOST',
   'dns-sync.no-addresses': '没有入口主机具有可供访问者使用的地址，因此记录保持不变。请检查主机：shoal route hosts',
   'dns-sync.conflict':
     '{name} 已有记录“{type} {value}”。它不是 Shoal 创建的，Shoal 不会修改它。请在 DNS 服务商处删除它，以便 Shoal 管理此域名。',

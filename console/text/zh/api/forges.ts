@@ -15,7 +15,7 @@ export const forges = {
   'forges.event-set': '已更改堆栈“{stack}”的代码托管平台设置。',
   'forges.secret-in-use': '堆栈“{stack}”使用此密钥调用代码托管平台。请先运行：shoal stack forge {stack} --reset',
   'forges.deploying': '正在构建和部署。',
-  'forges.deployed': '已部署到堆栈“{stack}”。',
+  'forges.deployed': '堆栈“{stack}”的部署 {number} 已成功。',
   'forges.deployed-with-warnings': '已部署，有 {count} 条警告。查看：shoal stack show {stack}',
   'forges.preview-ready': '预览地址：{url}',
   'forges.waiting': '正在等待成员确认计划。参见：shoal stack show {stack}',

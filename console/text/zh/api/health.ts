@@ -3,10 +3,13 @@ import type { health as english } from '../../../../protocol/messages/health.ts'
 export const health: Record<keyof typeof english, string> = {
   'health.waiting-for-port': '正在等待路由使用的端口 {port}。{listening}',
   'health.port-never-opened': '端口 {port} 在 {seconds} 秒内未接受连接。{listening}。请更正路由的端口，或删除该路由',
+  'health.port-changed':
+    '此次部署更改了端口，而端口 {port} 已持续 {seconds} 秒未开放。{listening}。请让应用与其路由使用同一端口',
   'health.port-closed': '{app} 的路由 {route} 指向端口 {port}，该端口尚未接受连接。{listening}',
   'health.listens-on': '容器监听的端口：{ports}',
   'health.listens-on-loopback': '容器监听端口 {ports}，但只监听 127.0.0.1。请让它监听 0.0.0.0',
   'health.listens-on-nothing': '容器没有监听任何端口',
+  'health.still-starting': '应用可能仍在启动',
   'health.listening-unknown': '无法得知容器监听的端口',
   'health.route-failing': '{app} 的路由 {route} 在 {hosts} 上的大多数请求失败。{reason}',
   'health.status': '响应的状态码为 5xx',

@@ -18,7 +18,7 @@ export const hosts: Record<keyof typeof english, string> = {
   'hosts.uncordon-while-draining': '主机“{host}”正在排空，无法解除封锁。请先取消操作 {operation}。',
   'hosts.label-read-only': '标签“{label}”由主机自身提供，无法设置。请使用其他名称。',
   'hosts.too-many-labels': '主机将有 {count} 个标签，超过上限 {max}。请删除一些标签。',
-  'hosts.not-drained': '主机“{host}”尚未排空。请先排空，或强制移除（其上的容器将丢失）。',
+  'hosts.not-drained': '主机“{host}”尚未排空。请先排空。强制移除将丢失其容器及其卷中的全部数据。',
   'hosts.images-not-copied':
     '有 {size} 的镜像数据仅存在于 {host}，仍在复制到其他主机。请等待复制完成，或强制移除（这些数据将丢失）。',
   'hosts.already-evicted': '主机“{host}”已被驱逐，且无法撤销。它只能作为新主机重新加入。',

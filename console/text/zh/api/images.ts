@@ -3,6 +3,7 @@ import type { images as english } from '../../../../protocol/messages/images.ts'
 export const images: Record<keyof typeof english, string> = {
   'images.pushed': '已推送 {repository}:{tag}',
   'images.pushed-by-digest': '已推送 {repository}@{digest}',
+  'images.cleaned-up': '已移除 {stack} 在 {repository} 中构建的未使用镜像：{tags}',
   'images.untagged': '已删除标签 {repository}:{tag}',
   'images.deleted': '已删除镜像 {repository}@{digest}',
   'images.repository-updated': '已更新仓库 {repository}',

@@ -5,8 +5,10 @@ import { access } from './access.ts';
 import { accessLogs } from './access-logs.ts';
 import { alerts } from './alerts.ts';
 import { apps } from './apps.ts';
+import { archives } from './archives.ts';
 import { audit } from './audit.ts';
 import { autoscaling } from './autoscaling.ts';
+import { backingUp } from './backing-up.ts';
 import { backups } from './backups.ts';
 import { bootstrap } from './bootstrap.ts';
 import { buildSource } from './build-source.ts';
@@ -62,6 +64,7 @@ import { policies } from './policies.ts';
 import { policySettings } from './policy-settings.ts';
 import { previews } from './previews.ts';
 import { priorities } from './priorities.ts';
+import { problems } from './problems.ts';
 import { proxy } from './proxy.ts';
 import { pushes } from './pushes.ts';
 import { quotas } from './quotas.ts';
@@ -70,27 +73,30 @@ import { recovery } from './recovery.ts';
 import { registry } from './registry.ts';
 import { releaseCommands } from './release-commands.ts';
 import { releases } from './releases.ts';
+import { renames } from './renames.ts';
 import { resources } from './resources.ts';
 import { restic } from './restic.ts';
+import { restores } from './restores.ts';
 import { roles } from './roles.ts';
 import { runtime } from './runtime.ts';
+import { schedules } from './schedules.ts';
 import { secrets } from './secrets.ts';
 import { selection } from './selection.ts';
 import { shares } from './shares.ts';
 import { silences } from './silences.ts';
 import { sleep } from './sleep.ts';
-import { snapshots } from './snapshots.ts';
 import { sources } from './sources.ts';
 import { ssh } from './ssh.ts';
-import { stackBackups } from './stack-backups.ts';
-import { stackSnapshots } from './stack-snapshots.ts';
 import { stacks } from './stacks.ts';
 import { standbys } from './standbys.ts';
 import { steps } from './steps.ts';
+import { stoppedStacks } from './stopped-stacks.ts';
 import { storage } from './storage.ts';
 import { teams } from './teams.ts';
 import { templates } from './templates.ts';
 import { terminal } from './terminal.ts';
+import { transfers } from './transfers.ts';
+import { traps } from './traps.ts';
 import { triggers } from './triggers.ts';
 import { trust } from './trust.ts';
 import { uplink } from './uplink.ts';
@@ -107,8 +113,10 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...accessLogs,
   ...alerts,
   ...apps,
+  ...archives,
   ...audit,
   ...autoscaling,
+  ...backingUp,
   ...backups,
   ...bootstrap,
   ...buildSource,
@@ -164,6 +172,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...policySettings,
   ...previews,
   ...priorities,
+  ...problems,
   ...proxy,
   ...pushes,
   ...quotas,
@@ -172,27 +181,30 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...registry,
   ...releaseCommands,
   ...releases,
+  ...renames,
   ...resources,
   ...restic,
+  ...restores,
   ...roles,
   ...runtime,
+  ...schedules,
   ...secrets,
   ...selection,
   ...shares,
   ...silences,
   ...sleep,
-  ...snapshots,
   ...sources,
   ...ssh,
-  ...stackBackups,
-  ...stackSnapshots,
   ...stacks,
   ...standbys,
   ...steps,
+  ...stoppedStacks,
   ...storage,
   ...teams,
   ...templates,
   ...terminal,
+  ...transfers,
+  ...traps,
   ...triggers,
   ...trust,
   ...uplink,

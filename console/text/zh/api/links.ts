@@ -3,7 +3,7 @@ export const links = {
   'links.event-failed': '数据库 {database} 未能关联到 {target}：{reason}',
   'links.event-unlinked': '数据库 {database} 已与 {target} 取消关联（{env}）',
   'links.other-team':
-    '数据库 {database} 和堆栈“{stack}”属于不同的团队。请在该堆栈中创建数据库，或转移其中一个堆栈：shoal team transfer',
+    '数据库 {database} 和堆栈“{stack}”属于不同的团队。请在该堆栈中创建数据库，或转移其中一个堆栈：shoal stack transfer',
   'links.outside-preview': '预览不与其他堆栈共用数据库。请将数据库关联到其父堆栈，每个预览都会得到一个空数据库。',
   'links.database-removed':
     '数据库 {database} 已被移除，只保留了数据。重新启动：shoal db create {database} --engine ENGINE',
@@ -30,15 +30,15 @@ export const links = {
   'links.release-command-not-run': '关联不会运行发布命令。如果数据库需要迁移，请部署 {names} 的新提交或新镜像。',
   'links.now-empty': '没有该关联，{apps} 中由 {env} 构成的值将为空。',
   'links.variable-hidden':
-    '{names} 已保存的值不会被使用，因为关联的数据库设置了该变量。请从 env 文件中删除它，或运行：shoal stack deploy {stack} --unset NAME',
+    '{names} 已保存的值不会被使用，因为关联的数据库设置了该变量；请从 env 文件中删除它，或运行：shoal stack deploy {stack} --unset NAME',
   'links.value-replaced':
-    '“{name}”的 {env} 来自关联的数据库 {database}，因此不会使用它自己的值。请删除该值，或取消关联数据库。',
+    '“{name}”的 {env} 来自关联的数据库 {database}，因此不会使用它自己的值；请删除该值，或取消关联数据库。',
   'links.only-in-environment':
     '{env} 来自关联的数据库，因此只能用在服务的 environment 中。在命令中，请让 shell 读取它：sh -c \'COMMAND "$$NAME"\'',
   'links.not-linked':
-    '“{name}”使用了 {env}，但没有数据库以该名称与它关联。关联方法：shoal db link STACK/DATABASE {stack}/{name} --env {env}',
+    '“{name}”使用了 {env}，但没有数据库以该名称与它关联；关联方法：shoal db link STACK/DATABASE {stack}/{name} --env {env}',
   'links.not-promoted':
-    '“{from}”的 {names} 来自关联的数据库，而晋级不会复制关联。关联数据库：shoal db link STACK/DATABASE {stack}',
+    '“{from}”的 {names} 来自关联的数据库，而晋级不会复制关联；关联数据库：shoal db link STACK/DATABASE {stack}',
   'links.name-of-database':
     '“{name}”属于数据库 {database}，堆栈不会更改它。请在 Compose 文件中改名。要使用该数据库，请运行：shoal db link {database} {stack}',
   'links.preview-database-failed':

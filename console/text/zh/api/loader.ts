@@ -37,7 +37,7 @@ export const loader: Record<keyof typeof english, string> = {
   'loader.invalid-mount': '挂载 "{value}" 无效。请使用 [SOURCE:]TARGET[:OPTIONS]。',
   'loader.invalid-host': '主机条目无效。请使用 NAME=ADDRESS。',
   'loader.mount-option-ignored': '选项 "{option}" 对此挂载无效，已忽略。',
-  'loader.command-cut': '与 Docker Compose 一样，命令在 "{operator}" 之前结束。如需 shell 语法，请使用 sh -c 运行。',
+  'loader.command-cut': '与 Docker Compose 一样，命令在 "{operator}" 之前结束；如需 shell 语法，请使用 sh -c 运行。',
   'loader.include-cycle': '文件 {file} 直接或间接地包含了自身。',
   'loader.extends-cycle': '服务 "{name}" 直接或间接地继承了自身。',
   'loader.dependency-cycle': '存在循环依赖：{names* -> }。请删除其中一个依赖。',

@@ -27,7 +27,7 @@ export const machinePools = {
   'machine-pools.vanished': '机器 {name} 在加入之前已被云服务商终止。',
   'machine-pools.unreachable': '机器 {name} 或其 Docker 引擎不可达。机器池会保留它。请修复它，或在云服务商处删除它。',
   'machine-pools.not-listed':
-    '云服务商不再列出机器 {name}。如果它已不存在，请用 `shoal host rm {name} --force` 移除其主机。',
+    '云服务商不再列出机器 {name}。如果它已不存在，请用 `shoal host rm {name} --force` 移除其主机，其卷中的全部数据将丢失。',
   'machine-pools.removed-by-force':
     '{name} 的主机已被移除，但该机器可能仍有数据，因此机器池会保留它。请在云服务商处删除它。',
   'machine-pools.unknown':

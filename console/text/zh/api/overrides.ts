@@ -6,17 +6,17 @@ export const overrides = {
   'overrides.incomplete':
     '堆栈“{stack}”的上次部署未完成。请先部署或回滚，或运行：shoal stack deploy {stack} --reset-overrides',
   'overrides.other-cluster':
-    '{app} 还运行在集群 {cluster} 中，堆栈不会更新该集群。更新方法：shoal deploy {app} --cluster {cluster} --version {version}',
+    '{app} 还运行在集群 {cluster} 中，堆栈不会更新该集群；更新方法：shoal deploy {app} --cluster {cluster} --version {version}',
   'overrides.secret-reset': '运行中的容器会保留密钥的旧值，直到用 shoal restart 重启。',
-  'overrides.unknown': '无法读取之前的部署，在源之外所做的更改可能丢失。请检查计划中的差异。',
+  'overrides.unknown': '无法读取之前的部署，在源之外所做的更改可能丢失；请检查计划中的差异。',
   'overrides.not-accepted': '已确认的计划中没有以下内容，因此未部署。请重新查看计划。',
   'overrides.app-removed': '应用 {name} 将被移除。',
   'overrides.route-removed': '{name} 的路由 {route} 将被移除。',
   'overrides.port-removed': '{name} 不再发布端口 {port}。',
-  'overrides.mount-removed': '{name} 不再将 {source} 挂载到 {target}。数据不会被删除。',
-  'overrides.mount-replaced': '{name} 在 {target} 挂载 {next} 以取代 {source}。数据不会被复制。',
+  'overrides.mount-removed': '{name} 不再将 {source} 挂载到 {target}；数据不会被删除。',
+  'overrides.mount-replaced': '{name} 在 {target} 挂载 {next} 以取代 {source}；数据不会被复制。',
   'overrides.mount-regrouped':
-    '由于共享方式、集群或模式改变，{name} 的副本将在 {target} 使用 {source} 的其他拷贝。数据不会被复制。',
+    '由于共享方式、集群或模式改变，{name} 的副本将在 {target} 使用 {source} 的其他拷贝；数据不会被复制。',
   'overrides.mount-hidden': '{path} 处的新挂载会使 {name} 看不到 {source} 的一部分。',
   'overrides.access-loosened': '路由 {route} 将放行更多对 {path} 的请求，因为这些规则被放宽或移除：{rules}。',
   'overrides.access-bypassed': '{way} 可绕过 {route} 的访问策略到达 {name}。',

@@ -23,17 +23,17 @@ export const policies: Record<keyof typeof english, string> = {
     '团队登录需要带主机名的路由，因为其 Cookie 只对一个名称有效。请使用 shop.example.com:8080 这样的路由。',
   'policies.auth-app-not-found': '此路由所属的团队中不存在认证应用 {stack}/{app}。请先部署它。',
   'policies.client-hidden':
-    '{app} 以主机网络模式运行，因此经其他主机上的路由 {route} 访问时，它看到的是私有地址而不是客户端的地址。请不要让它信任私有地址，或关闭主机网络模式。',
+    '{app} 以主机网络模式运行，因此经其他主机上的路由 {route} 访问时，它看到的是私有地址而不是客户端的地址；请不要让它信任私有地址，或关闭主机网络模式。',
   'policies.bypassed':
-    '路由 {route} 的访问策略可被绕过：{way}无需经过该策略即可到达 {app} 的端口 {port}。请删除该入口，或同样对其加以保护。',
+    '路由 {route} 的访问策略可被绕过：{way}无需经过该策略即可到达 {app} 的端口 {port}；请删除该入口，或同样对其加以保护。',
   'policies.own-address-rule':
-    '{app} 的 Compose 文件中有关于客户端地址的规则，但在路由 {route} 上，应用看到的每个客户端都是私有地址。请为该路由设置允许列表。如果应用读取 X-Forwarded-For，请将 x-shoal.checkAccessRules 设为 false。',
+    '{app} 的 Compose 文件含有关于客户端地址的规则，而路由 {route} 会隐藏这些地址，请为路由添加允许列表，或读取 X-Forwarded-For 并将 x-shoal.checkAccessRules 设为 false。',
   'policies.own-proxy-rule':
-    '{app} 的 Compose 文件中有一条访问规则，而路由 {route} 不会应用它。请为该路由设置访问策略，或将 x-shoal.checkAccessRules 设为 false。',
+    '{app} 的 Compose 文件中有一条访问规则，而路由 {route} 不会应用它；请为该路由设置访问策略，或将 x-shoal.checkAccessRules 设为 false。',
   'policies.trusts-everyone':
-    '受信任的代理网段 {range} 过大，访问者可以冒充任意地址，从而绕过路由的地址列表和速率限制。网格管理员应使用 shoal setting set ingress --trusted-proxy 只列出负载均衡器。',
+    '受信任的代理网段 {range} 过大，访问者可以冒充任意地址，从而绕过路由的地址列表和速率限制；网格管理员应使用 shoal setting set ingress --trusted-proxy 只列出负载均衡器。',
   'policies.trusts-containers':
-    '受信任的代理网段 {range} 包含容器发起连接所用的地址，因此容器可以冒充任意地址，从而绕过路由的地址列表和速率限制。网格管理员应使用 shoal setting set ingress --trusted-proxy 只列出负载均衡器。',
+    '受信任的代理网段 {range} 包含容器发起连接所用的地址，因此容器可以冒充任意地址，从而绕过路由的地址列表和速率限制；网格管理员应使用 shoal setting set ingress --trusted-proxy 只列出负载均衡器。',
   'policies.way-macvlan': 'macvlan 网络 {name} ',
   'policies.way-route': '路由 {route} ',
   'policies.way-published': '已发布的端口 {port} ',

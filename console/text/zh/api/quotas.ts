@@ -16,8 +16,8 @@ export const quotas: Record<keyof typeof english, string> = {
     '团队 {team} 将在卷中存储 {after}，但配额为 {quota}（已用 {used}）。请删除数据或卷，或请网格管理员提高配额。',
   'quotas.volume-storage-full':
     '团队 {team} 无法再添加卷：卷中已有 {used}，配额为 {quota}。请删除数据或卷，或请网格管理员提高配额。',
-  'quotas.snapshots-exceeded':
-    '团队 {team} 将存储至少 {after} 快照，但配额为 {quota}（已用 {used}）。请删除快照，或请网格管理员提高配额。',
+  'quotas.backups-exceeded':
+    '团队 {team} 将存储至少 {after} 备份，但配额为 {quota}（已用 {used}）。请删除备份，或请网格管理员提高配额。',
   'quotas.builds-exceeded':
     '团队 {team} 将同时运行 {after} 个构建，但配额为 {quota}（已用 {used}）。请等待某个构建结束，或请网格管理员提高配额。',
   'quotas.no-builds': '团队 {team} 的构建配额为 0。请网格管理员提高配额。',

@@ -9,7 +9,7 @@ export const recovery: Record<keyof typeof english, string> = {
     '数据库 {path} 已损坏或丢失，且无法从其他成员恢复。{failures* } 请启动另一个成员或将 SHOAL_PEERS 设为其地址，然后重新启动此代理。',
   'recovery.store-damaged-alone':
     '数据库 {path} 已损坏或丢失，且没有其他成员。请从备份恢复，或删除数据目录并重新初始化。',
-  'recovery.lost-writes': '{problem}如需改用剩余的记录启动，请删除 {marker}。记录已丢失的镜像和快照随后会被删除。',
+  'recovery.lost-writes': '{problem}如需改用剩余的记录启动，请删除 {marker}。记录已丢失的镜像和备份随后会被删除。',
   'recovery.peer-failed': '{addresses}：{reason}',
   'recovery.join-unreachable':
     '无法连接位于 {addresses} 的成员。请确认其代理正在运行，且防火墙允许到该端口的 TCP 连接。',

@@ -8,7 +8,7 @@ export const sleep: Record<keyof typeof english, string> = {
   'sleep.event-kept-awake': '{app} 不会休眠：{reason}',
   'sleep.requested': '收到了请求',
   'sleep.turned-off': '休眠已关闭',
-  'sleep.busy': '它或它的应用栈正在变更',
+  'sleep.busy': '它或它的堆栈正在变更',
   'sleep.scheduled': '自动伸缩的时间表正在生效',
   'sleep.no-route': '它没有 HTTP 路由，没有请求能唤醒它',
   'sleep.other-traffic': '它有 TCP、UDP 或 TLS 路由、发布的端口或使用主机网络，这些流量无法唤醒它',

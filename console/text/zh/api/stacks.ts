@@ -11,9 +11,17 @@ export const stacks = {
   'stacks.in-progress': '堆栈“{stack}”上的操作 {id} 仍在运行。请等待或取消该操作。',
   'stacks.changed': '规划此请求期间，堆栈“{stack}”已被修改。请重试。',
   'stacks.superseded': '该堆栈上的另一个操作取代了此操作。',
-  'stacks.no-revision': '堆栈“{stack}”没有该历史修订。查看修订：shoal stack show {stack}',
-  'stacks.diff-needs-one': '请用 "to" 指定另一个堆栈，或指定 "revision"，二者只能选其一。',
-  'stacks.revision-not-stored': '未保存堆栈“{stack}”的修订 {revision}。列出其修订：shoal stack show {stack}',
+  'stacks.no-good-deploy': '堆栈“{stack}”没有更早的成功部署。查看部署：shoal stack history {stack}',
+  'stacks.diff-needs-one': '请用 "to" 指定另一个堆栈，或指定 "deploy"，二者只能选其一。',
+  'stacks.deploy-not-stored': '未保存堆栈“{stack}”的部署 {number} 的文件。查看部署：shoal stack history {stack}',
+  'stacks.deploy-has-failed': '部署 {number} 已失败，因此不能回滚到它。请另选一个：shoal stack history {stack}',
+  'stacks.deploy-lost': '它是网络分区一侧的部署 {number}，现以另一侧的部署为准。',
+  'stacks.event-deploy-failed':
+    '堆栈 {stack} 的部署 {number} 已失败，因为有应用在部署后不久崩溃。{reason} 查看是否已回滚：shoal stack history {stack}',
+  'stacks.not-rolled-back': '未回滚。{reason}',
+  'stacks.changed-since-deploy': '此后堆栈已被更改。',
+  'stacks.rollback-needs-user': '需要用户确认：{risk} 请运行：shoal stack rollback {stack}',
+  'stacks.release-command-stays': '回滚不会撤销部署 {names} 中已运行的发布命令，请确认旧代码能处理现有数据。',
   'stacks.too-large': '此堆栈的文件压缩后超过 2 MB。请将大文件放入镜像或卷中。',
   'stacks.duplicate': '有两个应用名为“{name}”。',
   'stacks.unknown-dependency': '“{name}”依赖的“{app}”不在堆栈中。',
@@ -28,34 +36,31 @@ export const stacks = {
   'stacks.directory-removals': '这些文件已不在 {path} 中，因此将从其卷中删除：{names}',
   'stacks.directory-overwritten': '{path} 中你的文件将覆盖应用对以下文件的更改：{names}',
   'stacks.directory-conflict':
-    '不会从 {path} 复制任何内容，因为应用已更改或删除：{names}。如需用你的文件替换，请使用 shoal stack deploy --overwrite {path}',
+    '不会从 {path} 复制任何内容，因为应用已更改或删除：{names}；如需用你的文件替换，请使用 shoal stack deploy --overwrite {path}',
   'stacks.directory-untracked':
-    '不会从 {path} 复制任何内容。其卷没有你所提供文件的记录（例如网格经过恢复），因此视为已被应用更改。存在差异：{names}。如需用你的文件替换，请使用 shoal stack deploy --overwrite {path}',
+    '未从 {path} 复制任何内容，因为其卷没有你的文件的记录，且以下文件不同：{names}；要替换它们，请使用 shoal stack deploy --overwrite {path}',
   'stacks.directory-unchecked': '不会从 {path} 复制任何内容，因为无法与其卷比较：{reason}',
-  'stacks.directory-slow': '比较耗时过长。请重试，或不经比较直接复制：shoal stack deploy --overwrite {path}',
-  'stacks.directory-expired': '该修订版本中 {path} 的文件已不再保存，因此其卷保持不变。如需恢复，请重新部署这些文件。',
+  'stacks.directory-slow': '比较耗时过长；请重试，或不经比较直接复制：shoal stack deploy --overwrite {path}',
+  'stacks.directory-expired': '该部署中 {path} 的文件已不再保存，因此其卷保持不变；如需恢复，请重新部署这些文件。',
   'stacks.directory-unknown': '无法覆盖 {path}，因为它不是会复制到卷的目录。请使用计划中给出的路径。',
   'stacks.directory-unreadable': '不会从 {path} 复制任何内容，因为无法读取：{reason}',
   'stacks.directory-raced': '{path} 的卷在生成计划后已发生变化，因此未部署任何内容。请重新部署以查看新计划。',
   'stacks.nested': '{path} 从 {parent} 的卷挂载，因此两者的文件相同。',
-  'stacks.nested-orphan': '{path} 仍位于保存其数据的 {parent} 的卷中。仅当有应用挂载 {parent} 时才会复制你的更改。',
+  'stacks.nested-orphan': '{path} 仍位于保存其数据的 {parent} 的卷中；仅当有应用挂载 {parent} 时才会复制你的更改。',
   'stacks.nested-left-behind':
-    '{path} 将成为新卷。挂载 {parent} 期间应用写入的内容仍在卷“{volume}”中。如需使用这些数据，请同时挂载 {parent}。',
+    '除非同时挂载 {parent}，否则 {path} 将成为新卷，应用之前写入的内容仍留在卷“{volume}”中。',
   'stacks.nested-own-volume':
-    '{path} 的数据仍保存在卷“{volume}”中，因此在 {parent} 中不可见。如需合并，请将数据复制到 {parent}，移除堆栈但保留卷，删除该卷后重新部署。',
+    '{path} 的数据仍保存在卷“{volume}”中，因此在 {parent} 中不可见；如需合并，请将数据复制到 {parent}，移除堆栈但保留卷，删除该卷后重新部署。',
   'stacks.nested-written':
-    '应用已更改 {path} 的副本，因此该副本保持独立，在 {parent} 中不可见。如需合并，请用 shoal container cp 将副本保存到你的文件，然后去掉该文件的挂载部署一次。',
+    '应用已更改 {path} 的副本，因此该副本保持独立，在 {parent} 中不可见；如需合并，请用 shoal container cp 将副本保存到你的文件，然后去掉该文件的挂载部署一次。',
   'stacks.written-file-missing':
     '{path} 不存在或是目录，此次部署会丢弃 {name} 写入文件 {target} 的内容。请放回你的文件，或用 shoal container cp 取回应用的文件。如需丢弃，请先去掉此挂载部署一次。',
-  'stacks.written-file-discarded':
-    '你的文件或其挂载已更改，此次部署将丢弃 {name} 写入 {target} 的内容，回滚也无法恢复。如需保留，请先用 shoal container cp 保存。',
+  'stacks.written-file-discarded': '此次部署将永久丢弃 {name} 写入 {target} 的内容，请先用 shoal container cp 保存。',
   'stacks.no-network': '外部网络不存在。请部署定义它的堆栈，或运行：shoal network create {name}',
   'stacks.no-volume': '外部卷不存在。请创建或接管：shoal volume create {volume}',
   'stacks.differs': '“{name}”已存在且设置不同，这些设置无法修改。请换一个名称，或将其标记为 external。',
-  'stacks.differences':
-    '与 Docker Compose 不同：服务名解析为一个负载均衡地址，更新时新旧容器会同时运行。容器有固定的主机名、SHOAL_ 变量、一个经路由的网络接口和只读的 resolv.conf，且没有 NET_RAW。未设置 restart 时，除成功结束的一次性任务外，容器都会重启；主机内存耗尽时，没有内存限制的容器最先被终止。参见 docs/reference/compose.md。',
   'stacks.started-again': '此应用的重启次数已用完，因此本次部署会重新启动它。',
-  'stacks.still-failing': '此应用没有变化，且有副本出现故障：{reason}\n查看其输出：shoal logs {app}',
+  'stacks.still-failing': '此应用未更改，且有副本持续失败（见 shoal logs {app}）：{reason}',
   'stacks.job-not-repeated': '此任务没有变化，因此不会再次运行。如需运行：shoal run {stack}/{name}',
   'stacks.finished-not-repeated': '此应用已结束且没有变化，因此不会再次运行。如需运行：shoal restart {stack}/{name}',
   'stacks.no-fit': '没有主机能容纳 {names}。{reasons*；}',
@@ -65,7 +70,7 @@ export const stacks = {
   'stacks.max-per-host': '{app} 每台主机最多 {max} 个',
   'stacks.last-output': '最后的输出：{output}',
   'stacks.clash': '{reason}\n如需改用空闲端口，请使用 shoal stack deploy --auto-ports。',
-  'stacks.protected-route-removed': '{app} 的路由 {route} 及其访问策略将被删除。请确认没有开放的路由处理它的请求。',
+  'stacks.protected-route-removed': '{app} 的路由 {route} 及其访问策略将被删除；请确认没有开放的路由处理它的请求。',
   'stacks.free-port': '{app} 发布在端口 {port} 上，而不是 {address}。',
   'stacks.default-route':
     '{app} 是入口的默认路由，支持 HTTP 和 HTTPS。它看到的是私有地址，而不是客户端的地址，因此它自己的地址规则必须使用 X-Forwarded-For。',
@@ -73,8 +78,8 @@ export const stacks = {
   'stacks.pinned':
     '{name} 使用 {host} 上的 {paths}，因此固定在该主机上。如果数据在其他主机上，请添加约束 node.hostname == HOST。',
   'stacks.inactive':
-    '以下应用因 profile 或副本数为 0 而被禁用，因此保持运行且不会更新：{names}。请使用 shoal stack deploy --profile NAME，或 shoal app rm {stack}/APP',
-  'stacks.orphans': '以下应用已不在堆栈中，但仍保持运行：{names}。使用 shoal stack deploy --prune 可将其移除。',
+    '以下应用因 profile 或副本数为 0 而被禁用，因此保持运行且不会更新：{names}；请使用 shoal stack deploy --profile NAME，或 shoal app rm {stack}/APP',
+  'stacks.orphans': '以下应用已不在堆栈中，但仍保持运行：{names}；使用 shoal stack deploy --prune 可将其移除。',
   'stacks.waiting-for': '需要 {names}',
   'stacks.left-starting':
     '仍在启动，已保留运行直至完成：{names}。再次部署即可继续等待并完成整个堆栈。查看日志：shoal logs {app}',
@@ -82,7 +87,12 @@ export const stacks = {
   'stacks.volumes-kept':
     '本次部署创建并保留了卷 {volumes}。即使数据不完整，下次部署也会使用它。如需从空卷开始，请删除不再使用的卷：shoal volume rm STACK/VOLUME',
   'stacks.awaiting-job': '正在等待任务完成',
-  'stacks.interrupts-first-start': '{name} 仍处于首次启动中。此变更会替换其容器，可能导致数据不完整。',
+  'stacks.stops-first': '{name} 会先停止，在替代容器就绪前不可用，因为{reason}。',
+  'stacks.replicas-stop-first': '{name} 的副本会在替代容器启动前停止，每次 {max} 个，因为{reason}。',
+  'stacks.stop-for-order': '其更新顺序为 stop-first',
+  'stacks.stop-for-other': '另一个应用将接管其数据或主机端口',
+  'stacks.stop-for-recreation': '它会被删除并重新创建，之前的版本不会保留',
+  'stacks.interrupts-first-start': '{name} 仍处于首次启动中；此变更会替换其容器，可能导致数据不完整。',
   'stacks.retrying': '已退出；其他应用可能仍在启动，将重试',
   'stacks.app-failed': '应用“{name}”失败：{reason}',
   'stacks.event-expired': '堆栈 {stack} 已到期，正在移除',
@@ -99,4 +109,13 @@ export const stacks = {
   'stacks.cannot-retry': '无法根据已存储的内容重复此操作。请重新发送其请求，或部署堆栈：shoal stack deploy {stack}',
   'stacks.cannot-retry-removal':
     '堆栈“{stack}”在此次移除之后可能已更改。要查看剩余内容并将其移除，请运行：shoal stack rm {stack}',
+  'stacks.stops-run': '任务 {name} 仍在运行，此次部署会停止该运行。',
+  'stacks.awaits-canary': '{name} 的金丝雀副本启动后，部署将等待：shoal rollout continue {stack}/{name}',
+  'stacks.manual-standby': '卷“{volume}”的备用副本每 {interval} 更新一次，不会自动故障转移。',
+  'stacks.automatic-standby':
+    '卷“{volume}”的备用副本每 {interval} 更新一次并自动故障转移，因此主机无法连接多数成员时其应用会停止。',
+  'stacks.expires-in': '{duration} 后，该堆栈及其成为临时堆栈以来创建的卷将被删除，不会进入回收站。',
+  'stacks.no-longer-expires': '该堆栈不再过期。',
+  'stacks.deletes-networks': '这些网络已不在源中，若没有应用使用将被删除：{names}',
+  'stacks.deletes-secrets': '这些密钥已不在源中，将连同所有版本一起删除：{names}',
 } as const;

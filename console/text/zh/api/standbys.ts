@@ -1,7 +1,8 @@
 import type { standbys as english } from '../../../../protocol/messages/standbys.ts';
 
 export const standbys: Record<keyof typeof english, string> = {
-  'standbys.ways-out': '请在 {host} 上的备用副本上启动其应用（shoal volume failover {volume}）。',
+  'standbys.ways-out':
+    '请在 {host} 上的备用副本上启动其应用，{takenAt} 之后的写入将丢失（shoal volume failover {volume}）。',
   'standbys.interval-too-short': '备用副本的更新间隔至少为 {seconds} 秒。',
   'standbys.not-local': '只有位于主机上的卷才能有备用副本。NFS 共享、插件卷和全局应用的卷不支持。',
   'standbys.auto-needs-standby': '自动故障转移需要备用副本。请同时设置更新间隔，例如 1m。',
@@ -26,7 +27,9 @@ export const standbys: Record<keyof typeof english, string> = {
   'standbys.unconfirmed':
     '卷“{volume}”可能已发生故障转移，其应用会等待 {host} 连接到备用副本或多数成员。如果确定没有，请运行 shoal volume set {volume} --no-standby。',
   'standbys.blocked':
-    '卷“{volume}”未从 {host} 故障转移：{reason} 如需手动故障转移，请运行 shoal volume failover {volume}。',
+    '卷“{volume}”未从 {host} 故障转移：{reason} 手动故障转移将丢失 {takenAt} 之后的写入：shoal volume failover {volume}',
+  'standbys.blocked-while-serving':
+    '卷“{volume}”未从 {host} 故障转移：{reason} 请检查 {host} 上的代理：systemctl status shoal',
   'standbys.why-responds': '该主机仍通过隧道响应，其容器可能仍在运行。',
   'standbys.why-unprobed': '无法探测通往该主机的隧道，其容器可能仍在运行。',
   'standbys.why-shut-down': '该主机是按计划关机或重启的。',

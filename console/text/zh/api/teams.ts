@@ -16,7 +16,8 @@ export const teams: Record<keyof typeof english, string> = {
   'teams.not-ownable': '团队不能拥有 {kind}/{name}，因为该名称无效或被保留。',
   'teams.no-owner': '{kind}/{name} 不属于任何团队。',
   'teams.owner-changed': '{kind}/{name} 的归属已改变。请确认当前归属后重试。',
-  'teams.still-shared': '转移后，这些应用将使用其他团队的资源：{uses}。请先修改或取消部署。',
+  'teams.still-shared':
+    '转移后，这些应用将使用其他团队的资源：{uses}。请先修改或取消部署，或使用 shoal stack transfer，它会一并转移只有该堆栈使用的资源。',
   'teams.grant-required':
     '团队 {team} 需要 {privilege} 授权。请让网格管理员运行：shoal team grant {team} {privilege} --cluster {cluster}',
   'teams.field-grant': '需要 {privilege} 授权',

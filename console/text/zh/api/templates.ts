@@ -8,7 +8,7 @@ export const templates: Record<keyof typeof english, string> = {
   'templates.invalid-site': 'SERVICE_URL_{name} 的端口或路径不能用于路由',
   'templates.with-files': '模板会替换堆栈的文件，因此请求中不能同时包含文件或晋级',
   'templates.replaces-files': '模板 {id} 会替换堆栈 {stack} 当前的文件，包括你的修改',
-  'templates.regenerated': '将为 {names} 生成新值。已保存旧值的数据库会拒绝新值',
+  'templates.regenerated': '将为 {names} 生成新值，已保存的数据可能依赖旧值',
   'templates.old-volumes':
     '之前的堆栈留下了卷 {volumes}，其中的数据可能需要原来的密码。请用 shoal stack deploy --env 提供 {names}，或用 shoal stack rm {stack} --volumes 删除数据',
   'templates.required': '请为 {names} 提供值，例如使用 shoal stack deploy --env NAME=VALUE',

@@ -1,10 +1,12 @@
 export const volumes = {
+  'volumes.exec-timeout': '备份命令未在 {minutes} 分钟内完成。',
+  'volumes.exec-failed': '备份命令在 {container} 中失败，退出码为 {exitCode}：{output}',
   'volumes.not-found': '卷“{volume}”不存在。',
   'volumes.subpath-failed': '无法挂载卷 {volume} 内的路径：{reason}',
   'volumes.busy': '卷“{volume}”上的操作 {id} 仍在运行。请等待或取消该操作。',
   'volumes.is-nfs': '卷“{volume}”位于 NFS 服务器上。请在该服务器上复制和备份数据。',
   'volumes.is-plugin':
-    '卷 "{volume}" 由卷插件 {driver} 提供，Shoal 无法对其迁移、重置、快照或恢复。请在该存储中复制和备份数据。',
+    '卷 "{volume}" 由卷插件 {driver} 提供，Shoal 无法对其迁移、重置、备份或恢复。请在该存储中复制和备份数据。',
   'volumes.plugin-not-allowed': '此网格未允许卷插件 {driver}。网格管理员可以运行：shoal volume plugin set {driver}',
   'volumes.plugin-is-local':
     '"{driver}" 是 Docker 的内置驱动，其选项可以挂载任意主机路径。请使用普通卷、NFS 或绑定挂载。',
@@ -59,9 +61,16 @@ export const volumes = {
     '应用“{app}”已在写入卷“{name}”。请换一个名称，或使用 {name}:{target}:shared 或 {name}:{target}:ro 挂载。',
   'volumes.hides-data':
     '{target} 的数据位于卷“{old}”中，此挂载会用空卷取代它。挂载“{old}”可保留数据。如需从空卷启动，请先运行：shoal volume create {volume}',
-  'volumes.ways-out': '请恢复快照（shoal volume restore {volume}），或接受空卷（shoal volume reset {volume}）。',
+  'volumes.ways-out':
+    '请恢复备份并丢失备份之后的全部写入（shoal restore {stack} --only {volume}），或从空卷开始并丢失全部数据（shoal volume reset {volume}）。',
   'volumes.host-down':
     '卷“{volume}”位于已关机或不可达的主机 {host} 上。其副本将等待主机恢复。仅当该主机永久丢失时：{waysOut}',
+  'volumes.agent-down':
+    '卷“{volume}”位于 {host} 上，其代理已停止。该主机仍通过隧道响应，因此应用可能仍在写入该卷。请在 {host} 上运行：systemctl restart shoal',
+  'volumes.docker-down':
+    '卷“{volume}”位于 {host} 上，其 Docker 无响应。容器可以继续运行，因此应用可能仍在写入该卷。请在 {host} 上运行：systemctl restart docker',
+  'volumes.host-silent':
+    '卷“{volume}”位于 {host} 上，其代理或 Docker 不可达。其副本将留在该主机。查看已知情况：shoal volume show {volume}',
   'volumes.host-gone': '卷“{volume}”所在的主机 {host} 已从网格中移除。其副本将等待该机器重新加入。{waysOut}',
   'volumes.missing': '{host} 的 Docker 中找不到卷“{volume}”的数据。{waysOut}',
   'volumes.host-drained':

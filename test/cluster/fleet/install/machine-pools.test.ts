@@ -88,7 +88,7 @@ it('creates a machine for a deploy, and deletes it once the rest can hold its re
   await eventually('h1', "curl -sf -m 3 'shop.localhost/cgi-bin/version?[1-20]' | sort -u | wc -l").toBe('2');
 
   await on('h1', 'systemctl restart shoal');
-  await eventually('h1', `shoal host show ${name}`).toMatch(/state:? +alive.*price per hour:? +0\.1/s);
+  await eventually('h1', `shoal host show ${name}`).toMatch(/state:? +healthy.*price per hour:? +0\.1/s);
   await on(
     'h1',
     'shoal deploy shop/db --image web:1 --allow-workers --memory 50m -v data:/data --constraint pool==lab',

@@ -42,12 +42,12 @@ it.runIf(minioProgram)('restores a mesh from S3 with one command', { timeout: 60
   await on('h1', 'docker push 127.0.0.1:5000/shop/web:1; shoal deploy shop/web --image shop/web:1 -v data:/data');
   await on('h1', "shoal exec shop/web -- sh -c 'echo kept >/data/note'");
   const keys = '--ca-file /mnt/ca.crt --access-key-id shoal --secret-key-file /mnt/secret --passphrase-file /mnt/pass';
-  await on('h1', `shoal backup target set main --address ${address} ${keys} --yes; shoal backup run`);
+  await on('h1', `shoal backup target set main --address ${address} ${keys} --yes; shoal backup create --to main`);
   await on('h1', `${install} uninstall --purge --yes; docker volume rm shop.data; docker image prune -af`);
 
   const env = 'AWS_ACCESS_KEY_ID=shoal AWS_SECRET_ACCESS_KEY="$(cat /mnt/secret)" AWS_CA_BUNDLE=/mnt/ca.crt';
   const restore = `${env} ${install} --restore ${address} </mnt/pass`;
-  expect(await on('h1', `${restore} --backup list`)).toMatch(/^op_\w+ /m);
+  expect(await on('h1', `${restore} --backup list`)).toMatch(/^bk_\w+ /m);
   expect(await on('h1', restore)).toMatch(/volumes +1 of 1 restored/);
   expect(await on('h1', 'shoal exec shop/web -- cat /data/note')).toBe('kept');
   expect(await on('h1', restore)).toMatch(/nothing to change.*1 of 1 restored/s);

@@ -76,7 +76,7 @@ it('installs from a release, and adds a host with the printed command', async ()
   expect(output).toContain('verified the signature');
   expect(output).toContain(`https://${cluster.host(1).ip}:7443`);
   await on('h2', await on('h1', 'shoal host add'));
-  await eventually('h2', 'shoal host ls').toMatch(/h1.*alive.*\n.*h2.*alive/);
+  await eventually('h2', 'shoal host ls').toMatch(/h1.*healthy.*\n.*h2.*healthy/);
   for (const states of await onAll(`systemctl is-active ${UNITS} | uniq`)) expect(states).toBe('active');
 });
 
@@ -106,13 +106,13 @@ it("serves SSH, and forwards to a container's loopback", async () => {
   expect(await on('h1', `printf 'GET / HTTP/1.0\\n\\n' | ${ssh} -W localhost:81`)).toContain('shoal test image');
 });
 
-it("moves a volume and restores its snapshot, with the files' owners and modes", async () => {
+it("moves a volume and restores its backup, with the files' owners and modes", async () => {
   const inNotes = async (host: string, line: string) => on(host, `docker exec ${await notesOn(host)} sh -ec '${line}'`);
   const read = 'cat /data/note; stat -c %u:%a /data/note';
   await inNotes('h1', 'cd /data; echo kept >note; chown 1000 note; chmod 4700 note');
-  await on('h1', 'shoal volume snapshot create shop/notes; shoal volume move shop/notes --to h2');
+  await on('h1', 'shoal backup create shop --only notes; shoal volume move shop/notes --to h2');
   expect(await inNotes('h2', `${read}; rm /data/note`)).toBe('kept\n1000:4700');
-  await on('h1', 'shoal volume restore shop/notes --yes');
+  await on('h1', 'shoal restore shop --only notes --yes');
   expect(await waitFor('the restored file', () => inNotes('h2', read), WAIT_MS)).toBe('kept\n1000:4700');
 });
 
@@ -189,7 +189,7 @@ it('shuts down without failing a request, and gives containers their grace perio
   await expect.poll(() => cluster.script('status'), { timeout: 120_000, interval: 500 }).toMatch(/^h2 +\S+ +off/m);
   await on('h1', 'systemctl status load; systemctl stop load');
   expect(await on('h1', 'shoal host ls')).toMatch(/h2.*shut down/);
-  expect(await on('h1', 'shoal status')).toContain('1 of 2 alive (1 shut down)');
+  expect(await on('h1', 'shoal status')).toContain('1 of 2 healthy (1 stopped)');
   await cluster.script('on', 'h2');
   // The boot has waited for the agent to report readiness.
   await on('h2', 'curl -sSf http://127.0.0.1:7420/livez');

@@ -43,8 +43,8 @@ it.each(['h3', 'h1', 'h3'])('moves PostgreSQL under inserts to %s', { timeout: 3
   await writer.verify(target(), Date.now());
 });
 
-it('keeps a standby of the worker behind NAT, and a snapshot', { timeout: 300_000 }, async () => {
-  await run('shoal volume snapshot create shop/pg; shoal volume set shop/pg --standby 1h');
+it('keeps a standby of the worker behind NAT, and a backup', { timeout: 300_000 }, async () => {
+  await run('shoal backup create shop; shoal volume set shop/pg --standby 1h');
   await waitFor('the standby', async () => (await volume()).standby?.state === 'current', 120_000);
   await run('shoal volume set shop/pg --no-standby');
 });
@@ -57,9 +57,9 @@ it.runIf(minioProgram)('backs up and restores through the member', { timeout: 30
   const keys = '--ca-file ca.crt --access-key-id shoal --secret-key-file secret --passphrase-file pass';
   await run(`cd ${servers.folder}; shoal backup target set main --address ${address} ${keys} --yes`);
   const startedMs = Date.now();
-  await run('shoal backup run');
+  await run('shoal backup create --to main');
   await writer.stop();
-  await run('shoal volume restore shop/pg --yes --backup');
+  await run('shoal restore shop --only pg --from main --yes');
   expect((await volume()).hostName).toBe('h3');
   await writer.verify(target(), startedMs);
 });

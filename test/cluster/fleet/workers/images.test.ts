@@ -46,7 +46,7 @@ it('installs a worker with the printed command', async () => {
   const archive = `/mnt/${OLD}/shoal-${OLD}-linux-x64.tar.gz`;
   await on('h1', `tar -xf ${archive}; cd shoal*; INSTALL_SHOAL_ARCHIVE=${archive} ./install.sh`);
   await on('h2', await on('h1', 'shoal host add --worker --name edge'));
-  await eventually('h1', 'shoal host ls').toMatch(/edge.*alive/);
+  await eventually('h1', 'shoal host ls').toMatch(/edge.*healthy/);
 });
 
 it('pulls a private upstream image without its login', async () => {

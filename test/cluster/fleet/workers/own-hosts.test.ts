@@ -86,7 +86,9 @@ describe("a team's own host", { timeout: 300_000 }, () => {
     await run(`shoal team grant data own-hosts --cluster lab; ${create}`);
     await run('shoal agent join --token-file join.token --name h1 --data-dir $SHOAL_DATA_DIR', 'h2');
     await cluster.host(2).start('agent');
-    await waitFor('gpu1', async () => /gpu1 +worker of data +alive .* 0B\/2G/.test(await run(asTeam('shoal host ls'))));
+    await waitFor('gpu1', async () =>
+      /gpu1 +worker of data +healthy .* 0B\/2G/.test(await run(asTeam('shoal host ls'))),
+    );
   });
 
   it('runs an app with host options and no other grant, with logs, shells, files and ports', async () => {
@@ -109,7 +111,7 @@ describe("a team's own host", { timeout: 300_000 }, () => {
   });
 
   it('has no secret of the mesh or of another team on its disk or in its memory, even after a backup', async () => {
-    await run('shoal backup run');
+    await run('shoal backup create --to mesh --to nas');
     const [h1, h2] = [cluster.host(1), cluster.host(2)];
     const meshKey = Buffer.from((await readMeshKey(cluster.dataDirOf(h1))) ?? []);
     const secrets = { marker: Buffer.from(MARKER), passphrase: Buffer.from(passphrase), meshKey };

@@ -2,8 +2,8 @@ interface Difference {
   /** The first cell of its row under "Differences from Docker Compose" in docs/reference/compose.md. */
   readonly topic: string;
   readonly stack: string;
-  /** Text that a notice in the stack's plan must contain. */
-  readonly notice: string;
+  /** Text that a notice in the stack's plan must contain. A difference that applies to every service has none. */
+  readonly notice?: string;
   /** What containers see in Shoal instead of the recorded value, or undefined if they make no such observation. */
   readonly observed: Readonly<Record<string, string | undefined>>;
 }
@@ -12,7 +12,6 @@ export const acceptedDifferences: readonly Difference[] = [
   {
     topic: 'Service names',
     stack: 'names',
-    notice: 'one load-balanced address',
     observed: {
       'client.1 address of web': 'no container',
       'client.1 address of primary': 'no container',
@@ -23,7 +22,6 @@ export const acceptedDifferences: readonly Difference[] = [
   {
     topic: 'Host names',
     stack: 'names',
-    notice: 'a stable host name',
     observed: {
       'client.1 has container id as host name': 'no',
       'client.1 reverse name of db': 'names-main-db-ff06c2-1',
@@ -40,7 +38,6 @@ export const acceptedDifferences: readonly Difference[] = [
   {
     topic: 'Network interfaces',
     stack: 'names',
-    notice: 'one routed interface',
     observed: {
       'client.1 interfaces on two networks': '1',
       'client.1 has MTU of 1500': 'no',
@@ -50,38 +47,32 @@ export const acceptedDifferences: readonly Difference[] = [
   {
     topic: '`/etc/resolv.conf`',
     stack: 'names',
-    notice: 'a read-only resolv.conf',
     observed: { 'client.1 has name server 127.0.0.11': 'no', 'client.1 writes /etc/resolv.conf': 'no' },
   },
-  { topic: '`NET_RAW`', stack: 'names', notice: 'no NET_RAW', observed: { 'client.1 pings with raw socket': 'no' } },
+  { topic: '`NET_RAW`', stack: 'names', observed: { 'client.1 pings with raw socket': 'no' } },
   {
     topic: '`NET_RAW`',
     stack: 'process',
-    notice: 'no NET_RAW',
     observed: { 'plain.1 capabilities': '00000000a80405fb' },
   },
   {
     topic: 'Variables',
     stack: 'process',
-    notice: 'SHOAL_ variables',
     observed: { 'plain.1 has SHOAL variables': 'yes' },
   },
   {
     topic: 'Out of memory',
     stack: 'process',
-    notice: 'killed first if it has no memory limit',
     observed: { 'plain.1 is killed first without memory': 'yes' },
   },
   {
     topic: 'An exit without `restart`',
     stack: 'exits',
-    notice: 'Without restart, it is restarted unless',
     observed: { 'fails.2 started': 'yes', 'server.2 started': 'yes' },
   },
   {
     topic: 'Updates',
     stack: 'order',
-    notice: 'old and new containers overlap',
     observed: { 'app.2 starts after old container stopped': 'no' },
   },
   {

@@ -56,7 +56,7 @@ describe('containers on three hosts', () => {
     const result = await probeStack(name, {
       perform: async (phase, prefix) => {
         const shoal = (...args: string[]) => cluster.host(1).exec(...prefix, 'shoal', 'stack', ...args);
-        if (phase === 'down') return shoal('rm', name, '--yes');
+        if (phase === 'down') return shoal('rm', name, '--purge', '--yes');
         const [firstLine = ''] = (await shoal('deploy', name, '--json')).split('\n');
         const plan: StackPlan = JSON.parse(firstLine);
         return notices.push(...plan.notices.map(formatNotice));
@@ -70,6 +70,6 @@ describe('containers on three hosts', () => {
     });
 
     expect.soft(allOf(result)).toEqual(expected);
-    for (const { topic, notice } of accepted) expect.soft(notices.join('\n'), topic).toContain(notice);
+    for (const { topic, notice = '' } of accepted) expect.soft(notices.join('\n'), topic).toContain(notice);
   });
 });

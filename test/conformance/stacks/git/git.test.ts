@@ -142,10 +142,10 @@ describe.each([
     expect([nearestTag, files]).toEqual([undefined, { Dockerfile }]);
   });
 
-  it('knows the ancestors of a commit', async () => {
-    expect(await git.isAncestor(remote, first, third, signal)).toBe(true);
-    expect(await git.isAncestor(remote, third, first, signal)).toBe(false);
-    expect(await git.isAncestor(remote, first, missing, signal)).toBe(false);
+  it('finds the commits that are not ancestors of others', async () => {
+    expect(await git.findTips(remote, [third, missing, first], signal)).toEqual([third]);
+    expect(await git.findTips(remote, [first, missing], signal)).toEqual([first]);
+    expect(await git.findTips(remote, [missing], signal)).toEqual([]);
   });
 
   it('says what is missing', async () => {

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { isKeptByTags, reachable } from '../../../../agent/images/registry/core/reachable.ts';
+import { isKeptByTags } from '../../../../agent/images/registry/core/reachable.ts';
 import { matchesGlob } from '../../../../agent/images/registry/core/retention.ts';
 import { blobsOf } from '../../../../agent/images/registry/core/sizes.ts';
 import { upstreamOf } from '../../../../protocol/image-reference.ts';
 import type { ManifestRecord } from '../../../../protocol/schemas/images/image.ts';
-import { blob, digestOf, factsOf, recordOf } from '../../../unit/images/registry/fixtures.ts';
+import { blob, digestOf, factsOf, reachable, recordOf } from '../../../unit/images/registry/fixtures.ts';
 
 const nowMs = Date.parse('2030-02-01T00:00:00Z');
 const graceMs = 7_200_000;

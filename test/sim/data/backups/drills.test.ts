@@ -1,11 +1,66 @@
 import { expect, it } from 'vitest';
-import { drillProblems } from '../../../../agent/data/backups/drills/core/history.ts';
+import { provenAtOf } from '../../../../agent/data/backups/drills/core/results.ts';
+import { findMissedDrills } from '../../../../agent/data/backups/drills/problems.ts';
 import { DRILLS_STEWARD_KEY } from '../../../../agent/data/backups/drills/records.ts';
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { outsidePauseRecord } from '../../../../agent/foundation/hosts/records.ts';
+import type { DrillInput } from '../../../../protocol/schemas/data/backups/schedule.ts';
 import { webhookChannel } from '../../../framework/put-command.ts';
-import { filesOf } from '../forks/fork-scenario.ts';
-import { withBackups } from './stack-scenario.ts';
+import { atEveryStep } from '../../framework/every-step.ts';
+import { filesOf, type Shop, withShop } from '../forks/fork-scenario.ts';
+import { putTarget } from './scenario.ts';
+import { HOUR_MS, scheduleOn } from './schedule-scenario.ts';
+
+function drillsOn(shop: Shop) {
+  const { mesh } = shop;
+  const schedule = scheduleOn(mesh);
+  const catalog = () => mesh.host(shop.via).services.catalog;
+  const site = {
+    schedule,
+    records: () => catalogViewOf(catalog()),
+    async backUp(places = ['mesh', 'main']): Promise<string> {
+      const id = await shop.begin({ kind: 'backup.create', places });
+      await shop.problemOf(id);
+      return id.replace('op_', 'bk_');
+    },
+    rows: () => shop.rowsOf('shop/web', 'team/db'),
+    problems: () => schedule.problems().map(({ kind }) => kind),
+    /** Lists the records and Docker volumes of copies. */
+    copies: () =>
+      [
+        ...['stacks/', 'apps/', 'volumes/', 'databases/', 'dblinks/'].flatMap((prefix) =>
+          catalog().keys(prefix as never),
+        ),
+        ...mesh.running.flatMap(({ engine }) => [...engine.volumes.keys()]),
+      ].filter((key) => key.includes('-drill-')),
+    hasCopy: () => mesh.until('the copy', () => site.copies().some((key) => key.startsWith('volumes/'))),
+    start: (input: DrillInput = {}) => shop.begin({ kind: 'drill.start', stack: 'shop', ...input }),
+    /** Waits until a drill has ended and nothing of its copy is left. */
+    async ended(id: string) {
+      const { state } = await mesh.finished(shop.via, id, 900_000);
+      await mesh.until('its copy to go', () => site.copies().length === 0, 120_000);
+      return {
+        state,
+        ...shop
+          .platform()
+          .backupSchedules.of('shop')
+          .drills.find(({ operationId }) => operationId === id),
+      };
+    },
+    drill: async (input?: DrillInput) => site.ended(await site.start(input)),
+  };
+  return site;
+}
+
+const withBackups = (
+  options: Parameters<typeof withShop>[0],
+  play: (site: ReturnType<typeof drillsOn>, shop: Shop) => Promise<void>,
+) =>
+  withShop(options, async (shop) => {
+    await putTarget(shop.mesh, shop.mesh.host(1));
+    for (const app of ['shop/web', 'team/db']) filesOf(shop.mesh, app).set('row', 'a');
+    await play(drillsOn(shop), shop);
+  });
 
 it('runs on its schedule, reports a failure until the next success, and is not backed up itself', () =>
   withBackups({ hosts: 1, team: 'red' }, async (site, shop) => {
@@ -15,18 +70,14 @@ it('runs on its schedule, reports a failure until the next success, and is not b
       void incidents.push(...JSON.parse(body).incidents.map(({ kind }: { kind: string }) => kind));
     await mesh.run(1, webhookChannel(shop.platform(), 'https://hooks.test/'));
     const backup = await site.backUp();
-    const schedule = (expression: string) =>
-      mesh.run(1, { kind: 'drill.schedule', stack: 'shop', schedule: { expression } });
+    const schedule = (expression: string) => site.schedule.set({ drill: { schedule: { expression } } });
     await expect(schedule('*/5 * * * *')).rejects.toThrow('one hour apart');
     await schedule(`${new Date(mesh.clock.nowMs() + 61_000).getUTCMinutes()} * * * *`);
-    const later = drillProblems(
-      catalogViewOf(mesh.host(1).services.catalog),
-      'shop',
-      mesh.clock.nowMs() + 7 * 3_600_000,
-    );
+    const later = [...findMissedDrills({ records: site.records(), nowMs: mesh.clock.nowMs() + 7 * HOUR_MS })];
     expect([site.problems(), later]).toMatchObject([[], [{ kind: 'drill.missed' }]]);
     db.settings.isDatabaseBroken = true;
-    expect(await site.ended()).toMatchObject({ result: 'failed', backup });
+    await mesh.until('a result', () => site.schedule.get().drills.length > 0, 900_000);
+    expect(site.schedule.get().drills).toMatchObject([{ backup, problem: {} }]);
     await mesh.advance(90_000);
     expect([site.problems(), [...new Set(incidents)].filter((kind) => kind !== 'resolved')]).toEqual([
       ['drill.failed'],
@@ -34,30 +85,22 @@ it('runs on its schedule, reports a failure until the next success, and is not b
     ]);
 
     db.settings.isDatabaseBroken = false;
-    await site.start();
-    const { copy } = site.latest();
-    await mesh.until(
-      'the data of the copy',
-      () =>
-        db.created.some(({ app }) => app.startsWith(copy)) &&
-        shop.platform().databases.list(copy).length > 0 &&
-        shop
-          .platform()
-          .volumes.list()
-          .some(({ stack, hostId }) => stack === copy && hostId),
-    );
-    await site.backUp();
-    const { result, notices, restoreMs } = await site.ended();
-    expect([result, site.problems(), site.rows()]).toEqual(['passed', [], ['a', 'a']]);
+    const id = await site.start();
+    await site.hasCopy();
+    const second = await site.backUp();
+    const { state, notices = [], restoreMs, finishedAt } = await site.ended(id);
+    expect([state, site.problems(), site.rows()]).toEqual(['succeeded', [], ['a', 'a']]);
     expect([notices.at(-1)?.detail, restoreMs]).toEqual([
       expect.stringMatching(/proves little.*web/),
       expect.any(Number),
     ]);
-    const backups = shop.platform().offsite.backups({});
-    expect(backups.map((each) => [each.provenStacks, each.stacks, each.volumeCount])).toEqual([
-      [[], ['shop'], 2],
-      [['shop'], ['shop'], 2],
-    ]);
+    expect([backup, second].map((each) => provenAtOf(site.records(), 'shop', each))).toEqual([finishedAt, undefined]);
+    expect(
+      mesh
+        .host(1)
+        .services.catalog.keys('backups/' as never)
+        .join(),
+    ).not.toContain('-drill-');
   }));
 
 it('fails with the reason, and leaves production as it is', () =>
@@ -66,10 +109,10 @@ it('fails with the reason, and leaves production as it is', () =>
     const { machine, restic } = mesh.host(1);
     const fails = async (reason: RegExp) =>
       expect(await site.drill()).toMatchObject({
-        result: 'failed',
+        state: 'failed',
         problem: { detail: expect.stringMatching(reason) },
       });
-    await expect(site.start()).rejects.toThrow('no such off-site backup');
+    await expect(site.start({ place: 'main' })).rejects.toThrow('no such backup');
     await site.backUp();
     for (const [fault, reason] of [
       ['down', /reach|connect/],
@@ -78,6 +121,7 @@ it('fails with the reason, and leaves production as it is', () =>
       mesh.backupServer.fault = fault;
       await fails(reason);
     }
+    expect(await site.drill({ place: 'mesh' })).toMatchObject({ state: 'succeeded' });
     mesh.backupServer.fault = undefined;
     await mesh.run(1, { kind: 'quota.set', team: 'red', containers: 3 });
     await fails(/quota/i);
@@ -94,15 +138,14 @@ it('fails with the reason, and leaves production as it is', () =>
         request,
         signal,
       );
-    await site.backUp();
+    await site.backUp(['main']);
     await fails(/partial. It lacks: shop\/one/);
-    await expect(site.command()).rejects.toThrow('lacks the data of: shop/one');
     restic.backUp = backUp;
     filesOf(mesh, 'team/db').clear();
     await site.backUp();
     await fails(/would prove nothing/);
     expect(shop.rowsOf('shop/web')).toEqual(['a']);
-    await mesh.run(1, { kind: 'drill.unschedule', stack: 'shop' });
+    await site.schedule.set({ drill: null });
     expect(site.problems()).toEqual([]);
   }));
 
@@ -122,70 +165,70 @@ it('names the service that is unhealthy, and removes only what it has created', 
     breakApp(/-drill-.*-db-/);
     expect((await site.drill({ healthyDeadlineMs: 5_000 })).problem?.detail).toMatch(/db-.*health/);
     breakApp(/-drill-.*-web-/);
-    const { copy, ...failed } = await site.drill({ healthyDeadlineMs: 5_000 });
-    expect(failed).toMatchObject({ result: 'failed', failedApp: 'web' });
+    const id = await site.start({ healthyDeadlineMs: 5_000 });
+    await site.hasCopy();
+    const copy = site.copies()[0]?.split('/')[1] ?? '';
+    expect((await site.ended(id)).problem?.detail).toContain('web');
     engine.setHealth = setHealth;
-    expect(await site.drill()).toMatchObject({ result: 'passed', notices: [] });
+    expect(await site.drill()).toMatchObject({ state: 'succeeded', notices: [] });
 
     await shop.fork({ name: copy });
-    await site.start();
-    await mesh.until('the drill to end', () => site.latest().phase === 'done');
-    expect([site.latest().problem?.detail, shop.rowsOf(`${copy}/web`)]).toEqual([
+    expect([await shop.problemOf(await site.start()), shop.rowsOf(`${copy}/web`)]).toEqual([
       expect.stringContaining('is in use'),
       ['a'],
     ]);
   }));
 
-it('removes its copy after a cancellation and in a paused mesh', () =>
+it('removes its copy in a paused mesh', () =>
   withBackups({ hosts: 1 }, async (site, shop) => {
     const { mesh } = shop;
     await site.backUp();
     mesh.host(1).restic.transferMs = 20_000;
     const { catalog } = mesh.host(1).services;
     const pause = { hostId: mesh.host(1).id, hostName: 'h1', pausedAt: new Date(mesh.clock.nowMs()).toISOString() };
-    for (const stop of [
-      () => mesh.run(1, { kind: 'drill.cancel', stack: 'shop' }),
-      () => mesh.settle(catalog.commit(catalog.draft([{ key: outsidePauseRecord.key(), value: pause }]))),
-    ]) {
-      await site.start();
-      await expect(site.start()).rejects.toThrow('already running');
-      await mesh.advance(5_000);
-      await stop();
-      expect(await site.ended()).toMatchObject({ result: 'cancelled', operationId: expect.any(String) });
-    }
-    await expect(site.start()).rejects.toThrow('shoal backup restore resume');
+    const id = await site.start();
+    await expect(site.start()).rejects.toThrow(id);
+    await mesh.until('the copy', () => site.copies().length > 0, 120_000);
+    await mesh.settle(catalog.commit(catalog.draft([{ key: outsidePauseRecord.key(), value: pause }])));
+    expect(await site.ended(id)).toEqual({ state: 'cancelled' });
+    await expect(site.start()).rejects.toThrow('restore resume');
     expect(site.problems()).toEqual([]);
   }));
 
-it('continues when its steward stops in each phase, or is cut off', () =>
+/** Keeps copies off the steward of the drills, so that they are not lost with it. */
+async function prepareSteward(site: ReturnType<typeof drillsOn>, { mesh }: Shop): Promise<number> {
+  await site.backUp();
+  const steward = mesh.stewardOf(DRILLS_STEWARD_KEY);
+  await mesh.run(1, { kind: 'host.set', hostId: mesh.host(steward).id, cordoned: true });
+  return steward;
+}
+
+atEveryStep('drill', {
+  run: (play) =>
+    withBackups({}, async (site, shop) => {
+      await prepareSteward(site, shop);
+      await play(shop.mesh, async () => ({
+        start: () => site.start(),
+        async check({ id }) {
+          const { state, restoreMs } = await site.ended(id);
+          expect(state).toBe(restoreMs === undefined ? 'cancelled' : 'succeeded');
+        },
+      }));
+    }),
+});
+
+it('continues when its steward is cut off', () =>
   withBackups({}, async (site, shop) => {
     const { mesh } = shop;
-    await site.backUp();
-    const steward = mesh.stewardOf(DRILLS_STEWARD_KEY);
+    const steward = await prepareSteward(site, shop);
     const others = [1, 2, 3].filter((number) => number !== steward);
     shop.via = others[0] ?? 1;
-    await mesh.run(1, { kind: 'host.set', hostId: mesh.host(steward).id, cordoned: true });
-    const own = () => mesh.host(steward).platform.drills.of('shop').drills[0];
-    const moments = [
-      () => true,
-      () => own()?.phase === 'restoring',
-      () => own()?.operationId !== undefined,
-      () => own()?.phase === 'removing',
-    ];
-    for (const isTime of moments) {
-      await site.start();
-      await mesh.until('the moment', isTime);
-      await mesh.stopAgent(steward);
-      expect(await site.ended()).toMatchObject({ result: 'passed' });
-      await mesh.restart(steward);
-      await mesh.advance(5_000);
-    }
-    await site.start();
-    await mesh.until('the fork', () => site.latest().operationId !== undefined);
+    const id = await site.start();
+    await site.hasCopy();
     mesh.partition([steward], others);
-    await site.ended();
+    await site.ended(id);
     mesh.heal();
     await mesh.advance(30_000);
-    expect([await site.ended(), own()]).toMatchObject([{ result: 'passed' }, { result: 'passed', phase: 'done' }]);
-    expect(site.rows()).toEqual(['a', 'a']);
+    shop.via = steward;
+    expect([await site.ended(id), site.rows()]).toMatchObject([{ state: 'succeeded' }, ['a', 'a']]);
   }));

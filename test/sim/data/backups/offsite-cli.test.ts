@@ -1,13 +1,14 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { paths } from '../../../../agent/data/backups/offsite/core/layout.ts';
-import { listBackups, readImageBlobs, readManifest } from '../../../../agent/data/backups/offsite/manifests.ts';
+import { paths } from '../../../../agent/data/backups/places/restic/layout.ts';
+import { listBackups, readImageBlobs, readManifest } from '../../../../agent/data/backups/targets/manifests.ts';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
-import { repository } from './offsite-scenario.ts';
+import { repository } from './scenario.ts';
 
 const { mesh, folder, cli, fails, json, pushImage } = await startStackCli();
+await cli('setting set default-backups --no-enabled');
 const { restic } = mesh.host(1);
 const secret = join(folder, 'secret');
 writeFileSync(secret, repository.secretAccessKey);
@@ -19,7 +20,9 @@ it('adds a target once the passphrase is stored and the host key is confirmed', 
   expect(await fails(add, withPassphrase)).toContain('outside the mesh');
   expect(await fails(`${add} --yes`, { input: 'short' })).toContain('at least 12 characters');
   expect(mesh.backupServer.repositories.size).toBe(0);
-  expect(await cli(`${add} --confirm stored`, withPassphrase)).toContain('a new repository');
+  expect(await cli(`${add} --confirm stored`, withPassphrase)).toMatch(
+    /a new repository.*shoal backup schedule --to main/s,
+  );
   expect(await cli('backup target ls --json')).not.toMatch(/the-secret|long passphrase|encrypted/);
   expect(await json('backup target set main')).toMatchObject({ changed: [], unreachable: [] });
   expect(await fails('backup target set main --address s3:https://evil.test/b')).toContain('cannot change');
@@ -28,7 +31,7 @@ it('adds a target once the passphrase is stored and the host key is confirmed', 
   const [fingerprint] = /SHA256:[\w+/]+/.exec(await fails(sftp)) ?? [];
   expect(await fails(`${sftp} --host-key SHA256:other`)).toContain('does not match');
   await cli(`${sftp} --host-key ${fingerprint}`);
-  expect(await fails('backup run')).toContain('several backup targets');
+  await cli('backup target check nas');
   await cli('backup target rm nas --yes');
 });
 
@@ -42,16 +45,14 @@ it('lists what it leaves out, and uploads each image once', async () => {
     }),
   });
   await cli('volume set shop/logs --no-backup');
-  const leftOut = /REASON\nshop +cache +opted-out\nshop +logs +opted-out\nshop +h1:\/srv\/up +host-path\n(?!shop)/;
-  expect(await cli('setting set backup-schedule --schedule @yearly --keep-last 5')).toMatch(leftOut);
+  const leftOut = /shop\/cache \(opted out.*shop\/logs \(opted out.*host path h1:\/srv\/up/s;
+  expect(await cli('backup schedule --cron @yearly --to main --keep-last 5')).toMatch(leftOut);
   restic.hostPaths.set('/srv', new Map());
-  expect(await cli('setting set backup-schedule --host-path h1:/srv/')).not.toContain('/srv/up');
-  expect(await cli('setting set backup-schedule --host-path h1:/srv')).toContain('unchanged');
+  expect(await cli('backup schedule --host-path h1:/srv/')).not.toContain('/srv/up');
   await backUp();
-  await backUp();
-  expect(await json('backup show')).toMatchObject({
+  expect(await json(`backup show ${await backUp()}`)).toMatchObject({
     state: 'complete',
-    volumes: [{ name: 'data' }],
+    stacks: [{ volumes: [{ name: 'data' }] }],
     hostPaths: [{ path: '/srv' }],
   });
   const [latest] = await listBackups(restic, repository, context.signal);
@@ -66,32 +67,30 @@ it('lists what it leaves out, and uploads each image once', async () => {
 
 it('shows failures in status and doctor', async () => {
   restic.isMissing = true;
-  expect(await fails('backup run')).toContain('restic is not installed');
-  expect(await cli('status')).toMatch(/unhealthy +The last backup to main failed/);
   expect(await fails('doctor')).toMatch(
-    /FAIL backups on h1: restic is not installed.*warn not backed up: volume shop\/cache/s,
+    /warn not backed up: volume shop\/cache.*FAIL backups on h1: restic is not installed/s,
   );
+  expect(await fails('backup create')).toContain('restic is not installed');
+  expect(await cli('status')).toMatch(/warning +The backup of the mesh failed/);
   restic.isMissing = false;
 });
 
-it('shows a team only the backups that were made while it owned the stack', async () => {
+it('shows a team the backups of its stack, also those from before the transfer', async () => {
   const [{ id }] = await json('backup ls');
-  await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'blue', from: null });
   expect(await json('backup ls', asDeveloper)).toEqual([]);
   expect(await fails(`backup show ${id}`, asDeveloper)).toContain('does not exist');
-  await backUp();
-  expect(await json('backup ls', asDeveloper)).toHaveLength(1);
-  expect(await json('backup show', asDeveloper)).toMatchObject({
+  await cli('stack transfer shop blue --force --yes');
+  expect(await json('backup ls', asDeveloper)).toContainEqual(expect.objectContaining({ id }));
+  expect(await json(`backup show ${await backUp()}`, asDeveloper)).toMatchObject({
     volumes: [{ name: 'data' }],
     hostPaths: [],
-    leftOut: [],
   });
-  await fails('backup run', asDeveloper);
+  await fails('backup create', asDeveloper);
 });
 
 it('finds the backups of a target that is added again', async () => {
-  expect(await fails('backup target rm main --yes')).toContain('The schedule uses');
-  await cli('setting rm backup-schedule --yes');
+  expect(await fails('backup target rm main --yes')).toContain('A schedule uses');
+  await cli('backup schedule --reset --yes');
   await cli('backup target rm main --yes');
   expect(await json('backup ls')).toEqual([]);
   expect(await cli(`${add} --yes`, withPassphrase)).toContain('its existing repository');
@@ -99,7 +98,8 @@ it('finds the backups of a target that is added again', async () => {
 });
 
 /** The first backup is followed by a check and a prune. */
-async function backUp(): Promise<void> {
-  await cli('backup run');
+async function backUp(): Promise<string> {
+  const id = await cli('backup create --quiet');
   await mesh.advance(2_000);
+  return id.trim();
 }

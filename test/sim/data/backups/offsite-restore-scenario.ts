@@ -1,19 +1,16 @@
 import { vi } from 'vitest';
 import { assemble } from '../../../../agent/daemon/assemble.ts';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
-import { resticError } from '../../../../agent/data/backups/offsite/core/restic-errors.ts';
-import {
-  readOffsiteBackup,
-  restoreFromOffsite,
-} from '../../../../agent/data/backups/offsite-restore/read-offsite-backup.ts';
-import { memberRecords } from '../../../../agent/foundation/hosts/records.ts';
+import { readOffsiteBackup } from '../../../../agent/data/backups/mesh-restore/read-offsite-backup.ts';
+import { resticError } from '../../../../agent/data/backups/places/restic/restic-errors.ts';
+import { memberRecords } from '../../../../agent/foundation/access/records.ts';
 import { encodeJson } from '../../../../agent/foundation/mesh/codec/json.ts';
 import { replaceRecords, storedRecords } from '../../../../agent/foundation/mesh/mesh-disk.ts';
-import type { MeshId } from '../../../../protocol/ids.ts';
+import { backupIdOf, type MeshId } from '../../../../protocol/ids.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import { type AgentBuild, MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin } from '../../framework/agent-scenario.ts';
-import { repository } from './offsite-scenario.ts';
+import { repository } from './scenario.ts';
 
 export const { signal } = new AbortController();
 
@@ -30,16 +27,16 @@ export async function backUp(mesh: MemoryMesh, failed?: string): Promise<string>
           : working(target, request, aborted),
       );
   });
-  const id = await begin(mesh, 1, { kind: 'backup.start', operation: 'backup-run' });
+  const id = await begin(mesh, 1, { kind: 'backup.create', places: ['main'] });
   await mesh.finished(1, id, 300_000);
   for (const fault of faults) fault.mockRestore();
   await mesh.advance(500);
-  return id;
+  return backupIdOf(id);
 }
 
 export const restoredAgent: AgentBuild = (adapters) => assemble({ ...adapters, meshId: 'restored' as MeshId });
 
-const memberOf = (mesh: MemoryMesh, { id, name }: MemoryHost) => ({
+export const memberOf = (mesh: MemoryMesh, { id, name }: MemoryHost) => ({
   hostId: id,
   name,
   addresses: [`/memory/${name}`],
@@ -65,7 +62,7 @@ export async function onRestored(
     if (address !== undefined) member.addresses.push(`/ip4/${address}/tcp/7421`);
     await replaceRecords(
       fresh.disk,
-      await mesh.settle(restoreFromOffsite(offsite, backup, member, fresh.layers, recordKinds)),
+      await mesh.settle(backup.restore({ member, store: fresh.layers, kinds: recordKinds })),
     );
     for (const key of backup.keys) await fresh.folder('keys').put(key.record.id, encodeJson(key));
     await mesh.restart(1, restoredAgent);

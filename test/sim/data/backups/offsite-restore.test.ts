@@ -1,25 +1,24 @@
 import { describe, expect, it, vi } from 'vitest';
-import { readOffsiteBackup } from '../../../../agent/data/backups/offsite-restore/read-offsite-backup.ts';
-import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
+import { readOffsiteBackup } from '../../../../agent/data/backups/mesh-restore/read-offsite-backup.ts';
+import { paths } from '../../../../agent/data/backups/places/restic/layout.ts';
 import { subnetRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { listRecords } from '../../../../agent/foundation/resources/core/items.ts';
+import { backupIdOf } from '../../../../protocol/ids.ts';
 import { notificationChannels } from '../../../../protocol/schemas/health/notification.ts';
 import { LETS_ENCRYPT_DIRECTORY } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { webhookChannel } from '../../../framework/put-command.ts';
 import { lossOf } from '../../fleet/whatif/scenario.ts';
-import { begin, deployed, deployOf, keptBy, MiB, onEngines, onMesh } from '../../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, MiB, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { push, testImage } from '../../images/registry/image-scenario.ts';
 import { data, onData, onlyReplica, replicasOf, volumesOf } from '../../storage/volumes/scenario.ts';
 import { backUp, join, onRestored, restoredAgent, signal } from './offsite-restore-scenario.ts';
-import { putTarget, repository, scheduleCommand } from './offsite-scenario.ts';
+import { backupsAt, putTarget, repository, restoreOf, scheduleCommand } from './scenario.ts';
 
-const admin: Actor = { id: 'admin', role: 'admin' };
-const developerOf = (team: string): Actor => ({ id: team, role: 'member', teams: [{ team, role: 'developer' }] });
 const pinnedTo = (host: string) => ({ constraints: [{ label: 'host', op: '==' as const, values: [host] }] });
 const rowOf = (mesh: MemoryMesh, app = 'db') => replicasOf(mesh, app)[0]?.files.get('row');
-const report = (mesh: MemoryMesh) => mesh.settle(mesh.host(1).platform.offsiteRestore.report(signal));
+const report = (mesh: MemoryMesh) => mesh.settle(mesh.host(1).platform.restoreReport(signal));
 const blockers = async (mesh: MemoryMesh) =>
   Object.fromEntries((await report(mesh)).unfinished.map(({ kind, name, detail }) => [`${kind} ${name}`, detail]));
 
@@ -45,108 +44,14 @@ function watchEmptyStarts(mesh: MemoryMesh, ...apps: string[]): Set<string> {
   return empty;
 }
 
-describe('the restore of one volume', () => {
-  async function restore(
-    mesh: MemoryMesh,
-    target: typeof onData,
-    from: typeof onData & { backup?: string } = target,
-    actor = admin,
-  ) {
-    const { offsiteRestore, volumes } = mesh.host(1).platform;
-    const found = await mesh.settle(offsiteRestore.sourceOf(from, target.stack, actor, signal));
-    const toHostId = await mesh.settle(volumes.chooseHost(target.stack, target.volume, undefined, signal));
-    const { operationId = '' } = await mesh.run(
-      1,
-      { kind: 'volume.restore-backup', ...target, toHostId, ...found },
-      { actor },
-    );
-    return mesh.finished(1, operationId);
-  }
-
-  it(
-    'takes the latest or a chosen backup, also into another stack and after a deletion',
-    scenario(async (mesh) => {
-      await withData(mesh, 'db', 'first');
-      const first = await backUp(mesh);
-      onlyReplica(mesh).files.set('row', 'second');
-      await backUp(mesh);
-      onlyReplica(mesh).files.set('row', 'mistake');
-      await restore(mesh, onData);
-      await mesh.until('the latest data', () => rowOf(mesh) === 'second');
-
-      await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'db' });
-      await mesh.run(1, { kind: 'volume.delete', ...onData });
-      await restore(mesh, { stack: 'other', volume: 'copy' }, { ...onData, backup: first });
-      await deployed(mesh, 1, { ...deployOf('db', 1, { volumes: [{ ...data, name: 'copy' }] }), stack: 'other' });
-      expect(rowOf(mesh)).toBe('first');
-    }),
-  );
-
-  it(
-    'changes nothing if a pack is corrupt, the target is down or the disk is too small',
-    scenario(async (mesh) => {
-      await withData(mesh, 'db', 'old');
-      await backUp(mesh);
-      const { files, engineId, host } = onlyReplica(mesh);
-      files.set('row', 'new');
-      mesh.backupServer.fault = 'damaged';
-      expect((await restore(mesh, onData)).problem?.detail).toContain('is damaged');
-      expect((await restore(mesh, { ...onData, volume: 'copy' }, onData)).state).toBe('failed');
-      mesh.backupServer.fault = 'down';
-      await expect(restore(mesh, onData)).rejects.toThrow('cannot be reached');
-      mesh.backupServer.fault = undefined;
-      host.machine.diskFreeBytes = 1;
-      expect((await restore(mesh, onData)).problem?.detail).toContain('of free disk space');
-      await mesh.advance(5_000);
-      expect([onlyReplica(mesh).engineId, rowOf(mesh)]).toEqual([engineId, 'new']);
-      expect(volumesOf(mesh).map(({ name }) => name)).toEqual(['data']);
-      expect(mesh.hosts.flatMap(({ engine }) => [...engine.volumes.keys()])).toEqual(['team.data']);
-    }),
-  );
-
-  it(
-    "tells a team nothing about another team's backup, even if it has reused the name of the stack",
-    scenario(async (mesh) => {
-      const [red, blue] = [developerOf('red'), developerOf('blue')];
-      for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
-      await mesh.run(1, { kind: 'stack.put', stack: 'shop' }, { actor: red });
-      await mesh.run(1, { kind: 'stack.put', stack: 'blog' }, { actor: blue });
-      const shop = { stack: 'shop', volume: 'data' };
-      await deployed(mesh, 1, { kind: 'volume.create', ...shop, hostId: mesh.host(1).id });
-      const backup = await backUp(mesh);
-      const refusalOf = (...args: [typeof shop, typeof shop & { backup?: string }]) =>
-        restore(mesh, ...args, blue).then(String, String);
-      const blog = { ...shop, stack: 'blog' };
-      expect(await refusalOf(blog, { ...shop, backup })).toBe(await refusalOf(blog, { ...shop, volume: 'none' }));
-      expect((await restore(mesh, shop, shop, red)).state).toBe('succeeded');
-
-      await mesh.run(1, { kind: 'volume.delete', ...shop });
-      await mesh.advance(5_000);
-      expect(await keptBy(mesh, 1, 'shop')).toBeUndefined();
-      await mesh.run(1, { kind: 'stack.put', stack: 'shop' });
-      await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'blue', from: 'red' });
-      const unknown = await refusalOf(shop, { ...shop, backup: 'op_none' });
-      expect(unknown).toContain('No such off-site backup');
-      expect([await refusalOf(shop, shop), await refusalOf(shop, { ...shop, backup })]).toEqual([unknown, unknown]);
-      expect(await mesh.settle(mesh.host(1).platform.offsiteRestore.backupsOf(shop, 10, blue, signal))).toEqual([]);
-    }),
-  );
-});
-
 describe('a backup from after a loss of data', () => {
   it(
-    'is not chosen for a volume, and is named in the report of a mesh',
+    'is named in the report of a mesh',
     scenario(async (old) => {
       await withData(old, 'db', 'precious');
       const good = await backUp(old);
       await deployed(old, 1, { kind: 'volume.reset', ...onData, toHostId: onlyReplica(old).host.id });
-      const latest = await backUp(old);
-      const choose = (backup?: string) =>
-        old.settle(
-          old.host(1).platform.offsiteRestore.sourceOf({ ...onData, ...(backup && { backup }) }, 'team', admin, signal),
-        );
-      await expect(choose()).rejects.toThrow(`Name the backup to restore: ${good}, or the latest, ${latest}`);
-      expect((await choose(latest)).source.backupId).toBe(latest);
+      await backUp(old);
       await onRestored(old, {}, async (mesh) => {
         await mesh.advance(3_000);
         expect((await report(mesh)).notes).toMatchObject([
@@ -178,17 +83,19 @@ describe('the restore of a mesh', () => {
         await mesh.advance(20_000);
         expect(await blockers(mesh)).toEqual({
           'volume team/data@h3': expect.stringContaining('shoal volume rm team/data@h3'),
-          'app team/db': expect.stringContaining('shoal volume restore team/data@h1 --backup --from team/data@h3'),
+          'app team/db': expect.stringContaining('shoal restore team --only team/data@h3 --into team/data@h1'),
           'app team/fast': expect.stringContaining('disk == ssd'),
         });
         expect((await report(mesh)).notes.at(-1)?.detail).toContain('host paths of their old hosts: team/logs');
-        const { id: toHostId, platform } = mesh.host(1);
         const [from, to] = [
           { ...onData, volume: 'data@h3' },
           { ...onData, volume: 'data@h1' },
         ];
-        const found = await mesh.settle(platform.offsiteRestore.sourceOf(from, 'team', admin, signal));
-        await deployed(mesh, 1, { kind: 'volume.restore-backup', ...to, toHostId, ...found });
+        await deployed(
+          mesh,
+          1,
+          await restoreOf(mesh, 'team', { only: ['team/data@h3'], into: { stack: 'team', name: to.volume } }),
+        );
         await mesh.until('the data', () => rowOf(mesh) === 'of h3');
         await join(mesh);
         await mesh.advance(20_000);
@@ -200,7 +107,7 @@ describe('the restore of a mesh', () => {
         expect(Object.keys(await blockers(mesh)).filter((key) => key.startsWith('volume'))).toEqual([]);
         await mesh.run(1, { kind: 'restore.resume' });
         await backUp(mesh);
-        expect(platform.offsite.backups({})[0]).toMatchObject({ state: 'complete', volumeCount: 2 });
+        expect(backupsAt(mesh.host(1), { stack: 'team' })[0]).toMatchObject({ state: 'complete', volumes: [{}, {}] });
       });
     }));
 
@@ -216,7 +123,7 @@ describe('the restore of a mesh', () => {
       old.host(1).restic.hostPaths.set('/srv/files', new Map([['a', 'b']]));
       await push(old, 1, testImage('unused', 100), 'team/unused', '1');
       const first = await backUp(old);
-      await old.run(1, scheduleCommand({ keepLast: 9, hostPaths: ['h1:/srv/files'] }));
+      await old.run(1, scheduleCommand({ keep: { last: 9 }, hostPaths: [{ hostName: 'h1', path: '/srv/files' }] }));
       await old.advance(20_000);
       onlyReplica(old, 'wiki').files.set('row', 'second');
       await backUp(old, 'data');
@@ -331,17 +238,24 @@ describe('the restore of a mesh', () => {
           readOffsiteBackup({ restic: old.host(1).restic, repository: { ...repository, passphrase }, signal }, id),
         );
       await expect(read(undefined, 'wrong')).rejects.toThrow('passphrase does not open');
-      await expect(read('op_none')).rejects.toThrow('has no such backup');
+      await withData(old, 'db', 'row');
+      const ofStack = await begin(old, 1, { kind: 'backup.create', stack: 'team', places: ['main'] });
+      await old.finished(1, ofStack);
+      await expect(read(backupIdOf(ofStack))).rejects.toThrow('has no such backup');
       await onRestored(old, {}, async (mesh) => {
         await mesh.advance(3_000);
         await mesh.run(1, { kind: 'restore.resume' });
         await backUp(mesh);
       });
-      expect((await read()).manifests[0].meshId).toBe('restored');
+      expect((await read()).mesh.meshId).toBe('restored');
       await old.advance(60_000);
       await backUp(old);
       await expect(read()).rejects.toThrow('Several meshes');
-      expect((await read(first)).manifests[0].id).toBe(first);
+      expect((await read(first)).mesh.id).toBe(first);
+      // Of two manifests of one backup, the later one counts.
+      const older = { path: paths.manifest, chunks: ReadableStream.from([Buffer.from('{"version":1}')]) };
+      await old.settle(old.host(1).services.places.get('main').put(older, { backupId: first, signal }));
+      await expect(read(first)).rejects.toThrow('0.3.0 or earlier');
     }),
   );
 
@@ -357,10 +271,9 @@ describe('the restore of a mesh', () => {
       await old.run(1, { kind: 'log-forward.put', name: 'main', url: 'https://collector.test/' });
       await old.run(1, webhookChannel(old.host(1).platform, 'https://hooks.test/secret'));
       const spec = {
-        git: { url: 'https://git.test/team/web.git' },
+        git: { url: 'https://git.test/team/web.git', pollIntervalMs: 60_000 },
         recipe: { type: 'dockerfile' },
         repository: 'team/web',
-        pollIntervalMs: 60_000,
       } as const;
       await old.run(1, { kind: 'build-definition.put', stack: 'team', name: 'web', spec });
       await old.run(1, { kind: 'acme.put', email: 'ops@example.com', directory: LETS_ENCRYPT_DIRECTORY });
@@ -375,7 +288,7 @@ describe('the restore of a mesh', () => {
         const { platform, services } = mesh.host(1);
         let posts = 0;
         mesh.postWebhook = async () => void posts++;
-        const polls = vi.spyOn(mesh.git, 'listRefs');
+        const polls = vi.spyOn(mesh.git, 'findRef');
         const runs = platform.runs({}).length;
         await mesh.advance(3_000);
         await mesh.run(1, { kind: 'route.put', stack: 'team', app: 'web', host: 'web.example.com', targetPort: 80 });
@@ -391,12 +304,12 @@ describe('the restore of a mesh', () => {
         );
         await mesh.advance(150_000);
         const [channel = expect.unreachable()] = listRecords(platform.resources.view, notificationChannels);
-        await expect(mesh.settle(platform.notifications.test(channel))).rejects.toThrow('shoal backup restore resume');
-        await expect(mesh.run(1, { kind: 'backup.start', operation: 'backup-run' })).rejects.toThrow(
-          'shoal backup restore resume',
+        await expect(mesh.settle(platform.notifications.test(channel))).rejects.toThrow('shoal agent restore resume');
+        await expect(mesh.run(1, { kind: 'backup.create', places: ['main'] })).rejects.toThrow(
+          'shoal agent restore resume',
         );
         await expect(mesh.run(1, { kind: 'previews.refresh', stack: 'team' })).rejects.toThrow(
-          'shoal backup restore resume',
+          'shoal agent restore resume',
         );
         expect([posts, mesh.collectors.lines.size, platform.runs({}).length, snapshots()]).toEqual([
           0,

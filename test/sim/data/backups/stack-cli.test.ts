@@ -3,9 +3,9 @@ import { manifestRecords } from '../../../../agent/images/registry/records.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
 import { filesOf } from '../forks/fork-scenario.ts';
-import { putTarget } from './offsite-scenario.ts';
+import { putTarget } from './scenario.ts';
 
-const { mesh, cli, fails, pushImage, secretsOf, envOf } = await startStackCli();
+const { mesh, folder, cli, fails, json, pushImage, secretsOf, envOf } = await startStackCli();
 const top = 'volumes: { data: {} }\nsecrets: { key: { file: ./key } }';
 const files = {
   ...composeOf('volumes: [data:/data], secrets: [key], environment: { API_TOKEN: "%{API_TOKEN}" }', {
@@ -23,32 +23,32 @@ it('runs drills, and shows a failure in status and doctor', async () => {
   await cli('secret set shop/key', { input: 'by hand' });
   await putTarget(mesh, mesh.host(1));
   filesOf(mesh, 'shop/web').set('row', 'a');
-  await cli('backup run');
+  await cli('backup create shop --to main');
   mesh.backupServer.fault = 'damaged';
-  expect(await fails('backup drill shop')).toMatch(/drill failed.*damaged/);
+  expect(await fails('backup drill shop')).toMatch(/failed.*damaged/);
   expect(await cli('status')).toContain('The last drill of stack shop failed');
   expect(await fails('doctor')).toContain('shoal backup drill shop --history');
   expect(await cli('backup drill', { user: 'developer' })).not.toContain('shop');
   mesh.backupServer.fault = undefined;
   await cli('backup drill shop --schedule @yearly --secret API_TOKEN');
   expect(await cli('backup drill shop')).toMatch(/proves little.*drill passed/s);
-  expect(await cli('backup drill shop --history')).toMatch(/secrets +API_TOKEN.*2 .*passed.*1 .*failed/s);
+  expect(await cli('backup drill shop --history')).toMatch(/secrets +API_TOKEN.*passed.*failed/s);
   expect(await cli('backup drill')).toMatch(/shop +@yearly.*passed/);
-  expect(await cli('backup show')).toMatch(/proven +shop/);
-  expect(await cli('backup ls shop')).toMatch(/main.*complete +shop/);
+  const { id } = (await json('stack show shop')).lastBackup;
+  expect(await cli(`backup show ${id}`)).toMatch(/proven +shop/);
+  expect(await cli('backup ls shop')).toMatch(/main.*complete.* ago/);
   expect(await cli('status')).not.toContain('drill');
   await cli('backup drill shop --off');
 });
 
 it('brings back a deleted stack with its secrets and its image', async () => {
   const { layers, services } = mesh.host(1);
-  await cli('stack rm shop --volumes --yes');
+  await cli('stack rm shop --purge --volumes --yes');
   await mesh.run(1, { kind: 'image.delete', repository: 'shop/web', digest: digest as Digest });
   await layers.remove((await layers.list()).map((blob) => blob.digest));
-  expect(await fails('stack restore shop --as copy')).toContain('need --backup');
-  expect(await cli('stack restore shop --backup --dry-run')).toContain('would bring back stack shop');
+  expect(await cli('restore shop --dry-run')).toContain('It fills volume shop/data');
   expect(await layers.list()).toEqual([]);
-  await cli('stack restore shop --backup --yes');
+  await cli('restore shop --yes');
   expect([filesOf(mesh, 'shop/web').get('row'), secretsOf('shop'), envOf('shop').API_TOKEN]).toEqual([
     'a',
     ['by hand'],
@@ -57,4 +57,28 @@ it('brings back a deleted stack with its secrets and its image', async () => {
   expect([(await layers.list()).length, services.catalog.keys(manifestRecords.prefix()).length]).toEqual([3, 1]);
   await cli('stack deploy shop', { files });
   expect(secretsOf('shop')).toEqual(['by hand']);
+});
+
+it('gets one file back, and undoes a restore with the command that it prints', async () => {
+  await cli('backup create shop');
+  filesOf(mesh, 'shop/web').set('row', 'b');
+  expect(await cli('volume show shop/data')).toMatch(/last backup .* ago, in mesh/);
+  expect(await cli('backup files shop/data')).toMatch(/row +file/);
+  expect(await cli('backup get shop/data row -q -o -')).toBe('a');
+  const output = await cli('restore shop --only data --yes');
+  expect(filesOf(mesh, 'shop/web').get('row')).toBe('a');
+  await cli(`${/shoal (restore shop --backup [\w -]+)/.exec(output)?.[1]} --yes`);
+  expect(filesOf(mesh, 'shop/web').get('row')).toBe('b');
+});
+
+it('exports a volume as a tar file, and imports it into a fork and a new stack', async () => {
+  const before = await cli('backup ls shop -q');
+  await cli(`volume export shop/data -o ${folder}/data.tar.gz`);
+  expect(await cli('backup ls shop -q')).toBe(before);
+  filesOf(mesh, 'shop/web').set('row', 'c');
+  expect(await cli('stack fork shop copy')).toContain('no route out');
+  await cli(`volume import copy/data ${folder}/data.tar.gz --yes`);
+  expect(filesOf(mesh, 'copy/web').get('row')).toBe('b');
+  expect(await cli(`volume import new/data ${folder}/data.tar.gz`, { user: 'developer' })).not.toContain('is left');
+  expect(await json('volume show new/data')).toMatchObject({ status: 'ready' });
 });

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import type { OperationId } from '../../../../protocol/ids.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
 import { filesOf, services } from '../forks/fork-scenario.ts';
 import { withBackups } from './stack-scenario.ts';
@@ -19,6 +18,12 @@ it('replaces the data of a stack and its database, or none of it, and restores i
     expect(await site.restore()).toBeDefined();
     expect(site.rows()).toEqual(['b', 'b']);
     [mesh.backupServer.fault, mesh.host(2).restic.isCutOff] = [undefined, false];
+    const { machine } = mesh.hosts.find(({ engine }) => engine.volumes.has('shop.one')) ?? expect.unreachable();
+    const { diskFreeBytes } = machine;
+    machine.diskFreeBytes = 0;
+    expect(await site.restore({ isDataOnly: true })).toContain('of free disk space');
+    machine.diskFreeBytes = diskFreeBytes;
+    await mesh.advance(30_000);
     expect(await site.restore({ as: 'copy' })).toBeUndefined();
     expect([site.rows(), shop.rowsOf('copy/web'), shop.hasRouteOut('copy/web')]).toEqual([['b', 'b'], ['a'], false]);
     expect(await site.restore()).toBeUndefined();
@@ -27,10 +32,10 @@ it('replaces the data of a stack and its database, or none of it, and restores i
 
 it('does not choose a backup from after a volume was emptied', () =>
   withBackups({ hosts: 2 }, async (site, { mesh }) => {
-    const backup = (await site.backUp()) as OperationId;
+    const backup = await site.backUp();
     filesOf(mesh, 'team/db').clear();
     await site.backUp();
-    await expect(site.command()).rejects.toThrow(`Name the backup to restore: ${backup}`);
+    await expect(site.command()).rejects.toThrow(`Use --backup ${backup}`);
     expect(await site.restore({ backup })).toBeUndefined();
     expect(site.rows()).toEqual(['a', 'a']);
   }));
@@ -43,7 +48,7 @@ it('brings back a deleted stack with its database, its routes and its overrides,
     await stack.up(files);
     await stack.put({ host: 'extra.shop.test', targetPort: 80 });
     await shop.succeeds({ kind: 'app.scale', stack: 'shop', app: 'api', cluster: 'default', replicas: 2 });
-    await mesh.run(1, { kind: 'drill.schedule', stack: 'shop', schedule: { expression: '@yearly' } });
+    await mesh.run(1, { kind: 'backup.schedule', stack: 'shop', schedule: { expression: '@yearly' } });
     const state = async () => [
       stack
         .routes()
@@ -51,17 +56,13 @@ it('brings back a deleted stack with its database, its routes and its overrides,
         .sort(),
       stack.overrides(),
       await db.urlOf('team/db'),
-      site.status().nextAt,
+      shop.platform().backupSchedules.of('shop').schedule,
     ];
     const before = await state();
-    const backup = await site.backUp();
+    await site.backUp();
     await site.removeStack();
     await site.removeDatabase();
     await site.backUp();
-    expect([shop.platform().stackBackups.list('shop', context.actor), site.status().schedule]).toMatchObject([
-      [{ id: backup }],
-      undefined,
-    ]);
 
     const created = db.created.length;
     mesh.backupServer.fault = 'damaged';
@@ -83,8 +84,9 @@ it('replaces what a removed stack has left, unless others use it', () =>
     site.write('b');
     await site.removeStack(false);
     await shop.db.link('team/db', 'blog');
-    await expect(site.command()).rejects.toThrow('--include-database');
-    expect([await site.restore({ skipDatabases: ['team/db'] }), site.rows()]).toEqual([undefined, ['a', 'b']]);
+    await expect(site.command()).rejects.toThrow('--allow-shared');
+    expect([await site.restore({ skip: ['team/db'] }), site.rows()]).toEqual([undefined, ['a', 'b']]);
+    expect([await site.restore({ allowShared: true }), site.rows()]).toEqual([undefined, ['a', 'a']]);
   }));
 
 it('starts nothing on an empty volume unless it is told to', () =>
@@ -97,26 +99,42 @@ it('starts nothing on an empty volume unless it is told to', () =>
     expect([await site.restore({ allowMissing: true }), site.rows()]).toEqual([undefined, [undefined, 'a']]);
   }));
 
+it("gives a stack's backups to its new team", () =>
+  withBackups({ hosts: 1, team: 'red' }, async (site, shop) => {
+    const { mesh } = shop;
+    await site.removeDatabase();
+    await site.backUp();
+    await mesh.run(1, { kind: 'team.put', team: 'blue' });
+    await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'blue', from: 'red' });
+    const blue = developerOf('blue');
+    await mesh.run(1, { kind: 'owner.set', type: 'domain', name: 'shop.test', team: 'blue', from: 'red' });
+    await mesh.run(1, {
+      kind: 'robot.create',
+      name: 'ci',
+      team: 'blue',
+      role: 'developer',
+      secretHash: '0'.repeat(64),
+    });
+    await site.command({ as: 'copy' }, blue);
+    await expect(site.command({ into: { stack: 'team', name: 'stolen' } }, blue)).rejects.toMatchObject({
+      code: 'not-found',
+    });
+    await site.removeStack();
+    expect([await site.restore({}, blue), shop.rowsOf('shop/web')]).toEqual([undefined, ['a']]);
+  }));
+
 it('hides the backups of a name from its next team', () =>
   withBackups({ hosts: 1, team: 'red' }, async (site, shop) => {
     const { mesh } = shop;
-    const backup = (await site.backUp()) as never;
-    await site.drill();
-    await site.removeStack();
+    const backup = await site.backUp();
     await site.removeDatabase();
+    await site.removeStack();
     await mesh.run(1, { kind: 'team.put', team: 'blue' });
     await mesh.run(1, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'blue', from: 'red' });
     // A refusal that needed the repository would say that it is down.
     mesh.backupServer.fault = 'down';
     const blue = developerOf('blue');
     for (const request of [{}, { backup }, { backup, as: 'copy' }])
-      await expect(site.command(request, blue)).rejects.toThrow('There is no such off-site backup');
-    await expect(site.command()).rejects.toThrow('There is no such off-site backup');
-    const { stackBackups, offsite } = shop.platform();
-    const seen = [
-      stackBackups.list('shop', blue.actor),
-      offsite.backups({}, (stack) => stack === 'shop'),
-      site.status().drills,
-    ];
-    expect(seen).toEqual([[], [], []]);
+      await expect(site.command(request, blue)).rejects.toThrow('There is no such backup');
+    await expect(site.command()).rejects.toThrow('There is no such backup');
   }));

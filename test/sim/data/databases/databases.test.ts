@@ -12,10 +12,10 @@ describe('a database', () => {
     withDatabase(async (db, mesh) => {
       for (const engine of ['mariadb', 'redis', 'valkey', 'mongodb'] as const)
         await db.create({ name: engine, engine });
-      for (const { name, status } of db.api.list()) {
+      for (const { name, health } of db.api.list()) {
         const { url, password } = await mesh.settle(db.api.connection('team', name, context.signal));
-        expect([status, new URL(url).hostname, new URL(url).password]).toEqual([
-          'ready',
+        expect([health, new URL(url).hostname, new URL(url).password]).toEqual([
+          'healthy',
           `${name}.team.internal`,
           password,
         ]);
@@ -153,10 +153,9 @@ describe('an upgrade', () => {
   );
 
   it(
-    'loses no write, moves the snapshot schedule, and keeps a volume that the database can return to',
+    'loses no write, moves the backup settings, and keeps a volume that the database can return to',
     withDatabase(async (db, mesh) => {
-      const schedule = { expression: '0 3 * * *', timeZone: 'UTC' };
-      await mesh.run(1, { kind: 'snapshot.schedule', stack: 'team', volume: 'db-data-1', schedule, keep: 3 });
+      await mesh.run(1, { kind: 'volume.update', stack: 'team', volume: 'db-data-1', backupCommand: ['sync'] });
       const checkRows = db.insertRows();
       expect(await db.finished(await db.upgrade())).toMatchObject({ state: 'succeeded' });
       checkRows();
@@ -171,7 +170,10 @@ describe('an upgrade', () => {
         name: 'db-data-2',
         target: '/var/lib/postgresql',
       });
-      expect(mesh.host(1).platform.snapshots.schedules('team')).toMatchObject([{ volume: 'db-data-2', keep: 3 }]);
+      expect(mesh.host(1).platform.volumes.list('team')[1]).toMatchObject({
+        name: 'db-data-2',
+        backupCommand: ['sync'],
+      });
 
       await deployed(mesh, db.other, { kind: 'database.delete', ...onDb });
       await db.create({ volume: 'db-data-1' });
@@ -192,7 +194,7 @@ describe('an upgrade', () => {
       expect(await db.finished(operationId)).toMatchObject({ state: 'cancelled' });
       checkRows();
       db.expectOnly('db-data-1');
-      expect(db.record).toMatchObject({ status: 'ready', version: '17' });
+      expect(db.record).toMatchObject({ status: 'active', health: 'healthy', version: '17' });
     }),
   );
 
@@ -203,7 +205,8 @@ describe('an upgrade', () => {
       db.failingVolume = 'db-data-2';
       expect(await db.finished(await db.upgrade())).toMatchObject(failure('The new volume db-data-2 is kept'));
       expect(db.record).toMatchObject({
-        status: 'ready',
+        status: 'active',
+        health: 'healthy',
         image: 'postgres:17',
         keptVolumes: [{ volume: 'db-data-2' }],
       });

@@ -12,7 +12,12 @@ const onNewDatabase =
     withDatabase((db, mesh) =>
       play(mesh, async () => {
         db.failingVolume = '';
-        if (db.record?.volume !== 'db-data-1' || db.record.keptVolumes.length > 0 || db.record.status !== 'ready') {
+        if (
+          db.record?.volume !== 'db-data-1' ||
+          db.record.keptVolumes.length > 0 ||
+          db.record.status !== 'active' ||
+          db.record.health !== 'healthy'
+        ) {
           if (db.record !== undefined) await deployed(mesh, 1, { kind: 'database.delete', ...onDb, volumes: true });
           await mesh.advance(500);
           await db.create();
@@ -24,7 +29,7 @@ const onNewDatabase =
 
 /** Checks that one server runs, and that every volume is listed by the database. */
 function expectServing(db: Databases, rows: string, version: string): void {
-  expect(db.record).toMatchObject({ status: 'ready', version });
+  expect(db.record).toMatchObject({ status: 'active', health: 'healthy', version });
   expect([db.servers.length, db.rows]).toEqual([1, rows]);
   db.expectOnly(...[db.record, ...(db.record?.keptVolumes ?? [])].map((data) => data?.volume ?? '').sort());
 }

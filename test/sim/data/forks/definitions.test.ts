@@ -51,9 +51,9 @@ secrets: { mail: { file: mail.txt }, root: { file: root.txt }, outside: { extern
   await cli('deploy keys/web --from latest -e HAND_SECRET=live-hand');
   expect(await fails('stack fork keys safe --secret TYPO')).toContain('no secret or variable with these names: TYPO');
   const output = await cli('stack fork keys safe --secret APP_KEY');
-  expect(output).toContain('random values: HAND_SECRET, SMTP_URL, STRIPE_KEY, mail, outside.');
+  expect(output).toContain('random values: HAND_SECRET, SMTP_URL, STRIPE_KEY, mail, outside;');
   expect(output).toContain("open the fork's databases: DB_PASS, root.");
-  expect(output).toContain('a Compose file has their values: API_TOKEN.');
+  expect(output).toContain('a Compose file has their values: API_TOKEN;');
   const everything = async () => {
     const { files: stored, variables } = await sourceOf('safe');
     const texts = stored.map(({ contentBase64 = '' }) => Buffer.from(contentBase64, 'base64').toString());
@@ -74,7 +74,7 @@ secrets: { mail: { file: mail.txt }, root: { file: root.txt }, outside: { extern
   await cli('stack env set safe MODE=slow');
   expect(envOf('safe')).toEqual({ ...env, MODE: 'slow' });
   expect(await everything()).not.toContain('live-');
-  expect(await cli('stack show safe')).toMatch(/fork of +keys, revision 1[\s\S]+network \(no route out\)/);
+  expect(await cli('stack show safe')).toMatch(/fork of +keys, deploy 1[\s\S]+network \(no route out\)/);
 });
 
 it('runs the same images with the same overrides and policies, under its own names', async () => {
@@ -125,7 +125,7 @@ it('never shares a host path, and says so', async () => {
   web: { image: test:1, privileged: true, volumes: ["/srv/data:/data", "/var/run/docker.sock:/s", "/etc/localtime:/etc/localtime:ro"] }`);
   await cli('stack deploy paths', { files });
   expect(await fails('stack fork paths bare')).toContain('cannot copy the data in /srv/data, /var/run/docker.sock');
-  expect(await cli('stack fork paths bare --empty-volumes')).toContain('runs without: privileged');
+  expect(await cli('stack fork paths bare --allow-missing')).toContain('runs without: privileged');
   const { binds, volumes, privileged } = version('bare').spec;
   expect([binds, volumes?.map(({ target }) => target), privileged]).toEqual([
     ['/etc/localtime:/etc/localtime:ro'],

@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
 import type { ForkOptions } from '../../../../agent/data/forks/api.ts';
 import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
+import { backupRecords } from '../../../../agent/storage/archives/records.ts';
 import { NameResolver } from '../../../../agent/traffic/network/core/name-resolver.ts';
 import type { PlanContext } from '../../../../agent/workloads/apps/api.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
@@ -12,7 +13,8 @@ import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { onMesh } from '../../framework/agent-scenario.ts';
 import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { linksOn } from '../links/link-scenario.ts';
-// It is loaded on demand, which would take real time while the virtual clock runs.
+// They are loaded on demand, which would take real time while the virtual clock runs.
+import '../../../../agent/data/backups/restore/plan-restore.ts';
 import '../../../../agent/data/forks/plan-fork.ts';
 
 /** The kinds of records that outlive what they describe, for a limited time. */
@@ -56,7 +58,7 @@ function shopOn(mesh: MemoryMesh) {
       expect(await shop.problemOf(await shop.begin(command, sender))).toBeUndefined(),
     fork: async (options?: Partial<ForkOptions>, sender: PlanContext = context) =>
       shop.succeeds(await shop.commandOf(options, sender), sender),
-    /** Waits until an operation has started a step, or one of its steps shows a message. */
+    /** Waits until an operation has started a step or a child of some kind, or one of its steps shows a message. */
     reaches: (id: string, step: string) =>
       mesh.until(
         step,
@@ -66,19 +68,31 @@ function shopOn(mesh: MemoryMesh) {
             operation !== undefined &&
             isSequential(operation) &&
             operation.steps.some(
-              ({ name, since, codedDetail }) => since && (name === step || codedDetail?.code === step),
+              ({ name, since, codedDetail, operationIds = [] }) =>
+                since &&
+                [
+                  name,
+                  codedDetail?.code,
+                  ...operationIds.map((child) => shop.platform().operation(child)?.kind),
+                ].includes(step),
             )
           );
         },
         240_000,
       ),
+    backups: (): string[] =>
+      mesh
+        .host(shop.via)
+        .services.catalog.list(backupRecords.prefix())
+        .flatMap(({ key, value }): string[] => (value.cause === 'fork' ? [key] : [])),
     rowsOf: (...apps: string[]) => apps.map((app) => filesOf(mesh, app).get('row')),
-    /** Lists the keys of the fork's records, and the snapshots of all stacks. */
+    /** Lists the keys of the fork's records, and the backups that forks have taken. */
     leftovers: (): string[] =>
       recordKinds
         .filter(({ name }) => !HISTORY.test(name))
         .flatMap(({ name }) => mesh.host(shop.via).services.catalog.keys(`${name}/` as KeyPrefix<unknown>))
-        .filter((key) => /\/copy(\/|--|$)|snapshots\//.test(key)),
+        .filter((key) => /\/copy(\/|--|$)/.test(key))
+        .concat(shop.backups()),
     /** Checks whether the host of an app's container lets it leave the mesh, and forwards its DNS queries. They must agree. */
     hasRouteOut(name: string): boolean {
       const [verdict] = mesh.running.flatMap(({ dataplane: { state }, id }) => {

@@ -1,9 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { recordKinds } from '../../../../agent/daemon/modules.ts';
-import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { CommandRunner } from '../../../../agent/foundation/catalog/command-runner.ts';
-import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
-import type { KeyPrefix } from '../../../../agent/foundation/catalog/core/record-kind.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
@@ -73,7 +69,7 @@ describe.each([{ team: 'red' }, {}])('a fork of a stack of %j', (options) => {
       expect(new URL(await db.urlOf(database)).password).toBe(new URL(await db.urlOf('team/db')).password);
       filesOf(mesh, 'copy/web').set('row', 'changed');
       expect(shop.rowsOf('shop/web', 'copy/web', database)).toEqual(['shop/web', 'changed', 'team/db']);
-      expect(shop.platform().stackSnapshots.list()).toEqual([]);
+      expect(shop.backups()).toEqual([]);
       expect([database, 'team/db', 'shop/web'].map((to) => db.canReach('copy/web', to))).toEqual([true, false, false]);
 
       await stackOn(mesh, 'copy').up({ ...services, web: `${services.web}, network_mode: host, ports: ["80:80"]` });
@@ -102,31 +98,29 @@ describe.each([{ team: 'red' }, {}])('a fork of a stack of %j', (options) => {
     }));
 });
 
-it.each(['forks.taking-snapshot', 'forks.filling', 'forks.starting-databases'])(
-  'continues when its steward dies at %s',
-  (step) =>
-    withShop({}, async (shop) => {
-      const { mesh } = shop;
-      slowDownCopies(shop);
-      // The host of a volume cannot be replaced, so the steward must be the host that has none.
-      const holders = shop
-        .platform()
-        .volumes.list()
-        .map(({ hostId }) => hostId);
-      const steward = mesh.hosts.find(({ id }) => !holders.includes(id)) ?? expect.unreachable();
-      const names = Array.from({ length: 50 }, (_, index) => `copy${index}`);
-      const name = names.find((each) => mesh.stewardOf(stackRecords.key(each)) === steward.number) ?? '';
-      shop.via = mesh.hosts.find((host) => host !== steward)?.number ?? 1;
-      await mesh.run(shop.via, { kind: 'host.set', hostId: steward.id, cordoned: true });
-      await mesh.advance(1_000);
-      const id = await shop.begin(await shop.commandOf({ name }));
-      await shop.reaches(id, step);
-      mesh.kill(steward.number);
-      expect(await shop.problemOf(id)).toBeUndefined();
-      const [database] = shop.platform().databases.list(name);
-      expect(shop.rowsOf(`${name}/web`, `${name}/${database?.name}`)).toEqual(['shop/web', 'team/db']);
-      expect([shop.hasRouteOut(`${name}/web`), shop.platform().stackSnapshots.list()]).toEqual([false, []]);
-    }),
+it.each(['backup', 'restore', 'forks.starting-databases'])('continues when its steward dies at %s', (step) =>
+  withShop({}, async (shop) => {
+    const { mesh } = shop;
+    slowDownCopies(shop);
+    // The host of a volume cannot be replaced, so the steward must be the host that has none.
+    const holders = shop
+      .platform()
+      .volumes.list()
+      .map(({ hostId }) => hostId);
+    const steward = mesh.hosts.find(({ id }) => !holders.includes(id)) ?? expect.unreachable();
+    const names = Array.from({ length: 50 }, (_, index) => `copy${index}`);
+    const name = names.find((each) => mesh.stewardOf(stackRecords.key(each)) === steward.number) ?? '';
+    shop.via = mesh.hosts.find((host) => host !== steward)?.number ?? 1;
+    await mesh.run(shop.via, { kind: 'host.set', hostId: steward.id, cordoned: true });
+    await mesh.advance(1_000);
+    const id = await shop.begin(await shop.commandOf({ name }));
+    await shop.reaches(id, step);
+    mesh.kill(steward.number);
+    expect(await shop.problemOf(id)).toBeUndefined();
+    const [database] = shop.platform().databases.list(name);
+    expect(shop.rowsOf(`${name}/web`, `${name}/${database?.name}`)).toEqual(['shop/web', 'team/db']);
+    expect([shop.hasRouteOut(`${name}/web`), shop.backups()]).toEqual([false, []]);
+  }),
 );
 
 describe('a fork that cannot be finished', () => {
@@ -152,7 +146,7 @@ describe('a fork that cannot be finished', () => {
     withShop({ hosts: 2 }, async (shop) => {
       slowDownCopies(shop);
       const id = await shop.begin(await shop.commandOf());
-      await shop.reaches(id, 'forks.filling');
+      await shop.reaches(id, 'restore');
       const cancel = shop.platform().cancellationOf(id);
       await shop.problemOf(await shop.begin(action === 'removed' ? remove : cancel));
       expect([shop.platform().operation(id)?.state, shop.leftovers()]).toEqual(['cancelled', []]);
@@ -167,7 +161,7 @@ describe('a fork that cannot be finished', () => {
         command,
         sender,
       ) {
-        if (command.kind === 'stack-snapshot.delete')
+        if (command.kind === 'backup.delete')
           return Promise.reject(new ShoalError('conflict', verbatim('It is busy.')));
         return run.call(this, command, sender);
       });
@@ -180,19 +174,19 @@ describe('a fork that cannot be finished', () => {
     }));
 });
 
-it('fails if its source is deleted before the snapshot, and does not need it afterwards', () =>
+it('fails if its source is deleted before the backup, and does not need it afterwards', () =>
   withShop({ hosts: 2 }, async (shop) => {
     slowDownCopies(shop);
     const late = await shop.commandOf();
     const id = await shop.begin(await shop.commandOf({ name: 'early' }));
-    await shop.reaches(id, 'forks.filling');
+    await shop.reaches(id, 'restore');
     await shop.succeeds({ kind: 'stack.delete', stack: 'shop', volumes: true });
     expect([await shop.problemOf(id), shop.rowsOf('early/web')]).toEqual([undefined, ['shop/web']]);
     expect(await shop.problemOf(await shop.begin(late))).toContain('"copy" was removed again');
     expect(shop.leftovers()).toEqual([]);
   }));
 
-it('does not put the data of a newer revision under the images of its plan', () =>
+it('does not put the data of a newer deploy under the images of its plan', () =>
   withShop({ hosts: 1 }, async (shop) => {
     const planned = await shop.commandOf();
     await shop.stack.up({ ...services, web: `image: "other:1", ${services.web}` });
@@ -200,7 +194,7 @@ it('does not put the data of a newer revision under the images of its plan', () 
     expect(shop.leftovers()).toEqual([]);
   }));
 
-it('waits for the snapshot of another fork, joins a repeated request, and refuses a name that was taken since the plan', () =>
+it('waits for the backup of another fork, joins a repeated request, and refuses a name that was taken since the plan', () =>
   withShop({ hosts: 2 }, async (shop) => {
     const [first, second, rival] = [
       await shop.commandOf(),
@@ -265,31 +259,4 @@ it('refuses what would get around a limit, even from a mesh admin', () =>
     await expect(mesh.run(1, { kind: 'fork.set-limits', stack: 'copy', apply: ['url'] })).rejects.toThrow('7000');
     await shop.succeeds(remove);
     expect(shop.leftovers()).toEqual([]);
-  }));
-
-it('copies a stack as it was stored, with data from elsewhere', () =>
-  withShop({ hosts: 2 }, async (shop) => {
-    const { catalog } = shop.mesh.host(1).services;
-    await shop.succeeds({ kind: 'stack-snapshot.create', stack: 'shop' });
-    const { members = [], createdAt: takenAt = '' } = shop.platform().stackSnapshots.list()[0] ?? {};
-    const all = recordKinds.flatMap(({ name }) => catalogViewOf(catalog).list(`${name}/` as KeyPrefix<object>));
-    const records = overlay({ get: () => undefined, list: () => [] }, all);
-    filesOf(shop.mesh, 'shop/web').set('row', 'newer');
-    await shop.stack.up({ web: 'image: "other:1"' });
-    const dataOf = ({ stack, volume }: { stack: string; volume: string }) => {
-      const id = members.find((each) => each.stack === stack && each.volume === volume)?.snapshot;
-      return id === undefined ? undefined : { source: { type: 'snapshot' as const, stack, id }, sizeBytes: 0 };
-    };
-    await expect(shop.commandOf({ stored: { records, takenAt, dataOf: () => undefined } })).rejects.toThrow('shop/one');
-    await shop.fork({ stored: { records, takenAt, dataOf } });
-    expect(shop.rowsOf('copy/web', databaseOf(shop))).toEqual(['shop/web', 'team/db']);
-    expect(
-      shop
-        .platform()
-        .stacks.list()
-        .find(({ name }) => name === 'copy'),
-    ).toMatchObject({
-      fork: { source: 'shop', revision: 1, dataAt: takenAt },
-      apps: [{ image: 'test:1' }, { image: 'test:1' }],
-    });
   }));

@@ -201,8 +201,8 @@ describe('a database', () => {
         db
           .platform()
           .databases.list()
-          .map(({ status }) => status),
-      ).toEqual(['ready', 'ready']);
+          .map(({ health }) => health),
+      ).toEqual(['healthy', 'healthy']);
       await stack.up({ web: '' });
       expect([db.envOf('shop/web').DATABASE_URL, db.running('shop/db'), db.canReach('shop/web', 'shop/db')]).toEqual([
         url,

@@ -63,8 +63,8 @@ describe.each([{ team: 'red' }, {}])('a preview of a linked stack of %j', (optio
         db
           .platform()
           .databases.list()
-          .map(({ status }) => status),
-      ).toEqual(['ready', 'ready']);
+          .map(({ health }) => health),
+      ).toEqual(['healthy', 'healthy']);
       expect(await db.urlOf('shop/db')).toBe(live[0]);
     }));
 });

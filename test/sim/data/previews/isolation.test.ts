@@ -25,6 +25,20 @@ networks:
 `;
 
 describe.each([{ team: 'red' }, {}])('a preview of %j', (options) => {
+  it('follows the transfer of its parent, and deploys its next push', () =>
+    withPreviews(options, async ({ mesh, push, shows }) => {
+      await shows(push(1), 'succeeded');
+      await mesh.run(1, { kind: 'team.put', team: 'blue' });
+      const transfer = { kind: 'owner.set', type: 'stack', team: 'blue', from: options.team ?? null } as const;
+      await expect(mesh.run(1, { ...transfer, name: stack })).rejects.toMatchObject({ code: 'conflict' });
+      await mesh.run(1, { ...transfer, name: 'shop' });
+      const { access } = mesh.host(1).platform;
+      expect([access.ownedBy('blue', 'stack'), access.ownedBy('blue', 'namespace')]).toEqual(
+        Array(2).fill(['blue', 'shop', stack]),
+      );
+      await shows(push(1), 'succeeded');
+    }));
+
   it("gets its own volumes, networks and names in place of production's, and keeps its policies", () =>
     withPreviews(options, async ({ mesh, push, shows, specOf, leftovers }) => {
       const { proxy, platform } = mesh.host(1);
@@ -67,13 +81,9 @@ describe.each([{ team: 'red' }, {}])('a preview of %j', (options) => {
         await mesh.run(1, { kind: 'grant.set', team: 'red', cluster: 'default', privileges: ['host-access', 'nfs'] });
       await setSecret('stripe-key');
       const secrets = 'secrets: { stripe-key: { external: true }, git: { external: true } }';
-      const asking = (keys: string, build?: string) =>
-        push(1, { 'compose.yaml': `${composeOf(keys, build)}${secrets}` });
+      const asking = (keys: string) => push(1, { 'compose.yaml': `${composeOf(keys)}${secrets}` });
       expect((await shows(asking('privileged: true'), 'failed')).description).toContain('a preview has no grants');
       expect((await shows(asking('secrets: [git]'), 'failed')).description).toContain('git');
-      expect((await shows(asking('', '{ context: web, secrets: [stripe-key] }'), 'failed')).description).toContain(
-        'secrets',
-      );
       const commit = asking('secrets: [stripe-key]');
       expect((await shows(commit, 'failed')).description).toContain('does not get the secret');
       await configure({ variables: { 'stripe-key': 'test' } });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ForgeError } from '../../../../agent/data/previews/forges/forges.ts';
 import { previewRecords } from '../../../../agent/data/previews/records.ts';
 import { copyRecords } from '../../../../agent/storage/volumes/records.ts';
+import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { webhookChannel } from '../../../framework/put-command.ts';
 import { deployed, deployOf, seeds } from '../../framework/agent-scenario.ts';
@@ -13,7 +14,7 @@ describe('a pull request', () => {
       await configure({ variables: { MODE: 'test' } });
       expect(await shows(push(7), 'succeeded')).toMatchObject({ url: 'https://shop-pr-7.apps.test' });
       expect(envOf('shop-pr-7')).toMatchObject({ MODE: 'test', SHOAL_PULL_REQUEST: '7' });
-      expect(mesh.host(1).platform.gitStacks.get('shop-pr-7').pushes).toMatchObject([{ notices: [] }]);
+      expect(mesh.host(1).platform.gitStacks.get('shop-pr-7').push).toMatchObject({ number: 1, notices: [] });
       await shows(push(7, { 'compose.yaml': composeOf('x-shoal: { releaseCommand: sleep 1 }') }), 'succeeded');
       expect(mesh.host(1).platform.runs({ stack: 'shop-pr-7' })).toMatchObject([{ state: 'succeeded' }]);
       await configure({ variables: { MODE: null } });
@@ -196,6 +197,34 @@ it('counts the warnings of a push in its status', () =>
   withPreviews({}, async (shop) => {
     const commit = shop.repository.commit({ 'compose.yaml': composeOf('working_dir: "/app/$UNSET"') });
     expect(await shop.shows(commit, 'succeeded')).toMatchObject({
-      description: 'Deployed with 1 warning. See: shoal stack show shop',
+      // The other one says that web stops first, because of its volume.
+      description: 'Deployed with 2 warnings. See: shoal stack show shop',
     });
+  }));
+
+it('reports a crash after a push to the forge and in one alert, and warns of the release command that has run', () =>
+  withPreviews({}, async ({ mesh, repository, shows }) => {
+    const bodies: string[] = [];
+    mesh.postWebhook = async (_url, body) => void bodies.push(body);
+    await mesh.run(1, webhookChannel(mesh.host(1).platform, 'https://hooks.test'));
+    const compose = composeOf('x-shoal: { releaseCommand: "true" }');
+    const commit = repository.commit({ 'compose.yaml': compose, 'web/page': 'new' });
+    await shows(commit, 'succeeded');
+    for (const { engine } of mesh.hosts)
+      for (const { engineId, labels, state } of engine.containers)
+        if (state === 'running' && labels[labelKeys.app] === 'web') engine.exit(engineId, 137, { isOomKilled: true });
+    await shows(commit, 'failed');
+    await mesh.advance(60_000);
+    expect(bodies).toEqual([expect.stringMatching(/Deploy 2 of stack shop failed.*rolled back.*out of memory/)]);
+    const { cause, notices = [] } = mesh.host(1).platform.stacks.get('shop')?.item.deploy ?? {};
+    expect([cause, notices[0]?.detail]).toEqual(['automatic-rollback', expect.stringContaining('release command')]);
+  }));
+
+it('removes previews in the bin, and brings them back with an undelete', () =>
+  withPreviews({ team: 'red' }, async ({ mesh, push, shows, envOf }) => {
+    await shows(push(7), 'succeeded');
+    await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop', toBin: true });
+    await mesh.until('its removal', () => envOf('shop-pr-7') === undefined);
+    await deployed(mesh, 1, { kind: 'stack.undelete', stack: 'shop' });
+    await mesh.until('the preview', () => envOf('shop-pr-7') !== undefined, 180_000);
   }));

@@ -44,7 +44,7 @@ it('fails a waiting deploy when the provider refuses, and deletes a machine that
   cloud.refused.add('create');
   expect((await mesh.finished(self, await deploy('web', 4))).problem?.detail).toContain('cannot add machines now');
   expect(problems()).toContain('quota exceeded');
-  expect(platform.alerts().map(({ kind }) => kind)).toContain('pool.failing');
+  expect(platform.problems.find().map(({ kind }) => kind)).toContain('pool.failing');
 
   cloud.refused.clear();
   await put({ joinTimeoutMs: MINUTE_MS });

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { LossFinding, WhatIf } from '../../../../protocol/schemas/fleet/whatif.ts';
 import { databaseImages } from '../../../framework/linked-containers.ts';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
-import { putTarget } from '../../data/backups/offsite-scenario.ts';
+import { putTarget } from '../../data/backups/scenario.ts';
 import { linksOn } from '../../data/links/link-scenario.ts';
 import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 import { asAdmin, lossOf } from './scenario.ts';
@@ -70,11 +70,11 @@ it('follows a volume to the apps and names that need it, and reports its newest 
   ]);
   expect((await cli(`host whatif ${host}`)).match(/\$ shoal volume set shop/g)).toHaveLength(1);
   await putTarget(mesh, mesh.host(1));
-  await cli('backup run');
-  expect((await findingsOf('shop', host)).at(-1)).toMatchObject({ severity: 'info', copy: { kind: 'backup' } });
-  await cli('volume snapshot create shop/data');
+  await cli('backup create --to main');
+  expect((await findingsOf('shop', host)).at(-1)).toMatchObject({ severity: 'info', copy: { kind: 'off-site' } });
+  await cli('backup create shop');
   await mesh.advance(60_000);
-  expect((await findingsOf('shop', host)).at(-1)?.detail).toMatch(/shop\/data is a snapshot, 1m\d+s old/);
+  expect((await findingsOf('shop', host)).at(-1)?.detail).toMatch(/shop\/data is a backup in the mesh, 1m\d+s old/);
   const left = await remedy('shop', host, 'volume set shop/data --standby 1m --auto-failover');
   expect(brief(left)).toEqual([
     'app-stops shop/db warning failover',
@@ -117,15 +117,18 @@ it('clears the finding of an image that only one host has', async () => {
   ]);
   await pushImage('own/web', 'one');
   await cli(deploy);
-  // The disks of these hosts have less than 1 GiB left.
+  async function setFreeDisk(diskFreeBytes: number): Promise<void> {
+    for (const { layers } of mesh.hosts) {
+      const usage = await layers.usage();
+      layers.usage = async () => ({ ...usage, diskFreeBytes });
+    }
+    await mesh.advance(60_000);
+  }
+  await setFreeDisk(2 ** 29);
   expect(await findingsOf('own')).toMatchObject([
     { until: 'uncertain', detail: expect.stringContaining('low on disk') },
   ]);
-  for (const { layers } of mesh.hosts) {
-    const usage = await layers.usage();
-    layers.usage = async () => ({ ...usage, diskFreeBytes: 2 ** 34 });
-  }
-  await mesh.advance(60_000);
+  await setFreeDisk(2 ** 34);
   expect(brief(await findingsOf('own'))).toEqual(['app-stops own/web warning replaced']);
 });
 
@@ -152,7 +155,7 @@ it('reports names that lose their last ingress host, or whose DNS records lead t
 
 it('shows a team only its own findings, also from the cache', async () => {
   await cli('deploy blue/web --image test:1');
-  await cli('team transfer stack blue blue');
+  await cli('stack transfer blue blue --yes');
   const admin: WhatIf = await json('host whatif');
   const text = await cli('host whatif --json', { user: 'developer' });
   const stacksOf = ({ losses }: WhatIf) =>

@@ -42,10 +42,10 @@ afterEach(() => {
 });
 afterAll(() => mesh.stop());
 
-async function start(change: Partial<BuildDefinitionSpec>): Promise<() => Build | undefined> {
+async function start(change: Partial<BuildDefinitionSpec['git']>): Promise<() => Build | undefined> {
   const recipe: BuildDefinitionSpec['recipe'] = { type: 'script', baseImage: 'team/base:v1', secrets: ['npm'] };
-  const git = { url, auth: { type: 'token', secret: 'git' } } as const;
-  const spec = { git, recipe, repository: 'team/web', ...change };
+  const git = { url, auth: { type: 'token', secret: 'git' }, pollIntervalMs: 0, ...change } as const;
+  const spec = { git, recipe, repository: 'team/web' };
   await mesh.run(1, { kind: 'build-definition.put', stack: 'team', name: 'web', spec });
   const repository = mesh.git.repository(url);
   const commit = repository.commit({ version: String(repository.commits.size) });

@@ -85,7 +85,7 @@ function requestsOf(container: string): (readonly ['GET' | 'POST' | 'DELETE', st
 function commandsOf(mesh: MemoryMesh, round: number): Command[] {
   const commit = mesh.git.repository(URL).commit({ round: String(round) });
   const slow: Command[] = [
-    { kind: 'snapshot.create', ...data },
+    { kind: 'backup.create', stack: 'team', only: [data.volume] },
     { kind: 'build.start', stack: 'team', definition: 'web', trigger: 'manual', ref: 'refs/heads/main', commit },
     { kind: 'volume.move', ...data, toHostId: mesh.host(round % 8 < 4 ? 1 : W).id },
     deployOf('job', 1, {
@@ -102,7 +102,7 @@ async function prepare(mesh: MemoryMesh): Promise<void> {
   for (const number of [1, 2])
     await mesh.run(1, { kind: 'host.set', hostId: mesh.host(number).id, labels: { builds: 'off' } });
   const recipe = { type: 'script', baseImage: 'team/base:v1' } as const;
-  const spec = { git: { url: URL }, recipe, repository: 'team/web', allowWorkers: true } as const;
+  const spec = { git: { url: URL, pollIntervalMs: 0, allowWorkers: true }, recipe, repository: 'team/web' } as const;
   await mesh.run(1, { kind: 'build-definition.put', stack: 'team', name: 'web', spec });
   await deployed(mesh, 1, deployOf('vault', 2));
   await deployed(mesh, 1, deployOf('edge', 1, onWorker));

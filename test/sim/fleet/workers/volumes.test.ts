@@ -1,8 +1,7 @@
 import Type from 'typebox';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
-import { restoredRecords, valuesOf } from '../../../../agent/data/backups/core/restored-records.ts';
-import { listBackups, readManifest } from '../../../../agent/data/backups/offsite/manifests.ts';
+import { restoredRecords, valuesOf } from '../../../../agent/data/backups/mesh-restore/core/restored-records.ts';
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
 import { memberRecords, tokenRecords } from '../../../../agent/foundation/hosts/records.ts';
@@ -15,15 +14,13 @@ import { restoreRecord } from '../../../../agent/workloads/apps/records.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { putTarget, repository } from '../../data/backups/offsite-scenario.ts';
+import { backupsAt, putTarget, restoreOf } from '../../data/backups/scenario.ts';
 import { Databases } from '../../data/databases/scenario.ts';
 import { begin, deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
-import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
+import { stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { boot, cutPower, hasStandby, isolate, volumeOn } from '../../storage/standbys/scenario.ts';
 import { data, db, insertRows, onData, onlyReplica, replicasOf, stageOf } from '../../storage/volumes/scenario.ts';
 
-const { signal } = new AbortController();
-const admin = { id: 'admin', role: 'admin' } as const;
 const options = { hosts: 5, workers: [4, 5], latencyMs: 1 };
 const allowWorkers = true;
 const deployDb = deployOf('db', 1, { allowWorkers, volumes: [data] });
@@ -129,11 +126,11 @@ describe('volumes on workers', () => {
     expect(tokens.map(isRefused)).toEqual([true, true, true, false]);
   });
 
-  it('takes and restores snapshots', async () => {
+  it('takes and restores backups', async () => {
     const { host, files } = onlyReplica(mesh);
-    await deployed(mesh, 1, { kind: 'snapshot.create', ...onData, exec: ['sync'] });
+    await deployed(mesh, 1, { kind: 'backup.create', stack: 'team', only: ['data'], command: ['sync'] });
     files.set('row', 'changed');
-    await deployed(mesh, 1, { kind: 'snapshot.restore', ...onData, toHostId: host.id });
+    await deployed(mesh, 1, await restoreOf(mesh, 'team', { only: ['data'] }));
     await runsOn(mesh, host, 'first');
     expect(host.layers.list()).toEqual([]);
   });
@@ -141,19 +138,16 @@ describe('volumes on workers', () => {
   it('backs up and restores through a member, and says when it could not', async () => {
     const { host, files } = onlyReplica(mesh);
     await putTarget(mesh, mesh.host(1));
-    expect(await problemOf({ kind: 'backup.start', operation: 'backup-run' })).toBeUndefined();
+    expect(await problemOf({ kind: 'backup.create', places: ['main'] })).toBeUndefined();
     files.set('row', 'changed');
     await mesh.advance(1_000);
-    const found = await mesh.settle(mesh.host(1).platform.offsiteRestore.sourceOf(onData, 'team', admin, signal));
-    await deployed(mesh, 1, { kind: 'volume.restore-backup', ...onData, toHostId: host.id, ...found });
+    await deployed(mesh, 1, await restoreOf(mesh, 'team', { only: ['data'], place: 'main', skipBackup: true }));
     await runsOn(mesh, host, 'first');
-    const { restic } = mesh.host(1);
-    const [backup = expect.unreachable()] = await listBackups(restic, repository, signal);
-    expect((await readManifest(restic, repository, backup.snapshotId, signal)).volumes).toContainEqual(
+    expect(backupsAt(mesh.host(1), { stack: 'team' })[0]?.volumes).toContainEqual(
       expect.objectContaining({ name: 'data', hostName: host.name }),
     );
     for (const member of mesh.hosts) member.volumeFiles.freeBytes = member === host ? Infinity : 4;
-    expect(await problemOf({ kind: 'backup.start', operation: 'backup-run' })).toMatch(/team\/data.*No space/);
+    expect(await problemOf({ kind: 'backup.create', places: ['main'] })).toMatch(/team\/data.*No space/);
     for (const { volumeFiles } of mesh.hosts) volumeFiles.freeBytes = Infinity;
     expect(mesh.hosts.flatMap(({ engine }) => [...engine.volumes.keys()]).join()).not.toContain('shoal__');
   });
@@ -264,10 +258,9 @@ it('keeps a standby on a worker only for an app that asks for workers, and fails
   }),
 );
 
-it('snapshots, restores and backs up a stack that spans two workers in one pause', { tags: ['long'] }, () =>
+it('backs up and restores a stack that spans two workers in one pause', { tags: ['long'] }, () =>
   onMesh(options, async (mesh) => {
     const hosts = { one: 4, two: 5 };
-    const { platform, restic } = mesh.host(1);
     for (const [volume, number] of Object.entries(hosts))
       await deployed(mesh, 1, { kind: 'volume.create', stack: 'shop', volume, hostId: mesh.host(number).id });
     const names = Object.keys(hosts);
@@ -276,15 +269,13 @@ it('snapshots, restores and backs up a stack that spans two workers in one pause
     );
     const files = () => names.flatMap((name) => replicasOf(mesh, name).map((replica) => replica.files));
     for (const each of files()) each.set('row', 'saved');
-    await deployed(mesh, 1, { kind: 'stack-snapshot.create', stack: 'shop' });
+    await deployed(mesh, 1, { kind: 'backup.create', stack: 'shop' });
     for (const each of files()) each.set('row', 'changed');
-    const id = platform.stackSnapshots.list('shop')[0]?.id ?? '';
-    await deployed(mesh, 1, await mesh.settle(platform.stackSnapshots.restoreCommand('shop', id, {}, context.signal)));
+    await deployed(mesh, 1, await restoreOf(mesh, 'shop'));
     await mesh.until('the data', () => files().filter((each) => each.get('row') === 'saved').length === 2);
     await putTarget(mesh, mesh.host(1));
-    await deployed(mesh, 1, { kind: 'backup.start', operation: 'backup-run' });
-    const [backup = expect.unreachable()] = await listBackups(restic, repository, signal);
-    const { volumes } = await readManifest(restic, repository, backup.snapshotId, signal);
+    await deployed(mesh, 1, { kind: 'backup.create', places: ['main'] });
+    const { volumes = [] } = backupsAt(mesh.host(1), { stack: 'shop' })[0] ?? {};
     expect(volumes.map(({ isSeparate = false }) => isSeparate)).toEqual([false, false]);
   }),
 );

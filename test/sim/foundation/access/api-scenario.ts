@@ -3,6 +3,7 @@ import type { InjectOptions } from 'fastify';
 import { expect, vi } from 'vitest';
 import type { Api } from '../../../../agent/foundation/http/typed.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { backupsAt } from '../../data/backups/scenario.ts';
 import { push, testImage } from '../../images/registry/image-scenario.ts';
 
 /** The name of the team and of everything that it owns, so that a leak is found by searching for it. */
@@ -84,8 +85,8 @@ export async function createThings(
     options: { policies: [{ requestHeaders: { token: VARIABLE }, responseHeaders: { name: VARIABLE } }] },
   });
   await create('PUT', 'stacks/*/apps/web/deployments/default/autoscaler', { max: 2, cpuPercent: 80 });
-  await create('PUT', 'stacks/*/volumes/*/schedule', { schedule: { expression: '@daily' }, keep: 1 });
-  await create('POST', 'stacks/*/volumes/*/snapshots');
+  await create('PUT', 'backup-schedules', { stack: VICTIM, schedule: { expression: '@daily' } });
+  await create('POST', 'backups', { stack: VICTIM });
   await create('POST', 'stacks/*/apps/job/runs', {
     spec: { image: 'test:1', command: ['sh', '-c', `echo ${VARIABLE}; exit 1`] },
   });
@@ -115,6 +116,6 @@ export async function createThings(
     to: '2',
     repository: `${VICTIM}%2Fapp`,
     container: platform.containers({ app: VICTIM })[0]?.id,
-    snapshot: platform.snapshots.list(VICTIM, undefined)[0]?.id,
+    backup: backupsAt(mesh.host(1))[0]?.id,
   };
 }

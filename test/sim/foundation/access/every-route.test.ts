@@ -80,9 +80,7 @@ beforeAll(async () => {
   api = await createApi({ platform, log: silentLog });
   const ids = await createThings(mesh, (...request) => send('mesh-admin', ...request));
   await send('mesh-admin', 'PATCH', '/v1/stacks/mine', {});
-  for (const kind of ['stack', 'namespace']) {
-    expect((await send('mesh-admin', 'PUT', `/v1/owners/${kind}/mine`, { team: 'other' })).status).toBeLessThan(300);
-  }
+  expect((await send('mesh-admin', 'POST', '/v1/stacks/mine/transfer', { team: 'other' })).status).toBe(200);
   const firstEvent = real.events({})[0]?.id;
   for (const [path, methods] of Object.entries(openApi.paths)) {
     const url = path.replace(/\{(\w+)\}/g, (_, name) => ids[name] ?? VICTIM);
@@ -128,8 +126,7 @@ it("responds with 404 to another team's ids, or with 403 if the owner is refused
   const wrong = by('other-developer', 'other-admin').filter(
     ({ route, status }) => direct.test(route) && status !== 404 && !(status === 403 && refusedToOwner.includes(route)),
   );
-  // A webhook ignores tokens, and responds with 401 whether or not its definition exists.
-  expect(routesOf(wrong).toSorted()).toEqual(['POST /v1/webhooks/{stack}', 'POST /v1/webhooks/{stack}/{definition}']);
+  expect(routesOf(wrong)).toEqual([]);
 });
 
 it('shows the things of a team to its members and to no other team', () => {
@@ -137,9 +134,7 @@ it('shows the things of a team to its members and to no other team', () => {
     routesOf(by(...wanted).filter(({ status, text }) => status < 300 && text.includes(VICTIM)));
   const lists =
     `apps autoscalers clusters containers events events/stream stacks networks operations repositories routes runs
-    build-definitions builds secrets app-addresses snapshot-schedules snapshots stacks teams traffic volumes`.split(
-      /\s+/,
-    );
+    build-definitions builds secrets app-addresses backup-schedules backups stacks teams traffic volumes`.split(/\s+/);
   expect(showing('team-guest')).toEqual(expect.arrayContaining(lists.map((list) => `GET /v1/${list}`)));
   expect(showing('anonymous', 'other-developer', 'other-admin')).toEqual([]);
 });
@@ -197,13 +192,14 @@ it('lets a restricted mesh admin do no more than a mesh guest, except read build
       .sort(),
   ).toMatchInlineSnapshot(`
     [
+      "GET ./id",
       "POST ./build-contexts",
       "POST ./builds",
       "POST ./git/plan",
       "POST ./plan",
       "POST ./rollback",
       "POST ./rollback/plan",
-      "POST ./volumes/{volume}/import",
+      "POST ./volumes/{volume}/seeds",
       "PUT .",
       "PUT ./git",
       "PUT ./settings",

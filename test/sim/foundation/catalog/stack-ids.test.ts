@@ -7,7 +7,7 @@ import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
 import { backUp, onRestored } from '../../data/backups/offsite-restore-scenario.ts';
-import { putTarget } from '../../data/backups/offsite-scenario.ts';
+import { putTarget } from '../../data/backups/scenario.ts';
 import { filesOf } from '../../data/forks/fork-scenario.ts';
 import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 import { withPassword } from '../../stacks/deploys/stack-scenario.ts';
@@ -68,9 +68,9 @@ it('renames a stack with one write, and every member finds its records under the
   await cli('stack deploy shop', { files: { ...filesFor('shop.test', 'first'), '.env': 'A=1' } });
   await cli('stack env set shop A=2');
   filesOf(mesh, 'shop/web').set('row', 'a');
-  await cli('volume snapshot create shop/data');
+  await cli('backup create shop --only data');
   await putTarget(mesh, mesh.host(1));
-  await cli('backup run');
+  await cli('backup create --to main');
   await stop(mesh, 'shop');
   const [seen, stored] = [seenOf('shop'), await onDisk()];
   expect(seen[0]).toMatchObject({ versions: { length: 2 }, routes: { length: 2 }, volumes: { length: 1 } });
@@ -93,19 +93,15 @@ it('runs it on its data and secrets, and shows both the name and the ID in Docke
   ]);
 });
 
-it('changes only an alias in a deploy of the same files, and rolls back to a deploy from before', async () => {
+it('changes nothing in a deploy of the same files, and rolls back to a deploy from before', async () => {
   const [{ routes }] = seenOf('store');
   const output = await cli('stack deploy store', { files: filesFor('shop.test', 'first') });
-  expect(output.match(/^ +[~+-] .*/gm)).toEqual(
-    ['default', 'shop--default'].map(
-      (name) => `  ~ networks.${name}: aliases=shop_web name=${name} -> aliases=store_web name=${name}`,
-    ),
-  );
+  expect(output).not.toMatch(/^ +[~+-] /m);
   expect([seenOf('store')[0].routes, envOf('store')]).toEqual([routes, { A: '2' }]);
   await cli('stack rollback store --to 1');
   expect(envOf('store')).toEqual({ A: '1' });
   const events = mesh.host(3).platform.events({ stack: 'store' });
-  expect(events.map(({ kind }) => kind)).toContain('snapshot.requested');
+  expect(events.map(({ kind }) => kind)).toContain('backup.requested');
 });
 
 it('keeps a new stack with the old name apart', async () => {
@@ -127,16 +123,25 @@ it('keeps a new stack with the old name apart', async () => {
   filesOf(mesh, 'shop/web').set('row', 'new');
 });
 
-it('restores a snapshot and a backup from before the rename, also after a key rotation', async () => {
+it('restores backups of both places from before the rename, also after a key rotation', async () => {
   await mesh.run(1, { kind: 'key.rotate' });
   await mesh.advance(10_000);
   expect(await mesh.settle(mesh.host(1).platform.meshKeyStatus())).toMatchObject({ pendingRecords: 0 });
-  for (const line of ['volume restore store/data --yes', 'stack restore store --backup --yes']) {
+  for (const line of ['restore store --from mesh --only data --yes', 'restore store --from main --yes']) {
     filesOf(mesh, 'store/web').set('row', 'b');
     await cli(line);
     await mesh.advance(15_000);
     expect([filesOf(mesh, 'store/web').get('row'), secretsOf(mesh, 'store')]).toEqual(['a', ['first']]);
   }
+});
+
+it('gives a team the backups from before the rename, but not those of the name', async () => {
+  const asDeveloper = { user: 'developer' };
+  await cli('stack transfer shop blue --force --yes');
+  expect(await cli('backup ls', asDeveloper)).not.toContain('main');
+  await cli('stack transfer store blue --force --yes');
+  expect(await cli('backup ls store', asDeveloper)).toContain('main');
+  for (const stack of ['shop', 'store']) await cli(`stack transfer ${stack} --to-admins --yes`);
 });
 
 it('restores both stacks in a new mesh', async () => {

@@ -3,6 +3,7 @@ import { operationRecords } from '../../../../agent/foundation/catalog/records.t
 import { decisionsUnder, runningChildrenOf } from '../../../../agent/foundation/operations/core/children.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { operationOf, stepOf } from '../../../unit/cli/operations.ts';
+import { restoreOf } from '../../data/backups/scenario.ts';
 import { begin, deployed, deployOf, drain, onMesh } from '../../framework/agent-scenario.ts';
 
 const context = { actor: { id: 'admin', role: 'admin' }, signal: new AbortController().signal } as const;
@@ -49,11 +50,11 @@ it('does not retry what deletes or replaces data, because its user must confirm 
     const { platform, services, id: hostId } = mesh.host(1);
     const onData = { stack: 'team', volume: 'data' };
     await deployed(mesh, 1, { kind: 'volume.create', ...onData, hostId });
-    await deployed(mesh, 1, { kind: 'snapshot.create', ...onData });
+    await deployed(mesh, 1, { kind: 'backup.create', stack: 'team' });
     await deployed(mesh, 1, deployOf('web', 1));
     for (const command of [
+      await restoreOf(mesh, 'team', { isDataOnly: true }),
       { kind: 'volume.reset', ...onData, toHostId: hostId },
-      { kind: 'snapshot.restore', ...onData, toHostId: hostId },
       { kind: 'app.delete', stack: 'team', app: 'web' },
       { kind: 'stack.delete', stack: 'team', volumes: true, others: 'keep' },
     ] as const) {

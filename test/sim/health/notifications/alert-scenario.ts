@@ -1,11 +1,21 @@
+import { formatMessage } from '../../../../protocol/messages/message.ts';
+import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { webhookChannel } from '../../../framework/put-command.ts';
 
 export const MINUTE_MS = 60_000;
 
+/** Lists the problems that cause an alert, as a host sees them. */
+export const alertsOn = (host: MemoryHost | undefined) =>
+  (host?.platform.problems.find() ?? [])
+    .filter(({ severity, isIncluded }) => severity !== 'info' && !isIncluded)
+    .map(({ since: _since, ...problem }) => ({ ...problem, message: formatMessage(problem.message) }));
+
 /** Lists the kinds of the current alerts, as the first running host sees them. */
 export const kindsOn = (mesh: MemoryMesh): string[] =>
-  (mesh.running[0]?.platform.alerts() ?? []).map(({ kind }) => kind).sort();
+  alertsOn(mesh.running[0])
+    .map(({ kind }) => kind)
+    .sort();
 
 export const alertsAre = (mesh: MemoryMesh, kinds: readonly string[], deadlineMs: number) =>
   mesh.until(`the alerts [${kinds}]`, () => kindsOn(mesh).join() === kinds.join(), deadlineMs);

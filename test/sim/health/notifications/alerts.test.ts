@@ -11,7 +11,7 @@ import { inject } from '../../foundation/access/api-scenario.ts';
 import { deployed, deployOf, MiB, onMesh } from '../../framework/agent-scenario.ts';
 import { scenario } from '../../stacks/deploys/stack-scenario.ts';
 import { replicasOf } from '../../storage/volumes/scenario.ts';
-import { alertsAre, kindsOn, MINUTE_MS, notifiedKinds } from './alert-scenario.ts';
+import { alertsAre, alertsOn, kindsOn, MINUTE_MS, notifiedKinds } from './alert-scenario.ts';
 
 const setAlerts = (mesh: MemoryMesh, alerts: AlertThresholds) =>
   mesh.run(1, { kind: 'app.put', stack: 'team', app: 'web', alerts });
@@ -30,19 +30,19 @@ it.each(['bytes', 'inodes'] as const)('reports a disk that is short of %s, also 
     const notified = await notifiedKinds(mesh);
     fill(0.92);
     await alertsAre(mesh, ['disk.full'], MINUTE_MS);
-    const raised = mesh.host(1).platform.alerts();
+    const raised = alertsOn(mesh.host(1));
     expect(raised).toMatchObject([{ hostId: mesh.host(2).id, message: expect.stringContaining('92%') }]);
     fill(0.88);
     await mesh.stopAgent(2);
     await mesh.restart(2, build);
     await mesh.advance(2 * MINUTE_MS);
-    expect([mesh.host(1).platform.alerts(), [...notified]]).toEqual([raised, ['disk.full']]);
+    expect([alertsOn(mesh.host(1)), [...notified]]).toEqual([raised, ['disk.full']]);
     fill(0.8);
     await alertsAre(mesh, [], 2 * MINUTE_MS);
   });
 });
 
-it('does not report the end of a disk alert when its host is lost', () => {
+it('does not report the end of a disk alert when its agent goes down', () => {
   const diskMeter = new FakeDiskMeter();
   const build: AgentBuild = (adapters) => assemble({ ...adapters, ...(adapters.name === 'h2' && { diskMeter }) });
   return onMesh({ hosts: 3, build }, async (mesh) => {
@@ -53,8 +53,8 @@ it('does not report the end of a disk alert when its host is lost', () => {
     await mesh.until('the message', () => messages.length > 0, 3 * MINUTE_MS);
     mesh.kill(2);
     await mesh.advance(5 * MINUTE_MS);
-    expect(messages).toEqual([expect.stringContaining('95% full'), 'Host h2 was lost']);
-    expect(kindsOn(mesh)).toEqual(['host.lost']);
+    expect(messages).toEqual([expect.stringContaining('95% full'), 'The agent on h2 is down']);
+    expect(kindsOn(mesh)).toEqual(['host.agent-down']);
   });
 });
 
@@ -64,7 +64,7 @@ it('reports a replica that keeps crashing beside ready ones, but not one crash o
     for (const replica of [0, 1, 2, 0]) await crash(mesh, replica);
     expect(kindsOn(mesh)).toEqual([]);
     await crash(mesh, 0);
-    expect(mesh.host(1).platform.alerts()).toMatchObject([
+    expect(alertsOn(mesh.host(1))).toMatchObject([
       { kind: 'app.crash-loop', stack: 'team', app: 'web', hostName: 'h1' },
     ]);
     const running = replicasOf(mesh, 'web');
@@ -74,6 +74,21 @@ it('reports a replica that keeps crashing beside ready ones, but not one crash o
     await mesh.advance(4 * MINUTE_MS);
     expect([kindsOn(mesh), replicasOf(mesh, 'web')]).toEqual([['app.crash-loop'], running]);
     await alertsAre(mesh, [], 2 * MINUTE_MS);
+  }));
+
+it('does not bring back the alert of a replica that was replaced while its host was away', () =>
+  onMesh({ hosts: 3 }, async (mesh) => {
+    await deployed(mesh, 1, deployOf('web', 1));
+    await crash(mesh, 0, true);
+    expect(kindsOn(mesh)).toEqual(['app.out-of-memory']);
+    const { host } = replicasOf(mesh, 'web')[0] ?? expect.unreachable();
+    mesh.kill(host.number);
+    host.engine.crash();
+    await mesh.advance(MINUTE_MS);
+    host.engine.recover();
+    await mesh.restart(host.number);
+    await mesh.advance(MINUTE_MS);
+    expect(kindsOn(mesh)).toEqual([]);
   }));
 
 it('shows an OOM kill only to the team of the app, until a new version is deployed', () =>
@@ -87,11 +102,10 @@ it('shows an OOM kill only to the team of the app, until a new version is deploy
     await crash(mesh, 0, true);
     engine.exit(replicasOf(mesh, 'web')[0]?.engineId ?? '', 137, { isOomKilled: true });
     await mesh.until('no ready replica', () => platform.containers({}).every(({ ready }) => !ready));
-    expect(kindsOn(mesh)).toEqual(['app.out-of-memory', 'host.memory']);
     async function kindsFor(actor: Actor): Promise<string[]> {
       const authenticate = async () => actor;
       const api = await createApi({ platform: { ...platform, authenticate, isRevoked: () => false }, log: silentLog });
-      const { text } = await inject(mesh, api, { url: '/v1/alerts', headers: { authorization: 'Bearer token' } });
+      const { text } = await inject(mesh, api, { url: '/v1/problems', headers: { authorization: 'Bearer token' } });
       await api.close();
       return JSON.parse(text).items.map(({ kind }: { kind: string }) => kind);
     }
@@ -135,18 +149,18 @@ it("judges a route's error rate over all hosts, and ignores a burst and too few 
       return [...kinds];
     }
     expect(await serve(4 * MINUTE_MS, 50)).toEqual([]);
-    expect([...(await serve(30_000, 0, 4)), ...(await serve(3 * MINUTE_MS, 0, 0))]).toEqual([]);
+    expect([...(await serve(10_000, 0, 4)), ...(await serve(3 * MINUTE_MS, 0, 0))]).toEqual([]);
     await setAlerts(mesh, { minRequests: 1_000 });
     expect(await serve(4 * MINUTE_MS, 10)).toEqual([]);
     await setAlerts(mesh, {});
     await serve(3 * MINUTE_MS, 10);
-    expect(mesh.host(2).platform.alerts()).toMatchObject([
+    expect(alertsOn(mesh.host(2))).toMatchObject([
       { kind: 'route.errors', app: 'web', message: expect.stringMatching(/shop.test.* (9|10|11)% /) },
     ]);
     await serve(4 * MINUTE_MS, 50);
     expect(kindsOn(mesh)).toEqual(['route.errors']);
     await serve(4 * MINUTE_MS, 10, 0);
-    expect([kindsOn(mesh), mesh.host(2).platform.alerts()]).toEqual([[], []]);
+    expect([kindsOn(mesh), alertsOn(mesh.host(2))]).toEqual([[], []]);
   }));
 
 it('reports a failing controller and a wrong clock, each on its host', () =>
@@ -158,7 +172,7 @@ it('reports a failing controller and a wrong clock, each on its host', () =>
     queue.wakeAll();
     mesh.host(3).skewMs = 60 * MINUTE_MS;
     await alertsAre(mesh, ['controller.failing', 'host.clock'], 6 * MINUTE_MS);
-    expect(mesh.host(1).platform.alerts()).toMatchObject([
+    expect(alertsOn(mesh.host(1))).toMatchObject([
       { hostName: 'h2', message: expect.stringContaining('route-names') },
       { hostName: 'h3', message: expect.stringContaining('timedatectl') },
     ]);

@@ -44,8 +44,8 @@ const sleep = (mesh: MemoryMesh, ms: number) =>
 const pinnedTo = (...hosts: readonly MemoryHost[]) => ({
   constraints: [{ label: 'host', op: 'in' as const, values: hosts.map(({ name }) => name) }],
 });
-const failJob = (host: MemoryHost, text: string, stack = 'team') =>
-  host.services.events.record({ kind: 'run.failed', stack, message: verbatim(text) });
+const recordFailure = (host: MemoryHost, text: string, stack = 'team') =>
+  host.services.events.record({ kind: 'git.disconnected', stack, message: verbatim(text) });
 
 it.each(seeds(6))('sends one message about a failover, and one when the host is back (seed %i)', (seed) =>
   onMesh({ hosts: 3, seed, latencyMs: 2 }, async (mesh) => {
@@ -79,7 +79,7 @@ it('reports hosts that are lost together once, apart from an unrelated failure, 
     await mesh.advance(12_000);
     cutPower(mesh, second);
     await mesh.advance(10_000);
-    failJob(survivor, 'Job team/report failed');
+    recordFailure(survivor, 'Job team/report failed');
     await mesh.advance(80_000);
     const names = [first.name, second.name].sort().join(', ');
     expect(titlesOf(ops)).toEqual(['Job team/report failed', `Hosts ${names} were lost: 1 app not recovered`]);
@@ -130,10 +130,10 @@ it('repeats no message when the sender restarts, or is displaced, during a slow 
     const other = otherThan(mesh, sender);
     let requests = 0;
     ops.respond = () => sleep(mesh, ++requests === 1 ? 9_000 : 24_000);
-    failJob(other, 'first');
+    recordFailure(other, 'first');
     await mesh.until('the first request', () => requests === 1);
     await mesh.stopAgent(sender.number);
-    failJob(other, 'second');
+    recordFailure(other, 'second');
     await mesh.until('the request of the successor', () => requests === 2);
     await mesh.restart(sender.number);
     await mesh.advance(90_000);
@@ -194,7 +194,7 @@ it('keeps the messages for a receiver that is down for an hour, shows its failur
     down.respond = () => sleep(mesh, 10_000).then(() => 'ETIMEDOUT');
     const texts = ['first', 'second', 'third'];
     for (const text of texts) {
-      failJob(mesh.host(1), text);
+      recordFailure(mesh.host(1), text);
       await mesh.until(text, () => titlesOf(up).includes(text), 20_000);
       await mesh.advance(1_250_000);
     }
@@ -220,10 +220,10 @@ it('summarizes a message that is rejected for its text, and keeps those of a rec
     [picky.respond, failing.respond] = [refusal(400), refusal(502)];
     broken.respond = async () => ({ status: 400, body: '' });
     for (const text of ['spam', 'next']) {
-      failJob(mesh.host(1), text);
+      recordFailure(mesh.host(1), text);
       await mesh.advance(500_000);
     }
-    expect(titlesOf(picky)).toEqual(['job.failed: the receiver rejected the full message', 'next']);
+    expect(titlesOf(picky)).toEqual(['deploy.failed: the receiver rejected the full message', 'next']);
     broken.respond = failing.respond = async () => undefined;
     await mesh.advance(150_000);
     for (const receiver of [broken, failing]) expect(titlesOf(receiver)).toEqual(['spam', 'next']);
@@ -254,9 +254,9 @@ it('tells a team only about its own apps, and lets it silence only that', () =>
     const title = (apps: string) => [`Host ${lost.name} was lost: ${apps} not recovered`];
     expect([ops, red, blue].map(titlesOf)).toEqual([title('2 apps'), title('1 app'), []]);
     expect(JSON.stringify(red.messages)).not.toContain('blue');
-    const silenced = mesh
-      .host(via)
-      .platform.alerts()
+    const { find, present } = mesh.host(via).platform.problems;
+    const silenced = (await mesh.settle(present(find())))
+      .flatMap(({ effects }) => effects)
       .filter(({ silencedUntil }) => silencedUntil);
     expect(silenced).toMatchObject([{ kind: 'app.down', stack: 'blue' }]);
     await mesh.advance(50_000);

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { verbatim } from '../../../../protocol/messages/message.ts';
-import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { restoreOf } from '../../data/backups/scenario.ts';
 import { begin, deployOf, drain, onMesh } from '../../framework/agent-scenario.ts';
 import { onHost } from '../../inspection/jobs/job-scenario.ts';
-import { withStandby } from '../../storage/standbys/scenario.ts';
+import { cutPower, withStandby } from '../../storage/standbys/scenario.ts';
 import { data, onData, onlyReplica, otherThan, powerOff, stageOf } from '../../storage/volumes/scenario.ts';
-import { alertsAre, kindsOn, MINUTE_MS, notifiedKinds } from './alert-scenario.ts';
+import { alertsAre, alertsOn, kindsOn, MINUTE_MS, notifiedKinds } from './alert-scenario.ts';
 
 const health = { tcp: { port: 8_080 }, intervalMs: 5_000, startPeriodMs: 2 * MINUTE_MS };
 const two = { hosts: 2, latencyMs: 2 };
@@ -46,16 +46,9 @@ async function boot(mesh: MemoryMesh, number: number): Promise<void> {
   await mesh.restart(number);
 }
 
-it('sends nothing for a redeploy, a restart, a stop, a snapshot that stops the app, a restore and a move', () =>
+it('without visitors, sends nothing for a redeploy, a restart, a stop, a backup that stops the app, a restore and a move', () =>
   onMesh(two, async (mesh) => {
     const notified = await withSlowApp(mesh, { volumes: [data] });
-    const route = { kind: 'route.put', stack: 'team', app: 'db', host: 'db.test', targetPort: 80 } as const;
-    const { id } = (await mesh.run(1, route)).body as RouteRecord;
-    const { proxy } = mesh.host(1);
-    mesh.clock.every(1_000, () => {
-      const errors = proxy.state?.routes[0]?.backend.endpoints.length ? 0 : 5;
-      proxy.serve(id, { requests: 5, errors, latencyMs: 1, reason: 'no-replica' });
-    });
     const power = (action: 'stop' | 'start' | 'restart') => {
       const { id: containerId } = mesh.host(1).platform.containers({})[0] ?? expect.unreachable();
       return mesh.run(1, { kind: 'container.power', stack: 'team', app: 'db', containerId, action });
@@ -67,9 +60,8 @@ it('sends nothing for a redeploy, a restart, a stop, a snapshot that stops the a
         power('stop')
           .then(() => mesh.advance(MINUTE_MS))
           .then(() => power('start')),
-      snapshot: () => succeeds(mesh, begin(mesh, 1, { kind: 'snapshot.create', ...onData, stop: true })),
-      restore: () =>
-        succeeds(mesh, begin(mesh, 1, { kind: 'snapshot.restore', ...onData, toHostId: onlyReplica(mesh).host.id })),
+      backup: () => succeeds(mesh, begin(mesh, 1, { kind: 'backup.create', stack: 'team', mode: 'stop' })),
+      restore: async () => succeeds(mesh, begin(mesh, 1, await restoreOf(mesh, 'team'))),
       move: () => {
         const toHostId = otherThan(mesh, onlyReplica(mesh).host).id;
         return succeeds(mesh, begin(mesh, 1, { kind: 'volume.move', ...onData, toHostId }));
@@ -97,7 +89,7 @@ it('sends nothing for a reboot that returns in time, and alerts when one does no
     await shutDown(mesh, 2);
     await mesh.advance(12 * MINUTE_MS);
     expect([...notified].sort()).toEqual(['app.down', 'host.shut-down']);
-    expect(mesh.host(1).platform.alerts()).toMatchObject([{ hostName: 'h2' }, { hostName: 'h2', app: 'db' }]);
+    expect(alertsOn(mesh.host(1))).toMatchObject([{ hostName: 'h2' }, { hostName: 'h2', app: 'db' }]);
   }));
 
 it('sends nothing for a drained host that is turned off, or a cordoned one that is shut down', () =>
@@ -112,7 +104,7 @@ it('sends nothing for a drained host that is turned off, or a cordoned one that 
     expect([...notified, ...kindsOn(mesh)]).toEqual([]);
     const last = onlyReplica(mesh, 'db').host;
     await mesh.run(1, { kind: 'host.set', hostId: last.id, cordoned: true });
-    powerOff(mesh, last);
+    cutPower(mesh, last);
     await alertsAre(mesh, ['app.down', 'host.lost'], MINUTE_MS);
   }));
 
@@ -138,11 +130,11 @@ it('reports a move that keeps its app stopped', () =>
     expect([...notified]).toEqual(['maintenance.failed']);
   }));
 
-it('reports a snapshot that keeps its app stopped', () =>
+it('reports a backup that keeps its app stopped', () =>
   onMesh({ hosts: 1 }, async (mesh) => {
     await withSlowApp(mesh, { volumes: [data] });
     mesh.host(1).volumeFiles.cloneMs.final = 60 * MINUTE_MS;
-    await begin(mesh, 1, { kind: 'snapshot.create', ...onData, stop: true });
+    await begin(mesh, 1, { kind: 'backup.create', stack: 'team', mode: 'stop' });
     await mesh.advance(9 * MINUTE_MS);
     expect(kindsOn(mesh)).toEqual([]);
     await alertsAre(mesh, ['maintenance.stuck'], 2 * MINUTE_MS);

@@ -8,7 +8,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { LogEntry } from '../../../../protocol/schemas/inspection/logs.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, keptBy, onMesh } from '../../framework/agent-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2, seed: 1 };
 const web = { stack: 'team', app: 'web' };
@@ -231,6 +231,11 @@ it("a team reads the history of its own deleted app, but not another team's, eve
     expect([await read('red'), await read('blue')]).toEqual([['secret of red'], 404]);
     await remove(mesh);
     expect([await read('red'), await read('red', 'previous=true')]).toEqual([['secret of red'], ['secret of red']]);
+    await giveTo('blue', 'red');
+    expect([await read('red'), await read('blue')]).toEqual([404, ['secret of red']]);
+    await giveTo('red', 'blue');
+    expect(await keptBy(mesh, 1, 'team')).toBeUndefined();
+    expect(await read('red')).toEqual(['secret of red']);
     await giveTo('blue', 'red');
     expect([await read('red'), await read('blue'), await read('blue', 'previous=true')]).toEqual([404, 404, 404]);
     expect(await read('admin')).toEqual(['secret of red']);

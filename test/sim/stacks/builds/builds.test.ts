@@ -13,12 +13,19 @@ const url = 'ssh://git@git.test/web.git';
 const web = { stack: 'team', definition: 'web' };
 const { signal } = new AbortController();
 
-const put = (change: Partial<BuildDefinitionSpec> = {}, { stack, definition: name } = web) =>
+type Change = Partial<Omit<BuildDefinitionSpec, 'git'>> & { readonly git?: Partial<BuildDefinitionSpec['git']> };
+
+const put = ({ git, ...change }: Change = {}, { stack, definition: name } = web) =>
   ({
     kind: 'build-definition.put',
     stack,
     name,
-    spec: { git: { url }, recipe: { type: 'dockerfile' }, repository: `${stack}/web`, ...change },
+    spec: {
+      git: { url, pollIntervalMs: 0, ...git },
+      recipe: { type: 'dockerfile' },
+      repository: `${stack}/web`,
+      ...change,
+    },
   }) as const;
 
 async function start(mesh: MemoryMesh, queue = web): Promise<Build> {
@@ -81,7 +88,7 @@ describe('a build', () => {
       const limitOfNextBuild = async () => (await reaches(mesh, await start(mesh), 'succeeded')).limits.memoryBytes;
       await mesh.run(1, put());
       expect(await limitOfNextBuild()).toBe(512 * MiB);
-      await mesh.run(1, put({ limits: { memoryBytes: 600 * MiB } }));
+      await mesh.run(1, put({ git: { buildLimits: { memoryBytes: 600 * MiB } } }));
       expect(await limitOfNextBuild()).toBe(600 * MiB);
     }));
 
@@ -142,7 +149,7 @@ describe('a build', () => {
     onMesh(one, async (mesh) => {
       const api = { ...web, definition: 'api' };
       await mesh.run(1, put());
-      await mesh.run(1, put({ limits: { timeoutMs: 5_000, memoryBytes: 2_048 * MiB } }, api));
+      await mesh.run(1, put({ git: { buildLimits: { timeoutMs: 5_000, memoryBytes: 2_048 * MiB } } }, api));
       const finish = hold(mesh);
       const { id, source } = await reaches(mesh, await start(mesh), 'running');
       const second = await start(mesh, api);
@@ -208,7 +215,9 @@ describe('a build definition', () => {
       await mesh.settle(saving);
       const auth = builds.definitions()[0]?.item.spec.git.auth;
       expect(auth).toMatchObject({ publicKey: expect.stringMatching(/^ssh-ed25519 /) });
-      expect((await mesh.run(1, put({ git, limits: { cpuMilli: 500 } }))).body).toMatchObject({ revision: 1 });
+      expect((await mesh.run(1, put({ git: { ...git, buildLimits: { cpuMilli: 500 } } }))).body).toMatchObject({
+        revision: 1,
+      });
       const changed = await mesh.run(1, put({ git, recipe: { type: 'dockerfile', target: 'app' } }));
       expect(changed.body).toMatchObject({ revision: 2, spec: { git: { auth } } });
       await expect(mesh.run(1, { kind: 'secret.delete', stack: 'team', secret: auth?.secret ?? '' })).rejects.toThrow(
@@ -234,16 +243,18 @@ describe('a build definition', () => {
       expect([builds.list(), secrets.list(), await mesh.host(1).folder('build-logs').list()]).toEqual([[], [], []]);
     }));
 
-  it("has only its team's rights, and loses them with the stack", () =>
+  it("has only the rights of its stack's current owner", () =>
     onMesh(one, async (mesh) => {
       for (const team of ['red', 'blue']) await mesh.run(1, { kind: 'team.put', team });
       await mesh.run(1, { kind: 'cluster.put', cluster: 'private', selector: [] });
       await mesh.run(1, { kind: 'owner.set', type: 'cluster', name: 'private', team: 'blue', from: null });
       const actor: Actor = { id: 'ann', role: 'member', teams: [{ team: 'red', role: 'developer' }] };
       const shop = { stack: 'shop', definition: 'web' };
-      const save = (change: Partial<BuildDefinitionSpec>) => mesh.run(1, put(change, shop), { actor });
+      const save = (change: Change) => mesh.run(1, put(change, shop), { actor });
       await expect(save({ repository: 'blue/web' })).rejects.toThrow('cannot push to blue/web');
-      await expect(save({ cluster: 'private' })).rejects.toMatchObject({ fieldErrors: [{ pointer: '/cluster' }] });
+      await expect(save({ git: { buildCluster: 'private' } })).rejects.toMatchObject({
+        fieldErrors: [{ pointer: '/cluster' }],
+      });
       await expect(save({ git: { url: '/etc' } })).rejects.toMatchObject({ fieldErrors: [{ pointer: '/git/url' }] });
       await expect(save({ recipe: { type: 'dockerfile', secrets: ['npm'] } })).rejects.toThrow(
         'shop/npm does not exist',
@@ -255,9 +266,9 @@ describe('a build definition', () => {
       await allow(mesh, 1, 'off');
       const queued = await start(mesh, shop);
       await mesh.run(1, { kind: 'owner.delete', type: 'stack', name: 'shop' });
-      await expect(start(mesh, shop)).rejects.toThrow('new owner');
+      mesh.buildSteps = async ({ isUnconfined }) => expect(isUnconfined).toBe(true);
       await allow(mesh, 1, 'on');
-      expect((await reaches(mesh, queued, 'failed')).detail).toContain('new owner');
+      await reaches(mesh, queued, 'succeeded');
     }));
 });
 
@@ -266,7 +277,7 @@ describe('the builds of two teams', () => {
     const builds = [];
     for (let n = 0; n < count; n++) {
       const id = { stack: team, definition: `web${n}` };
-      await mesh.run(1, put({ limits: { memoryBytes, cpuMilli: 100 } }, id));
+      await mesh.run(1, put({ git: { buildLimits: { memoryBytes, cpuMilli: 100 } } }, id));
       builds.push(await start(mesh, id));
     }
     await mesh.advance(3_000);

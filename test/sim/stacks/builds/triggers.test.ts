@@ -1,13 +1,18 @@
 import { assert, describe, expect, it } from 'vitest';
 import { definitionRecords } from '../../../../agent/stacks/builds/records.ts';
-import { triggerRecords, webhookRecords } from '../../../../agent/stacks/builds/triggers/records.ts';
+import { triggerRecords, webhookRecords } from '../../../../agent/stacks/deploys/trigger-records.ts';
 import { deploysOf } from '../../../../protocol/build-summary.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { BuildDefinitionSpec } from '../../../../protocol/schemas/stacks/build-definition.ts';
+import type { BuildDefinitionSpec, GitSource } from '../../../../protocol/schemas/stacks/build-definition.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, onEngines, onMesh } from '../../framework/agent-scenario.ts';
 import { asAdmin, push, putUpstream, testImage } from '../../images/registry/image-scenario.ts';
+
+// Virtual time would run on while an agent imports it.
+await import('../../../../agent/stacks/deploys/source/load-request.ts');
 
 const url = 'https://git.test/web.git';
 const MAIN = 'refs/heads/main';
@@ -15,6 +20,7 @@ const bases = ['team/base', 'registry.test/library/base'].flatMap((name) =>
   ['one', 'two'].map((content) => `${name}@${testImage(content, 10).digest}`),
 );
 const named = { stack: 'team', name: 'web' };
+const subject = { stack: 'team', definition: 'web' };
 
 /** Drives the definition `team/web` through a host that is not its steward. */
 function projectOn(mesh: MemoryMesh, pullable: string[]) {
@@ -39,7 +45,7 @@ function projectOn(mesh: MemoryMesh, pullable: string[]) {
       headers: { 'x-gitlab-token': token, 'idempotency-key': id },
       body: Buffer.from(JSON.stringify({ ref })),
     };
-    return (await mesh.settle(platform.webhooks.receive('team', 'web', request, asAdmin.signal))).status;
+    return (await mesh.settle(platform.webhooks.receive('team_web', request, asAdmin.signal))).status;
   }
   return {
     mesh,
@@ -50,16 +56,21 @@ function projectOn(mesh: MemoryMesh, pullable: string[]) {
     builds,
     deliver,
     first: repository.commit({ Dockerfile: 'FROM scratch\nCOPY a* /' }),
-    webhook: () => platform.webhooks.get('team', 'web'),
+    webhook: () => platform.webhooks.get(subject),
     commits: () => builds().map(({ source }) => source.type === 'git' && source.commit),
-    define: (spec: Partial<BuildDefinitionSpec> = {}) =>
+    define: ({ git, ...spec }: Partial<Omit<BuildDefinitionSpec, 'git'>> & { git?: Partial<GitSource> } = {}) =>
       mesh.run(via, {
         kind: 'build-definition.put',
         ...named,
-        spec: { git: { url }, recipe: { type: 'dockerfile' }, repository: 'team/web', ...spec },
+        spec: {
+          git: { url, pollIntervalMs: 0, ...git },
+          recipe: { type: 'dockerfile' },
+          repository: 'team/web',
+          ...spec,
+        },
       }),
     async enableWebhook() {
-      const generated = platform.webhooks.generate('team', 'web');
+      const generated = platform.webhooks.generate(subject);
       await mesh.run(via, generated.command);
       secret = generated.secret;
       return secret;
@@ -82,9 +93,9 @@ function projectOn(mesh: MemoryMesh, pullable: string[]) {
       );
       return builds().at(-1)?.deploy;
     },
-    image() {
-      const number = platform.app('team', 'web')?.item.deployments[0]?.version;
-      return platform.versions('team', 'web').find((version) => version.number === number)?.spec.image;
+    image(app = 'web') {
+      const number = platform.app('team', app)?.item.deployments[0]?.version;
+      return platform.versions('team', app).find((version) => version.number === number)?.spec.image;
     },
   };
 }
@@ -101,7 +112,7 @@ describe('a webhook', () => {
   it(
     'builds each pushed head once, and explains the other deliveries',
     scenario(async ({ mesh, define, enableWebhook, deliver, webhook, commits, repository, first }) => {
-      await define();
+      await define({ git: { branch: 'main' } });
       await enableWebhook();
       const statuses = [
         await deliver(MAIN, 'a'),
@@ -131,7 +142,7 @@ describe('a webhook', () => {
       const old = await enableWebhook();
       await enableWebhook();
       await expect(deliver(MAIN, 'a', old)).rejects.toThrow('signature is wrong');
-      await mesh.run(via, { kind: 'build-webhook.set', ...named });
+      await mesh.run(via, { kind: 'webhook.set', ...subject });
       await expect(deliver()).rejects.toThrow('signature is wrong');
       await enableWebhook();
       await deliver('refs/heads/other');
@@ -166,7 +177,7 @@ it(
   'polling builds new commits and tags but not old tags, and reports a deleted branch',
   scenario(async ({ mesh, define, webhook, builds, repository, first }) => {
     repository.tag('v1', first);
-    await define({ git: { url, branch: 'main', tag: 'v*' }, pollIntervalMs: 10_000 });
+    await define({ git: { branch: 'main', tag: 'v*', pollIntervalMs: 10_000 } });
     await mesh.advance(5_000);
     const commit = repository.commit({ a: '2' });
     repository.tag('v2', commit);
@@ -184,9 +195,39 @@ it(
   }),
 );
 
+it(
+  'follows the default branch once it has a build, repeats a build after an outage, and deploys no other branch',
+  scenario(async ({ mesh, via, platform, builds, commits, repository }) => {
+    repository.defaultBranch = 'trunk';
+    const first = repository.commit({ a: '1' }, { branch: 'trunk' });
+    const spec: BuildDefinitionSpec = {
+      git: { url },
+      recipe: { type: 'dockerfile' },
+      repository: 'team/web',
+      deploy: { app: 'web' },
+    };
+    await mesh.run(via, { kind: 'build-definition.put', ...named, spec });
+    await mesh.advance(70_000);
+    expect(builds()).toEqual([]);
+    const [definition] = platform.builds.definitions('team');
+    assert(definition);
+    const trial = await mesh.settle(platform.builds.resolveRef(definition.item, 'main', asAdmin.signal));
+    await mesh.run(via, { kind: 'build.start', ...subject, trigger: 'manual', ...trial });
+    await mesh.until('the deploy', () => builds()[1]?.deploy?.state === 'succeeded');
+    expect([builds()[0]?.state, builds()[0]?.deploy]).toEqual(['succeeded', undefined]);
+    mesh.buildSteps = async () => {
+      mesh.buildSteps = async () => {};
+      throw new ShoalError('git-unavailable', msg('build-source.fetch-failed', { url, reason: '502' }));
+    };
+    const second = repository.commit({ a: '2' }, { branch: 'trunk' });
+    await mesh.until('the second try', () => builds()[3]?.deploy?.state === 'succeeded', 200_000);
+    expect(commits()).toEqual([trial.commit, first, second, second]);
+  }, 1),
+);
+
 describe('a change of base', () => {
   const recipeOn = (baseImage: string) =>
-    ({ recipe: { type: 'script', baseImage }, rebuildOnBaseChange: true }) as const;
+    ({ recipe: { type: 'script', baseImage }, git: { rebuildOnBaseChange: true } }) as const;
 
   it(
     'rebuilds and deploys the same commit, and does not repeat a failure',
@@ -303,15 +344,10 @@ describe('deploy on success', () => {
   );
 
   it(
-    "uses a stack's canary, lets a newer commit replace it, and reports an abort",
-    scenario(async ({ mesh, via, platform, define, ship, builds, image, repository, first }) => {
-      const apps = [{ name: 'web', spec: { image: 'test:1' }, replicas: 2, canary: { count: 1 } }];
-      await deployed(
-        mesh,
-        via,
-        await mesh.settle(platform.stacks.deployCommand('team', { document: { apps } }, asAdmin)),
-      );
-      await define({ deploy: { app: 'web' } });
+    'uses a canary, lets a newer commit replace it, and reports an abort',
+    scenario(async ({ mesh, via, define, ship, builds, image, repository, first }) => {
+      await deployed(mesh, via, deployOf('web', 2));
+      await define({ deploy: { app: 'web', canary: { count: 1 } } });
       await ship(first, {}, ['pending']);
       await ship(repository.commit({ a: '2' }), {}, ['pending']);
       await mesh.advance(20_000);
@@ -319,6 +355,39 @@ describe('deploy on success', () => {
       await mesh.run(via, { kind: 'app.rollout', stack: 'team', app: 'web', cluster: 'default', action: 'abort' });
       await mesh.until('the result', () => builds()[1]?.deploy?.state === 'failed');
       expect(image()).toBe('test:1');
+    }),
+  );
+
+  it(
+    "gives the apps of a stack's source their image in one deploy, which is undone and rolled back as a whole",
+    scenario(async ({ mesh, via, platform, define, ship, builds, image, repository, first }) => {
+      const service = { image: 'test:1', mem_limit: '16m', restart: 'always' };
+      const services = { web: { ...service, deploy: { replicas: 2 } }, worker: service, db: service };
+      const files = { 'compose.yaml': JSON.stringify({ services }) };
+      await deployed(
+        mesh,
+        via,
+        await mesh.settle(platform.stacks.deployCommand('team', { compose: { files } }, asAdmin)),
+      );
+      const stack = () => platform.stacks.get('team')?.item;
+      const images = () => ['web', 'worker'].map(image);
+      const db = onEngines(mesh, 'db');
+      const deploy = { app: 'web', additionalApps: ['worker'] };
+      await define({ deploy });
+      const { operationId } = (await ship(first)) ?? {};
+      expect(builds().flatMap(deploysOf)).toMatchObject(Array(2).fill({ state: 'succeeded', operationId }));
+      expect([stack()?.deploy?.operationId, onEngines(mesh, 'db')]).toEqual([operationId, db]);
+      expect([stack()?.deploy?.cause, platform.stacks.overrides('team')]).toEqual(['build', []]);
+
+      await define({ deploy: { ...deploy, canary: { count: 1 } } });
+      await ship(repository.commit({ a: '2' }), {}, ['pending']);
+      await mesh.advance(20_000);
+      await mesh.run(via, { kind: 'app.rollout', stack: 'team', app: 'web', cluster: 'default', action: 'abort' });
+      await mesh.until('the result', () => builds()[1]?.deploy?.state === 'failed');
+      expect(images()).toEqual([imageOf(first), imageOf(first)]);
+
+      await deployed(mesh, via, await mesh.settle(platform.stacks.rollbackCommand('team', undefined, asAdmin)));
+      expect(images()).toEqual(['test:1', 'test:1']);
     }),
   );
 

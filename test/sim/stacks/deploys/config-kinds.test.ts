@@ -3,7 +3,7 @@ import { x509Signer } from '../../../../agent/traffic/certificates/x509-signer.t
 import { pluralOf } from '../../../../protocol/resources/resource.ts';
 import { resourceKinds } from '../../../../protocol/schemas/resource-kinds.ts';
 import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
-import { repository } from '../../data/backups/offsite-scenario.ts';
+import { repository } from '../../data/backups/scenario.ts';
 
 const start = () => startStackCli(2, { hasPublicAddresses: true });
 const [first, second] = [await start(), await start()];
@@ -18,11 +18,12 @@ teams:
 settings:
   acme: {email: ops@example.com}
   audit: {retentionDays: 365}
-  backupSchedule: {schedule: "@yearly", keepMonthly: 24, hostPaths: ["h1:/srv/"]}
+  defaultBackups: {budgetPercent: 5}
   console: {domain: Shoal.example.com}
   floatingRange: {range: 10.0.0.200-10.0.0.209}
   heartbeat: {url: {env: MESH_URL}}
   imageBucket: {endpoint: "https://s3.test/", bucket: images, accessKeyId: id, secretAccessKey: {env: MESH_BUCKET}}
+  imageCleanup: {keepsUnused: true}
   imageLimits: {upload: 50m}
   ingress: {trustedProxies: [10.0.5.0/24]}
   oidc: {issuer: "https://sso.example.com", clientId: shoal, clientSecret: {env: MESH_PASSWORD}, domains: [Example.com]}
@@ -32,6 +33,7 @@ settings:
   signInPolicy: {ssoMaxAge: 7d}
   smtp: {host: smtp.example.com, from: shoal@example.com, port: 465}
   stackDefaults: {memoryReservation: 32m}
+backups: {schedule: {expression: "@yearly"}, places: [main], keep: {monthly: 24}, hostPaths: [{hostName: h1, path: /srv}]}
 backupTargets:
   main:
     address: ${repository.address}
@@ -146,7 +148,8 @@ it('takes the credentials of a pool only from a reference, and removes a secret 
 it.each([
   ['settings.audit', 'retentionDays: 365', 'retentionDays: 30'],
   ['settings.audit', '  audit: {retentionDays: 365}', ''],
-  ['settings.backupSchedule', ' keepMonthly: 24,', ''],
+  ['backups', 'monthly: 24', 'monthly: 12'],
+  ['backups', /^backups:.*/m, ''],
 ])('needs --delete-data %s to replace "%s"', async (name, from, to) => {
   expect(await fails('apply -f - --prune --yes', edited(from, to))).toContain(`--delete-data ${name}`);
   await cli(`apply -f - --prune --yes --delete-data ${name}`, edited(from, to));
@@ -168,6 +171,8 @@ it('stops for a new deploy key, and finishes when the repository has it', async 
 it('prunes all teams and stacks only for a directory', async () => {
   const input = 'scope: mesh';
   expect(await second.fails('apply -f - --prune --yes', { input })).toContain('name its directory');
-  await second.cli('apply -f . --prune --yes --delete-data settings.audit', { files: { 'shoal.yaml': input } });
+  await second.cli('apply -f . --prune --yes --delete-data settings.audit --delete-data backups', {
+    files: { 'shoal.yaml': input },
+  });
   expect((await second.attempt('export')).stdout).toBe('scope: mesh\n');
 }, 120_000);

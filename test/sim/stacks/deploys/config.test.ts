@@ -48,14 +48,16 @@ stacks:
     defaultMemory: 64m
     secrets: {key: {env: MESH_KEY}}
     databases:
-      db: {engine: postgres, version: 18, volume: {backup: false, snapshots: {schedule: {expression: "@daily"}, keep: 3}}}
+      db: {engine: postgres, version: 18, volume: {backup: false, backupMode: stop}}
+    backups: {schedule: {expression: "@yearly"}, keep: {last: 2}}
+    drills: {schedule: {expression: "@yearly"}}
     links: {DATABASE_URL: db}
     source:
       directory: shop
       variables: {A: {env: MESH_A}}
       routes: [web=shop.example.com:80]
       volumes:
-        data: {snapshots: {schedule: {expression: "@hourly"}, keep: 2}}
+        data: {backupCommand: [sync]}
     apps:
       web:
         replicas: 0

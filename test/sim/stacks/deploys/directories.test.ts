@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { seedRecords } from '../../../../agent/storage/archives/records.ts';
 import { hashedName } from '../../../../protocol/compose/mapping/names.ts';
 import { itemsOfTexts, packSeed } from '../../../../protocol/seed-archive.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -11,7 +12,7 @@ type Texts = Record<string, string>;
 const context = { actor: { id: 'admin', role: 'admin' as const }, signal: new AbortController().signal };
 
 function stackOn(mesh: MemoryMesh) {
-  const { stacks, snapshots } = mesh.host(1).platform;
+  const { stacks, seeds } = mesh.host(1).platform;
   const request = (
     data: Texts,
     { mounts = './data:/data', command = 'sleep 100000', overwrite = Array.of<string>(), others = '' } = {},
@@ -45,8 +46,17 @@ function stackOn(mesh: MemoryMesh) {
     /** Fills a volume without a record of the files. */
     async seedUntracked(path: string, texts: Texts) {
       const name = hashedName(path);
-      await mesh.settle(snapshots.import('shop', name, packSeed(itemsOfTexts(texts)), context.actor, context.signal));
-      await deployed(mesh, 1, { kind: 'snapshot.restore', stack: 'shop', volume: name, toHostId: mesh.host(2).id });
+      const seed = await mesh.settle(
+        seeds.add('shop', name, packSeed(itemsOfTexts(texts)), context.actor, context.signal),
+      );
+      await deployed(mesh, 1, {
+        kind: 'seed.copy',
+        seed,
+        mode: 'create',
+        stack: 'shop',
+        volume: name,
+        toHostId: mesh.host(2).id,
+      });
     },
   };
 }
@@ -66,7 +76,7 @@ it(
     for (const a of ['3', '4']) await up({ a });
     expect(await up({})).toMatch(/^unchanged/);
     expect(files()).toEqual({ a: '4', own: 'app' });
-    const stored = () => mesh.host(1).platform.snapshots.list().length;
+    const stored = () => mesh.host(1).services.catalog.keys(seedRecords.prefix()).length;
     await mesh.until('three versions are kept', () => stored() === 3);
     await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop', volumes: true });
     await mesh.until('none is kept', () => stored() === 0);
@@ -92,7 +102,7 @@ it(
   scenario(async ({ up, volume, files }) => {
     await up({});
     volume().set('db', 'live');
-    expect(await up({ db: 'laptop', more: 'laptop' })).toContain('changed or deleted: db.');
+    expect(await up({ db: 'laptop', more: 'laptop' })).toContain('changed or deleted: db;');
     await up({ conf: '1' });
     expect(files()).toEqual({ db: 'live', conf: '1' });
   }),
@@ -120,7 +130,7 @@ it(
     await seedUntracked('./data', { a: '1' });
     await seedUntracked('./data/logs', { line: 'app' });
     const options = { mounts: './data:/data, ./data/logs:/logs, ./data/b:/b:ro' };
-    expect(await up({ a: '1', b: '2' }, options)).toMatch(/no record.*differ: b\..*logs keeps its data/s);
+    expect(await up({ a: '1', b: '2' }, options)).toMatch(/no record.*differs in: b;.*logs keeps its data/s);
     expect(files()).toEqual({ a: '1' });
     expect(mounts()?.map(({ name }) => name)).toEqual(['./data', './data/logs'].map(hashedName));
     await up({ a: '1', b: '2' }, { ...options, overwrite: ['./data'] });

@@ -12,7 +12,7 @@ const FIRST: Services = { web: '', old: '' };
 const SECOND: Services = { web: 'image: "other:1", depends_on: [db]', db: '' };
 const remove = { kind: 'stack.delete', stack: 'shop', volumes: true } as const;
 
-/** Runs trials on a mesh where each begins with the first revision. */
+/** Runs trials on a mesh where each begins with the first deploy. */
 const onStack =
   (trialOf: (stack: TestStack, mesh: MemoryMesh) => Trial | Promise<Trial>): EveryStepScenario['run'] =>
   (play) =>
@@ -88,6 +88,37 @@ atEveryStep('stack-remove', {
   })),
 });
 
+const toBin = { kind: 'stack.delete', stack: 'shop', toBin: true } as const;
+const undelete = { kind: 'stack.undelete', stack: 'shop' } as const;
+
+atEveryStep('stack-bin', {
+  run: onStack(async (stack, mesh) => {
+    await stack.up(SECOND);
+    return {
+      start: (via) => begin(mesh, via, toBin),
+      async check({ state }) {
+        expect(state).toBe('succeeded');
+        await mesh.until('nothing runs', () => mesh.hosts.every(({ engine }) => engine.containers.length === 0));
+        await deployed(mesh, 1, undelete);
+      },
+    };
+  }),
+});
+
+atEveryStep('stack-undelete', {
+  run: onStack(async (stack, mesh) => {
+    await stack.up(SECOND);
+    await deployed(mesh, 1, toBin);
+    return {
+      start: (via) => begin(mesh, via, undelete),
+      async check({ state }) {
+        expect(state).toBe('succeeded');
+        await expectRunning(mesh, SECOND);
+      },
+    };
+  }),
+});
+
 atEveryStep('stack-fork', {
   run: onStack(async (_stack, mesh) => {
     const { stacks, forks } = mesh.host(1).platform;
@@ -97,7 +128,7 @@ atEveryStep('stack-fork', {
       start: async (via) => begin(mesh, via, await mesh.settle(forks.command('shop', { name: 'copy' }, context))),
       check({ state }) {
         const status = mesh.host(1).platform.stacks.get('copy')?.item.status;
-        expect([state, status]).toEqual(state === 'succeeded' ? [state, 'running'] : ['cancelled', undefined]);
+        expect([state, status]).toEqual(state === 'succeeded' ? [state, 'deployed'] : ['cancelled', undefined]);
       },
     };
   }),

@@ -1,11 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
-import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { eventRecords } from '../../../../agent/foundation/events/records.ts';
-import { failureOf } from '../../../../agent/health/notifications/core/incidents.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
-import type { OperationId } from '../../../../protocol/ids.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { kindsOn } from '../../health/notifications/alert-scenario.ts';
 import { asAdmin, push as pushImage, testImage } from '../../images/registry/image-scenario.ts';
 import { composeWith, type Files, onShop, url } from './git-scenario.ts';
 
@@ -17,11 +15,6 @@ const eventsOf = (mesh: MemoryMesh) =>
     .host(1)
     .services.catalog.list(eventRecords.prefix())
     .map(({ value }) => value);
-const alertsOf = (mesh: MemoryMesh) =>
-  eventsOf(mesh).flatMap((event) => {
-    const operation = mesh.host(1).services.catalog.get(operationRecords.key(event.operation as OperationId));
-    return failureOf(event, operation?.value)?.kind ?? [];
-  });
 
 async function giveTo(mesh: MemoryMesh, team: string, name = 'shop', from: string | null = null): Promise<void> {
   await mesh.run(1, { kind: 'team.put', team });
@@ -68,8 +61,8 @@ it("refuses a bad commit with a developer's rights, before it builds or changes 
       expect.soft(`${state}: ${detail}`, name).toMatch(new RegExp(`^failed: .*${reason.source}`, 's'));
     }
     expect([shop.containers(), shop.commits(), shop.builds().length]).toEqual([before, [shop.first], 2]);
-    expect(shop.stack()?.status).toBe('degraded');
-    await mesh.until('an alert', () => alertsOf(mesh).includes('deploy.failed'));
+    expect(shop.stack()).toMatchObject({ health: 'healthy', lastDeploy: 'failed' });
+    await mesh.until('an alert', () => kindsOn(mesh).includes('deploy.failed'));
     expect(JSON.stringify([shop.git(), eventsOf(mesh), shop.platform.operations()])).not.toMatch(/hunter|root:x/i);
   }));
 
@@ -80,7 +73,7 @@ it('raises one alert for a build or a deploy that fails its push', () =>
     mesh.buildSteps = () => Promise.reject(new ShoalError('conflict', verbatim('exit code 2')));
     await shop.push({ 'api/code': 'broken' });
     await mesh.advance(5_000);
-    expect(alertsOf(mesh).sort()).toEqual(['build.failed', 'deploy.failed']);
+    expect(kindsOn(mesh)).toEqual(['deploy.failed']);
   }, 1));
 
 it("reads a new stack's repository as the team that will own it", () =>
@@ -101,20 +94,37 @@ it("reads a new stack's repository as the team that will own it", () =>
     for (const command of await mesh.settle(platform.gitStacks.connectCommands('shop', request, context)))
       await mesh.run(via, command, context);
     expect(await shop.reached()).toMatchObject(succeeded);
-    expect(shop.stack()?.revisions).toMatchObject([{ createdBy: 'git:acme/push' }]);
+    expect(platform.operation(shop.stack()?.operationId ?? '')).toMatchObject({ actor: 'git:acme/push' });
   }));
 
-it('stops deploying when the stack changes owner, until the new one connects it', () =>
-  onShop(async ({ mesh, ...shop }) => {
-    await giveTo(mesh, 'acme');
+it('deploys the next push after each transfer', () =>
+  onShop(async ({ mesh, platform, ...shop }) => {
+    const withNetwork = api(
+      { networks: ['back'], 'x-shoal': { routes: ['shop.test:80'] } },
+      { networks: { back: {} } },
+    );
+    const owners = () =>
+      (
+        [
+          ['namespace', 'shop'],
+          ['network', 'shop--back'],
+          ['domain', 'shop.test'],
+        ] as const
+      ).map(([kind, name]) => platform.access.ownerOf(kind, name));
+    for (const team of ['acme', 'other']) await shop.run({ kind: 'team.put', team });
     await shop.connect();
-    await giveTo(mesh, 'other', 'shop', 'acme');
-    shop.repository.commit({ 'api/code': '2' });
-    await shop.deliver();
-    await mesh.until('the problem', () => shop.git().problem?.detail.includes('new owner') === true);
-    await expect(shop.save({})).rejects.toThrow('new owner');
-    expect(shop.commits()).toEqual([shop.first]);
-    expect(await shop.connect({ url })).toMatchObject(succeeded);
+    await shop.push(withNetwork);
+    for (const [from, team] of [
+      [null, 'acme'],
+      ['acme', 'other'],
+      ['other', undefined],
+    ] as const) {
+      const named = { type: 'stack', name: 'shop' } as const;
+      await shop.run(team ? { kind: 'owner.set', ...named, team, from } : { kind: 'owner.delete', ...named });
+      await mesh.advance(500);
+      expect(owners()).toEqual([team, team, team]);
+      expect(await shop.push({ ...withNetwork, 'api/code': `for ${team}` })).toMatchObject(succeeded);
+    }
   }));
 
 describe('a stack without a team', () => {
@@ -165,8 +175,8 @@ describe('a push waits for a member', () => {
       const before = shop.containers();
       const old = await shop.push(withVolume('data2'));
       const waiting = await shop.push({ 'web/code': '2' });
-      expect([waiting.state, shop.stack()?.status, shop.containers()]).toEqual(['waiting', 'degraded', before]);
-      await mesh.until('an alert', () => alertsOf(mesh).includes('deploy.waiting'));
+      expect([waiting.state, shop.stack()?.lastDeploy, shop.containers()]).toEqual(['waiting', 'waiting', before]);
+      await mesh.until('an alert', () => kindsOn(mesh).includes('deploy.waiting'));
       await expect(shop.confirm(old)).rejects.toThrow('not waiting');
       await expect(shop.confirm({ ...old, id: waiting.id })).rejects.toThrow('has changed');
       mesh.kill(shop.steward);

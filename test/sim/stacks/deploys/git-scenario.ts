@@ -1,5 +1,7 @@
 import { stringify } from 'yaml';
+import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import type { FakeRepository } from '../../../../agent/stacks/builds/source/git-fake.ts';
+import { retainedDeploysOf } from '../../../../agent/stacks/deploys/core/history.ts';
 import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
@@ -67,7 +69,10 @@ function shopOn(mesh: MemoryMesh, pullable: string[]) {
     ),
     git: () => platform.gitStacks.get('shop'),
     stack: () => platform.stacks.list().find(({ name }) => name === 'shop'),
-    commits: () => shop.stack()?.revisions.map(({ commit }) => commit),
+    /** Newest first. */
+    deploys: () => platform.stacks.get('shop')?.item.deploys ?? [],
+    commits: () =>
+      retainedDeploysOf(catalogViewOf(mesh.host(via).services.catalog), 'shop').map(({ commit }) => commit),
     builds: () => platform.builds.list('shop'),
     run: (command: Command) => mesh.run(via, command),
     perform: async (command: Command) => (await mesh.finished(via, await begin(mesh, via, command))).state,
@@ -85,13 +90,13 @@ function shopOn(mesh: MemoryMesh, pullable: string[]) {
       for (const command of await mesh.settle(platform.gitStacks.connectCommands('shop', request, asAdmin)))
         await shop.run(command);
     },
-    async connect(request: GitStackRequest = { url }) {
+    async connect(request: GitStackRequest = { url, head: true }) {
       await shop.save(request);
       return shop.reached();
     },
     /** Waits until the latest push is in one of some states, by default until it has ended or waits for a member. */
     async reached(commit?: string, states: Push['state'][] = ['succeeded', 'failed', 'waiting']): Promise<Push> {
-      const latest = () => shop.git().pushes[0] as Push;
+      const latest = () => shop.git().push as Push;
       await mesh.until(
         `a push that is ${states}`,
         () => latest().commit === (commit ?? latest().commit) && states.includes(latest().state),
@@ -101,13 +106,13 @@ function shopOn(mesh: MemoryMesh, pullable: string[]) {
     },
     async deliver(ref = 'refs/heads/main', id = `d${++sent}`, token?: string) {
       if (secret === '') {
-        const { encrypted, ...generated } = platform.stackWebhooks.generate('shop');
-        await shop.run({ kind: 'git-stack.set-webhook', stack: 'shop', encrypted });
+        const generated = platform.webhooks.generate({ stack: 'shop' });
+        await shop.run(generated.command);
         secret = generated.secret;
       }
       const headers = { 'x-gitlab-token': token ?? secret, 'idempotency-key': id };
       const request = { headers, body: Buffer.from(JSON.stringify({ ref })) };
-      return (await mesh.settle(platform.stackWebhooks.receive('shop', request, asAdmin.signal))).status;
+      return (await mesh.settle(platform.webhooks.receive('shop', request, asAdmin.signal))).status;
     },
     async push(files: Files, states?: Push['state'][]) {
       const commit = repository.commit(files);

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { pushRecords } from '../../../../agent/stacks/deploys/git-records.ts';
+import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { msg, verbatim } from '../../../../protocol/messages/message.ts';
-import { asAdmin } from '../../images/registry/image-scenario.ts';
+import { asAdmin, push as pushImage, testImage } from '../../images/registry/image-scenario.ts';
 import { composeWith, Dockerfile, onShop, url } from './git-scenario.ts';
 
 const succeeded = { state: 'succeeded' };
@@ -25,7 +26,7 @@ describe('connecting a repository', () => {
       expect(shop.stack()).toMatchObject({ status: 'deploying', git: { branch: 'trunk' } });
       release();
       expect(await shop.reached()).toMatchObject({ ...succeeded, subject: 'Go' });
-      expect(shop.stack()?.git?.subject).toBe('Go');
+      expect(shop.stack()?.deploy?.subject).toBe('Go');
       expect(shop.stack()?.apps.flatMap(({ urls }) => urls)[0]).toContain(':8080');
 
       const second = repository.commit({ 'api/code': '2' }, { branch: 'trunk' });
@@ -86,7 +87,7 @@ describe('connecting a repository', () => {
       await mesh.until('the problem', () => shop.stack()?.git?.problem !== undefined);
       repository.accepts = () => true;
       expect(await shop.reached(missed)).toMatchObject(succeeded);
-      expect(shop.stack()?.status).toBe('running');
+      expect(shop.stack()?.status).toBe('deployed');
       expect(await shop.perform({ kind: 'stack.delete', stack: 'shop' })).toBe('succeeded');
       expect(platform.stacks.get('shop')).toBeUndefined();
     }));
@@ -96,12 +97,12 @@ describe('connecting a repository', () => {
       mesh.partition([steward], [via]);
       await mesh.advance(40_000);
       await shop.connect();
-      // The first delivery enables the webhook, which writes the connection.
+      // The first delivery enables the webhook, which shows whose connection wins.
       await shop.deliver();
       const { gitStacks } = mesh.host(steward).platform;
       for (const command of await mesh.settle(gitStacks.connectCommands('shop', { url }, asAdmin)))
         await mesh.run(steward, command);
-      await mesh.until('the other deploy', () => gitStacks.get('shop').pushes[0]?.state === 'succeeded');
+      await mesh.until('the other deploy', () => gitStacks.get('shop').push?.state === 'succeeded');
       await shop.push({ 'api/code': '2' });
       mesh.heal();
       await mesh.until('one connection', () => !shop.platform.gitStacks.get('shop').webhook.isEnabled);
@@ -111,7 +112,7 @@ describe('connecting a repository', () => {
 });
 
 describe('a push', () => {
-  it('builds and restarts only what changed, and rolls back as one revision that holds until the next push', () =>
+  it('builds and restarts only what changed, and rolls back as one deploy that holds until the next push', () =>
     onShop(async ({ mesh, platform, ...shop }) => {
       await shop.connect({ url, pollIntervalMs: 10_000 });
       const [api, web] = [shop.containers('api'), shop.spec('web')];
@@ -148,8 +149,12 @@ describe('a push', () => {
       const other = repository.commit({ 'web/code': '2' }, { branch: 'next' });
       repository.refs.delete('refs/heads/main');
       await shop.deliver();
-      await mesh.until('the problem', () => shop.git().problem?.detail.includes('no branch "main"') === true);
-      expect([shop.stack()?.status, shop.spec('api')?.image]).toEqual(['degraded', image]);
+      await mesh.until('the problem', () => shop.git().problem?.detail.includes('no branch or tag "main"') === true);
+      expect([shop.stack()?.health, shop.stack()?.lastDeploy, shop.spec('api')?.image]).toEqual([
+        'healthy',
+        'succeeded',
+        image,
+      ]);
       expect(await shop.connect({ branch: 'next' })).toMatchObject({ ...succeeded, commit: other });
       expect(shop.git().problem).toBeUndefined();
     }));
@@ -163,12 +168,7 @@ describe('a push', () => {
       const { commit } = await shop.push({ 'web/code': '4' }, ['building']);
       release();
       await shop.reached();
-      expect(shop.git().pushes.map(({ state }) => state)).toEqual([
-        'succeeded',
-        'superseded',
-        'superseded',
-        'succeeded',
-      ]);
+      expect(shop.deploys().map(({ state }) => state)).toEqual(['succeeded', 'superseded', 'superseded', 'succeeded']);
       expect(
         shop
           .builds()
@@ -189,7 +189,11 @@ describe('a push', () => {
       };
       const { detail } = await shop.push({ 'web/code': '2', 'api/code': 'broken' });
       expect(detail).toMatch(/of api failed: exit code 2/);
-      expect([shop.stack()?.status, shop.containers()]).toEqual(['degraded', before]);
+      expect([shop.stack()?.health, shop.stack()?.lastDeploy, shop.containers()]).toEqual([
+        'healthy',
+        'failed',
+        before,
+      ]);
       mesh.buildSteps = async () => {};
       expect(await shop.push({ 'api/code': 'fixed' })).toMatchObject(succeeded);
       expect(shop.builds()).toHaveLength(5);
@@ -232,7 +236,7 @@ describe('a push', () => {
         throw new ShoalError('git-unavailable', msg('build-source.fetch-failed', { url, reason: '502' }));
       };
       await shop.reached(commit, ['succeeded']);
-      expect(shop.git().pushes.map(({ state }) => state)).toEqual(['succeeded', 'failed', 'failed', 'succeeded']);
+      expect(shop.deploys().map(({ state }) => state)).toEqual(['succeeded', 'failed', 'failed', 'succeeded']);
     }, 1));
 
   it('rebuilds the commit that runs when a variable feeds a build argument', () =>
@@ -241,11 +245,11 @@ describe('a push', () => {
       await shop.connect({ url, set: { MODE: 'a' } });
       await shop.push({ 'web/code': 'bad' });
       await shop.perform(await mesh.settle(platform.stacks.rollbackCommand('shop', undefined, asAdmin)));
-      const push = await shop.connect({ set: { MODE: 'b' }, keepCommit: true });
+      const push = await shop.connect({ set: { MODE: 'b' } });
       expect(push).toMatchObject({ ...succeeded, commit, builds: [{ services: ['api'] }] });
       await shop.deliver();
       await mesh.advance(1_000);
-      expect(shop.git().pushes[0]?.id).toBe(push.id);
+      expect(shop.git().push?.id).toBe(push.id);
     }));
 
   it('is cancelled with its builds or its deploy, and is kept after its operation has expired', () =>
@@ -263,12 +267,12 @@ describe('a push', () => {
       expect([states, shop.commits()]).toEqual([['cancelled', 'cancelled'], [shop.first]]);
 
       await mesh.advance(1_000);
-      const { pushes } = shop.git();
+      const pushes = shop.deploys();
       const expired = pushes.map((push) => ({ key: operationRecords.key(push.id as OperationId), value: undefined }));
       const { catalog } = mesh.host(via).services;
       await mesh.settle(catalog.commit(catalog.draft(expired)));
       await mesh.advance(1_000);
-      expect(shop.git().pushes).toEqual(pushes);
+      expect(shop.deploys()).toEqual(pushes);
     }, 1));
 
   it('stays ended if the history of the other side of a partition wins, and the head is deployed anyway', () =>
@@ -284,9 +288,92 @@ describe('a push', () => {
       await mesh.settle(catalog.commit(catalog.draft([stale])));
       release();
       await mesh.until('the deploy', () => shop.commits()?.at(-1) === commit, 120_000);
-      expect(shop.git().pushes.find((push) => push.id === id)?.state).toBe('superseded');
+      expect(shop.deploys().find((push) => push.id === id)?.state).toBe('superseded');
     }));
 });
+
+describe('a stack that follows tags', () => {
+  it('deploys the newest by ancestry and then by version, and never goes back', () =>
+    onShop(async ({ mesh, repository, first, ...shop }) => {
+      await expect(shop.save({ url, tag: 'v*' })).rejects.toThrow('no branch or tag "v*"');
+      const hotfix = repository.commit({ 'api/code': 'fix' }, { branch: 'old' });
+      const second = repository.commit({ 'api/code': '2' });
+      const third = repository.commit({ 'api/code': '3' });
+      repository.tag('v9', first);
+      repository.tag('v2', second);
+      expect(await shop.connect({ url, tag: 'v*', pollIntervalMs: 10_000 })).toMatchObject({
+        ...succeeded,
+        commit: second,
+      });
+      expect(shop.stack()?.git?.branch).toBe('v2');
+      repository.tag('v1.1', hotfix);
+      repository.tag('v2-final', second);
+      expect([await shop.deliver(), await shop.deliver('refs/tags/v1.1')]).toEqual(['ignored', 'accepted']);
+      await mesh.advance(25_000);
+      repository.refs.delete('refs/tags/v2');
+      repository.refs.delete('refs/tags/v2-final');
+      await mesh.advance(25_000);
+      expect(shop.deploys()).toHaveLength(1);
+      repository.tag('v3', third);
+      expect(await shop.reached(third)).toMatchObject({ ...succeeded, ref: 'refs/tags/v3', trigger: 'poll' });
+    }));
+});
+
+it('rebuilds the commit that runs when a base image changes, and a rollback of that holds', () =>
+  onShop(async ({ mesh, via, platform, repository, ...shop }) => {
+    const rollBack = async () =>
+      shop.perform(await mesh.settle(platform.stacks.rollbackCommand('shop', undefined, asAdmin)));
+    await pushImage(mesh, via, testImage('one', 10), 'shop/base', '1');
+    // The fake builder reads no Dockerfile.
+    mesh.buildSteps = async ({ target, pinImage }) =>
+      void (target.name.endsWith('/api') && (await pinImage('shop/base:1')));
+    const commit = repository.commit({ 'api/Dockerfile': 'FROM shop/base:1\nCOPY . /app\n' });
+    await shop.connect({ url, rebuildOnBaseChange: true, pollIntervalMs: 10_000 });
+    const web = shop.containers('web');
+    await pushImage(mesh, via, testImage('two', 10), 'shop/base', '1');
+    await mesh.until('the rebuild', () => shop.git().push?.trigger === 'base-change');
+    const rebuilt = await shop.reached(commit);
+    expect(rebuilt).toMatchObject({ ...succeeded, trigger: 'base-change', builds: [{ services: ['api'] }] });
+    expect([shop.commits()?.at(-1), shop.containers('web')]).toEqual([commit, web]);
+    await rollBack();
+    await mesh.advance(25_000);
+    expect(shop.git().push?.id).toBe(rebuilt.id);
+    const bad = await shop.push({ 'api/code': 'bad' });
+    await rollBack();
+    await pushImage(mesh, via, testImage('three', 10), 'shop/base', '1');
+    await mesh.advance(25_000);
+    expect(shop.git().push?.id).toBe(bad.id);
+  }));
+
+it("keeps the image of a team's build definition through its pushes", () =>
+  onShop(async ({ mesh, repository, ...shop }) => {
+    await shop.run({ kind: 'team.put', team: 'red' });
+    repository.commit(composeWith({ api: { build: undefined, image: 'test:1' } }));
+    await shop.connect();
+    for (const type of ['stack', 'namespace'] as const)
+      await shop.run({ kind: 'owner.set', type, name: 'shop', team: 'red', from: null });
+    await shop.connect();
+    const git = { url: 'https://git.test/api.git', pollIntervalMs: 10_000 };
+    mesh.git.repository(git.url).commit({ Dockerfile });
+    const spec = { git, recipe: { type: 'dockerfile' }, repository: 'shop/own', deploy: { app: 'api' } } as const;
+    await shop.run({ kind: 'build-definition.put', stack: 'shop', name: 'api', spec });
+    await mesh.until('the deploy', () => shop.builds().some(({ deploy }) => deploy?.state === 'succeeded'));
+    const api = shop.containers('api');
+    expect(await shop.push({ 'web/code': '2' })).toMatchObject(succeeded);
+    expect([shop.spec('api')?.image, shop.containers('api')]).toEqual([expect.stringMatching(/^shop\/own:/), api]);
+  }));
+
+it('keeps the path and the secret of its webhook when the stack gets another name', () =>
+  onShop(async ({ mesh, via, platform, ...shop }) => {
+    await shop.save({ url, deploy: false });
+    await shop.deliver('refs/tags/other');
+    const { catalog } = mesh.host(via).services;
+    const key = stackRecords.key('shop');
+    await mesh.settle(catalog.commit(catalog.draft([{ key, value: { ...catalog.get(key)?.value, name: 'store' } }])));
+    await mesh.advance(1_000);
+    expect(await shop.deliver('refs/tags/other')).toBe('ignored');
+    expect(platform.gitStacks.get('store').webhook).toMatchObject({ path: '/v1/webhooks/shop', deliveries: [{}, {}] });
+  }));
 
 describe('the end of a connection', () => {
   it('allows local files again, and keeps the services', () =>

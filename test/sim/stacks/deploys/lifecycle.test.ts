@@ -75,7 +75,7 @@ describe('a Compose service that exits with 0', () => {
       expect(await starts(mesh)).toBe(1);
       expect(await up(mesh, { task: sh('exit 0') })).toBeUndefined();
       expect(await starts(mesh)).toBe(1);
-      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'running', apps: [{ ready: 0, finished: 1 }] });
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'deployed', apps: [{ ready: 0, finished: 1 }] });
       expect(await up(mesh, { task: sh('sleep 2') })).toBeUndefined();
       expect(await starts(mesh)).toBe(2);
     })(),
@@ -135,7 +135,7 @@ describe('a restart policy', () => {
       await mesh.restart(host);
       await mesh.advance(60_000);
       expect(await starts(mesh)).toBe(10);
-      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'degraded' });
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'failed' });
       await up(mesh, apps);
       expect(await starts(mesh)).toBeGreaterThan(10);
     }),
@@ -156,14 +156,16 @@ describe('an unhealthy Compose service', () => {
     'keeps running, also under a new agent',
     scenario(async (mesh) => {
       const { engine, engineId, host } = await upHealthy(mesh, {});
+      // Until then, it would fail the deploy.
+      await mesh.advance(65_000);
       engine.setHealth(engineId, 'unhealthy');
       expect(await starts(mesh)).toBe(1);
       mesh.kill(host);
       await mesh.restart(host);
       expect(await starts(mesh)).toBe(1);
-      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'degraded' });
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'deployed', health: 'down' });
       engine.setHealth(engineId, 'healthy');
-      await mesh.until('it is ready', () => stacksOf(mesh).get('shop')?.item.status === 'running');
+      await mesh.until('it is ready', () => stacksOf(mesh).get('shop')?.item.health === 'healthy');
     }),
   );
 
@@ -218,7 +220,7 @@ describe('a slow first start', () => {
       engine.setHealth(engineId, 'healthy');
       expect(await mesh.finished(1, second)).toMatchObject({ state: 'succeeded' });
       expect(await starts(mesh)).toBe(3);
-      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'running' });
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'deployed' });
     }),
   );
 

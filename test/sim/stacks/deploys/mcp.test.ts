@@ -103,7 +103,7 @@ it('builds, deploys, inspects and rolls back a project, and audits that', async 
   await call('rollback', { stack });
   expect(envOf(stack).MODE).toBe('first');
 
-  expect(await call('overview')).toMatch(/shop +running/);
+  expect(await call('overview')).toMatch(/shop +healthy/);
   const [operation] = /op_\w+/.exec(await call('stack', { stack })) ?? [];
   expect(await call('operation', { operation })).toContain('succeeded');
   expect(await call('wait', { stack })).toContain('done');
@@ -129,7 +129,7 @@ it("deploys an image, but not over Compose files, and not into a team's stack fo
   expect(version('demo').spec.image).toBe('test:2');
   await cli('stack deploy theirs', { files: composeOf('') });
   expect(await refused('deploy', { stack: 'theirs', image: 'test:2' })).toContain('was not created from an image');
-  await cli('team transfer stack theirs blue');
+  await cli('stack transfer theirs blue --yes');
   expect(await refused('deploy', { stack: 'theirs' }, composeOf(''))).toContain(
     'may not change the stacks of team blue',
   );
@@ -221,7 +221,7 @@ it('explains a failed deploy', async () => {
   const { call, refused } = await connect();
   const files = composeOf('command: [sh, -c, "echo no database; exit 3"], restart: always');
   expect(await refused('deploy', { stack: 'broken' }, files)).toContain('code 3');
-  expect(await call('problems', { stack: 'broken' })).toContain('broken');
+  expect(await call('problems', { stack: 'broken' })).toMatch(/deploy\.failed.*code 3/s);
   expect(await call('logs', { stack: 'broken', app: 'web', previous: true })).toContain('no database');
 });
 

@@ -22,7 +22,7 @@ describe('a stack without a source', () => {
       await deployTool(mesh);
       await mesh.advance(1_000);
       expect(shown(mesh, 2)).toMatchObject({
-        status: 'running',
+        status: 'deployed',
         apps: [{ name: 'tool', isFromSource: false, ready: 1 }],
       });
       await expect(stackOn(mesh).rollBack()).rejects.toThrow('is not deployed from a source');
@@ -43,7 +43,7 @@ describe('a stack without a source', () => {
       await expect(stack.up({ web: 'command: ["sh", "-c", "exit 1"], restart: always' })).rejects.toThrow('failed');
       await stack.up({ web: '' });
       await mesh.run(1, { kind: 'stack.put', stack: 'shop', description: 'Still ours' });
-      expect(shown(mesh)).toMatchObject({ description: 'Still ours', hasSource: true, revisions: [{ number: 1 }] });
+      expect(shown(mesh)).toMatchObject({ description: 'Still ours', hasSource: true, deploy: { number: 2 } });
       await deployed(mesh, 1, remove());
       expect(shown(mesh)).toBeUndefined();
     }));
@@ -110,7 +110,7 @@ describe('what the source of a stack did not create', () => {
       await expect(mesh.run(3, remove({ volumes: true }))).rejects.toThrow('did not create: tool, db');
       await deployed(mesh, 3, remove({ others: 'remove' }));
       expect(running(mesh)).toEqual([]);
-      expect(shown(mesh, 3)?.others?.map(({ name }) => name)).toEqual(['db', 'notes']);
+      expect(shown(mesh, 3)?.others?.map(({ name }) => name)).toEqual(['db', 'key', 'notes']);
       await deployed(mesh, 3, remove({ others: 'remove', volumes: true }));
       await mesh.until('the data is gone', () => mesh.hosts.every(({ engine }) => engine.volumes.size === 0));
       expect(shown(mesh, 3)).toBeUndefined();
@@ -147,7 +147,7 @@ describe('a deploy on one side of a partition', () => {
       await mesh.run(3, { kind: 'stack.put', stack: 'shop', description: 'Ours' });
       mesh.heal();
       const isMerged = (via: number) =>
-        shown(mesh, via)?.description === 'Ours' && shown(mesh, via)?.revisions.length === (exists ? 2 : 1);
+        shown(mesh, via)?.description === 'Ours' && shown(mesh, via)?.deploy?.number === (exists ? 2 : 1);
       await mesh.until('both changes are everywhere', () => [1, 2, 3].every(isMerged), 120_000);
       const { files } = await mesh.settle(mesh.host(3).platform.stacks.source('shop', 'names'));
       expect(files).not.toEqual([]);
@@ -156,7 +156,7 @@ describe('a deploy on one side of a partition', () => {
       await deployed(mesh, 1, remove());
       await mesh.run(1, { kind: 'stack.put', stack: 'shop' }, context);
       await mesh.advance(10_000);
-      expect(shown(mesh)).toMatchObject({ status: 'empty', revisions: [] });
+      expect(shown(mesh)).toMatchObject({ status: 'empty', deploys: [] });
     }),
   );
 });
@@ -227,7 +227,7 @@ describe('after a partition', () => {
       (mesh) => deployed(mesh, 1, remove()),
       describeStack,
       async (mesh) => {
-        expect(shown(mesh)).toMatchObject({ status: 'empty', description: 'Ours', revisions: [] });
+        expect(shown(mesh)).toMatchObject({ status: 'empty', description: 'Ours', deploys: [] });
         await stackOn(mesh).up({ web: '' });
       },
     ),

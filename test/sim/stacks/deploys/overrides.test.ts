@@ -91,16 +91,16 @@ describe('overrides', () => {
   );
 
   it(
-    'do not include an image, the rollback of an app, or what a new spec leaves out',
+    'show an image or the rollback of an app only as its version, and not what a new spec leaves out',
     scenario(async (stack, mesh) => {
       await stack.up({ web: 'environment: [A=1]' });
       await edit(mesh, { env: { A: '1', B: '1' } });
       await stack.up({ web: 'environment: [A=2]' });
       await deployed(mesh, 1, { kind: 'app.rollback', ...web });
-      expect(stack.overrides()).toEqual(['env.B']);
+      expect(stack.overrides()).toEqual(['env.B', 'version']);
       await stack.up({ web: 'environment: [A=2]' });
       await deployed(mesh, 1, { kind: 'app.deploy', ...web, image: 'test:2' });
-      await stack.reset({});
+      await stack.reset({ app: 'web', field: 'env.B' });
       expect([specOf(mesh)?.image, specOf(mesh)?.env]).toEqual(['test:2', { A: '2' }]);
       expect((await stack.plan({ web: 'environment: [A=2]' })).diff).toMatchObject([{ field: 'image', to: 'test:1' }]);
       await deployed(mesh, 1, { kind: 'app.deploy', ...web, spec: { image: 'test:2', user: 'app' } });
@@ -227,7 +227,7 @@ it(
 );
 
 it(
-  'a revision is compared with the previous one, without the values of variables and secrets',
+  'a deploy is compared with the previous one, without the values of variables and secrets',
   scenario(async (_stack, mesh) => {
     const { platform } = mesh.host(1);
     const up = async (services: string, value: string) => {
@@ -241,7 +241,7 @@ it(
     const fromBase64 = await up(`${web} }`, 'crimson');
     const toBase64 = await up(`${web}, mem_limit: 64m }, db: { image: "test:1" }`, 'indigo');
     const hidden = { from: '(hidden)', to: '(hidden)' };
-    const { changes, files } = platform.stacks.diffRevision('shop', 2);
+    const { changes, files } = platform.stacks.diffDeploy('shop', 2);
     expect(changes).toEqual([
       { app: 'db', field: 'app', to: 'test:1' },
       { app: 'web', field: 'contents.secrets', ...hidden },
@@ -255,12 +255,12 @@ it(
       { path: 'compose.yaml', change: 'changed', fromBase64, toBase64 },
       { path: 'key', change: 'changed' },
     ]);
-    expect(platform.stacks.diffRevision('shop', 1).changes).toContainEqual({
+    expect(platform.stacks.diffDeploy('shop', 1).changes).toContainEqual({
       app: 'web',
       field: 'app',
       to: 'test:1',
     });
-    expect(() => platform.stacks.diffRevision('shop', 3)).toThrow('Revision 3 of stack "shop" is not stored');
+    expect(() => platform.stacks.diffDeploy('shop', 3)).toThrow('deploy 3 of stack "shop" are not stored');
   }),
 );
 

@@ -84,7 +84,7 @@ it('creates a target once it has values and secrets of its own', async () => {
   expect(await fails('stack promote beta mine', { user: 'developer' })).toMatch(/beta.*does not exist/);
 });
 
-it('promotes the image that runs, or that of a given revision, and never another than was planned', async () => {
+it('promotes the image that runs, or that of a given deploy, and never another than was planned', async () => {
   const [built, hotfix] = [await pushImage('qa/web', 'built'), await pushImage('base/fix', 'hotfix')];
   const files = composeOf('build: { context: ., args: [ARG] }, environment: [A]');
   const images = [{ service: 'web', image: `qa/web@${built}` }];
@@ -95,8 +95,8 @@ it('promotes the image that runs, or that of a given revision, and never another
   expect(await cli('stack promote qa live -e ARG=live')).toMatch(/runs there now is promoted.*build arguments of qa/s);
   expect(version('live').resolvedImage).toContain(hotfix);
   await cli('scale live/web 3');
-  await cli('stack promote qa live --revision 1');
-  await cli('stack rm qa');
+  await cli('stack promote qa live --deploy 1');
+  await cli('stack rm qa --purge --yes');
   await pushImage('qa/web', 'moves the tag');
   await cli('stack promote live last --unset ARG');
   expect([version('last').resolvedImage, deployment('live')?.replicas]).toEqual([`qa/web@${built}`, 3]);
@@ -149,6 +149,9 @@ it('promotes the commit of a stack that follows git, without a build', () =>
     const { stacks, builds } = shop.platform;
     await shop.perform(await shop.mesh.settle(stacks.deployCommand('prod', { promote: { from: 'shop' } }, asAdmin)));
     const apps = shop.stack()?.apps.map(({ image }) => ({ image }));
-    expect(stacks.list().find(({ name }) => name === 'prod')).toMatchObject({ apps, revisions: [{ commit }] });
+    expect(stacks.list().find(({ name }) => name === 'prod')).toMatchObject({
+      apps,
+      deploy: { commit, cause: 'promotion' },
+    });
     expect(builds.list('prod')).toEqual([]);
   }));

@@ -17,11 +17,12 @@ atEveryStep('push', {
           start: (via) => begin(mesh, via, { kind: 'git-stack.push', stack: 'shop', trigger: 'manual', ...head }),
           check({ state }) {
             const { platform } = mesh.host(1);
-            const { revisions = [] } = platform.stacks.list().find(({ name }) => name === 'shop') ?? {};
+            const { deploy, deploys = [] } = platform.stacks.get('shop')?.item ?? {};
             const isDeployed = state === 'succeeded';
             expect(state).not.toBe('failed');
-            expect(platform.gitStacks.get('shop').pushes[0]?.state).toBe(isDeployed ? 'succeeded' : 'failed');
-            expect(revisions.filter(({ commit }) => commit === head.commit)).toHaveLength(isDeployed ? 1 : 0);
+            expect(platform.gitStacks.get('shop').push?.state).toBe(isDeployed ? 'succeeded' : 'failed');
+            expect(deploys.filter(({ commit }) => commit === head.commit)).toHaveLength(1);
+            expect(deploy?.commit === head.commit).toBe(isDeployed);
             expect(builds().length).toBeLessThanOrEqual(before + 1);
             expect(builds().filter(({ finishedAt }) => finishedAt === undefined)).toEqual([]);
           },

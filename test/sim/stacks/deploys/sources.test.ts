@@ -8,7 +8,7 @@ import { deployed } from '../../framework/agent-scenario.ts';
 const { mesh, folder, cli, fails, json, envOf, hostsOf, version, secretsOf, volumeOf, pushImage, commandOf, sourceOf } =
   await startStackCli();
 const withA = composeOf('environment: { A: "%{A:-default}" }');
-const revisionOf = async (stack: string) => (await sourceOf(stack)).revision;
+const deployNumberOf = async (stack: string) => (await sourceOf(stack)).deploy;
 
 it('redeploys from a machine that has fewer files and variables, or none', async () => {
   const compose = composeOf(
@@ -32,7 +32,7 @@ it('redeploys from a machine that has fewer files and variables, or none', async
   expect(await cli(`export --stack all -o ${folder}/all`)).toContain('was copied to its volume data-');
   expect(readdirSync(directory)).toEqual(['compose.yaml', 'conf']);
   await cli('stack deploy all', { directory });
-  expect([envOf('all'), hostsOf('all'), await revisionOf('all')]).toEqual([
+  expect([envOf('all'), hostsOf('all'), await deployNumberOf('all')]).toEqual([
     { A: '1', B: '2', C: '3' },
     ['all.example.com'],
     1,
@@ -52,7 +52,7 @@ it('does not empty a volume with the part of its directory that an export has', 
   expect(volumeOf('part', './').get('code')).toBe('1');
 });
 
-it('counts a mounted file once towards the size of a revision', async () => {
+it('counts a mounted file once towards the size of a deploy', async () => {
   const files = {
     ...composeOf('volumes: ["./conf:/conf:ro"]'),
     'conf/a': randomBytes(600_000),
@@ -122,16 +122,16 @@ it('stores any text, also before the first deploy, and exports it so that it dep
   await cli('up text');
   expect(envOf('text')).toEqual({ A: text });
   await cli('stack env set text E=1 --no-deploy');
-  await cli('stack rm text');
+  await cli('stack rm text --purge --yes');
   expect(await fails('stack env ls text')).toContain('does not exist');
 });
 
 it('lists a stack that has only saved variables, also after its first deploy has failed', async () => {
   await cli('stack env set early A=1 --no-deploy');
-  expect(await cli('stack ls')).toMatch(/early +empty/);
+  expect(await cli('stack ls')).toMatch(/early +stopped +empty/);
   await fails('up early', { files: composeOf('command: [sh, -c, "exit 1"], restart: always') });
-  expect(await cli('stack ls')).toMatch(/early +empty/);
-  await cli('stack rm early');
+  expect(await cli('stack ls')).toMatch(/early +stopped +failed/);
+  await cli('stack rm early --purge --yes');
   expect(await fails('stack env ls early')).toContain('does not exist');
 });
 
@@ -193,7 +193,7 @@ it('refuses the later of two edits that were planned at once', async () => {
   const late = await commandOf('race', { compose: { set: { B: '2' } } });
   await cli('stack env set race A=1');
   await expect(mesh.run(1, late)).rejects.toThrow('Try again');
-  await expect(commandOf('race', { compose: { ifRevision: 1 } })).rejects.toThrow('since revision 1');
+  await expect(commandOf('race', { compose: { ifDeploy: 1 } })).rejects.toThrow('since deploy 1');
   const save = await mesh.host(1).platform.stacks.settingsCommand('race', { set: { A: '3' } });
   await cli('stack env set race B=4 --no-deploy');
   await expect(mesh.run(1, save)).rejects.toThrow('Try again');

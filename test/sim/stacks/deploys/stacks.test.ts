@@ -108,7 +108,7 @@ describe('a stack', () => {
         steps: stages.map(({ name }) => ({ name: `deploy ${name}`, state: 'done', detail: 'unchanged' })),
       });
       expect(ids(mesh)).toEqual(before);
-      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'running', revisions: [{ number: 1 }] });
+      expect(stacksOf(mesh).get('shop')?.item).toMatchObject({ status: 'deployed', deploy: { number: 1 } });
     }),
   );
 
@@ -181,7 +181,7 @@ describe('a stack', () => {
   );
 
   it(
-    'keeps partial changes on request, and rolls back to its revisions',
+    'keeps partial changes on request, and rolls back to its earlier deploys',
     scenario(async (mesh) => {
       const rollBack = async () =>
         deployed(mesh, 1, await mesh.settle(stacksOf(mesh).rollbackCommand('shop', undefined, context)));

@@ -4,6 +4,7 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { composeOf, withPreviews } from '../../data/previews/preview-scenario.ts';
 import { deployed, deployOf, onEngines, onMesh, scaleOf, settledAt } from '../../framework/agent-scenario.ts';
+import { alertsOn } from '../../health/notifications/alert-scenario.ts';
 
 const three = { hosts: 3, latencyMs: 2 };
 const web = { stack: 'team', app: 'web' };
@@ -43,7 +44,7 @@ describe('an app that sleeps', () => {
       await asleep(mesh);
       await mesh.advance(90_000);
       expect(eventsOf(mesh, 'app.down')).toEqual([]);
-      expect(mesh.host(1).platform.alerts()).toEqual([]);
+      expect(alertsOn(mesh.host(1))).toEqual([]);
       for (let count = 0; count < 1_000; count++) mesh.host((count % 3) + 1).proxy.want(UNIT);
       // A container without a health check otherwise needs a second to become ready.
       expect(await request(mesh, 1)).toBeLessThan(1_000);
@@ -138,15 +139,7 @@ describe('an app that sleeps', () => {
       mesh.host(1).proxy.want(UNIT);
       await mesh.until('the failure', () => eventsOf(mesh, 'app.wake-failed').length > 0, 70_000);
       await mesh.until('the requests pass', () => routeOn(mesh, 1)?.sleep?.isHeld === false);
-      await mesh.until(
-        'the alert',
-        () =>
-          mesh
-            .host(1)
-            .platform.alerts()
-            .some(({ kind }) => kind === 'app.down'),
-        120_000,
-      );
+      await mesh.until('the alert', () => alertsOn(mesh.host(1)).some(({ kind }) => kind === 'app.down'), 120_000);
     }));
 
   it('sleeps and wakes on a worker, which has no proxy', () =>
@@ -181,7 +174,7 @@ it('the routed apps of a preview sleep by default, and wake together', { tags: '
     expect(platform.app('shop', 'web')?.item.sleepAfterMs).toBeUndefined();
     await shows(push(7, files('x-shoal: { sleepAfter: 20s }')), 'succeeded');
     await mesh.until('sleep', () => running().join() === 'db');
-    expect(platform.stacks.list().find(({ name }) => name === stack)).toMatchObject({ status: 'running' });
+    expect(platform.stacks.list().find(({ name }) => name === stack)).toMatchObject({ health: 'sleeping' });
     proxy.want(stack);
     const isHeld = () => proxy.state?.routes.some(({ sleep }) => sleep?.isHeld);
     await mesh.until('the requests pass', () => !isHeld());

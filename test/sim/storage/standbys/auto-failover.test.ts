@@ -111,7 +111,11 @@ it.each(faults)('alerts instead: %s', (reason, fault) =>
     const alerts = () => eventsOn(standby, 'volume.failover-blocked').filter((message) => message.includes(reason));
     await mesh.until('an alert', () => alerts().length > 0, 90_000);
     await mesh.advance(15_000);
-    expect(alerts()).toEqual([expect.stringContaining('shoal volume failover team/data')]);
+    const mayBeServing = /tunnel|upgraded/.test(reason);
+    const advice = mayBeServing
+      ? /systemctl status shoal/
+      : /loses the writes after .* shoal volume failover team.data/;
+    expect(alerts()).toEqual([expect.stringMatching(advice)]);
     expect(volumeOn(standby)).toMatchObject({ hostId: source.id, standby: { detail: alerts()[0] } });
   }),
 );

@@ -3,6 +3,7 @@ import { operationRecords } from '../../../../agent/foundation/catalog/records.t
 import { eventKinds } from '../../../../agent/foundation/events/records.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, drain, onMesh, settledAt } from '../../framework/agent-scenario.ts';
+import { alertsOn } from '../../health/notifications/alert-scenario.ts';
 import { data, dockerVolumes, onData, onlyReplica, replicasOf, three } from '../volumes/scenario.ts';
 import {
   boot,
@@ -98,7 +99,7 @@ describe('a standby', () => {
       await withStandby(mesh);
       expect(volumeOn(source).standby?.hostName).toBe(near.name);
       near.volumeFiles.freeBytes = 0;
-      await mesh.until('an incident', () => far.platform.standbys.problems().length > 0);
+      await mesh.until('an incident', () => alertsOn(far).some(({ kind }) => kind === 'standby.stale'));
       expect(volumeOn(far).standby).toMatchObject({ state: 'stale', detail: expect.stringContaining('No space left') });
       far.volumeFiles.freeBytes = Infinity;
       await hasStandby(mesh, source, near);
@@ -109,12 +110,12 @@ describe('a standby', () => {
     'reports that automatic failover is off once the mesh has too few members',
     scenario(async (mesh) => {
       const { source, third } = await withStandby(mesh, true);
-      const { problems } = source.platform.standbys;
+      const problems = () => alertsOn(source).filter(({ kind }) => kind.startsWith('standby.'));
       expect(problems()).toEqual([]);
       await mesh.finished(source.number, await drain(mesh, source.number, third.number));
       await mesh.run(source.number, { kind: 'host.remove', hostId: third.id });
       await mesh.until('an incident', () => problems().length > 0);
-      expect(problems()).toMatchObject([{ isCurrent: true, detail: expect.stringContaining('members') }]);
+      expect(problems()).toMatchObject([{ kind: 'standby.degraded', message: expect.stringContaining('members') }]);
     }),
   );
 
@@ -202,7 +203,7 @@ describe('a manual failover', () => {
       cutPower(mesh, source);
       stopWriting();
       await mesh.until('the loss', () => [standby, third].every((host) => volumeOn(host).status === 'unreachable'));
-      expect(volumeOn(third).detail).toContain('shoal volume failover team/data');
+      await mesh.until('the advice', () => /shoal volume failover team.data/.test(volumeOn(third).detail ?? ''));
       await deployed(mesh, third.number, failover);
       await settledAt(mesh, 'db', 1, [standby]);
       expect(['data', 'log'].map((name) => rowsIn(standby, volumeOn(standby, name).dockerName))).toEqual([rows, rows]);

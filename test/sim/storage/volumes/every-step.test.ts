@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { tarOfFiles } from '../../../../agent/storage/volumes/volume-files-fake.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
 import { atEveryStep, type EveryStepScenario, type Trial } from '../../framework/every-step.ts';
@@ -75,28 +76,16 @@ atEveryStep('volume-reset', {
   })),
 });
 
-atEveryStep('volume-snapshot', {
-  run: withDb(async (mesh) => {
-    const count = () => mesh.host(1).platform.snapshots.list('team').length;
-    const before = count();
-    return {
-      start: (via) => begin(mesh, via, { kind: 'snapshot.create', ...onData, stop: true }),
-      async check({ state }) {
-        if (state === 'succeeded') expect(count()).toBe(before + 1);
-        await expectRow(mesh, 'saved');
-      },
-    };
-  }),
-});
-
-atEveryStep('volume-restore', {
+atEveryStep('volume-seed', {
   run: withDb(async (mesh) => {
     const { host, files } = onlyReplica(mesh);
-    if (mesh.host(1).platform.snapshots.list('team').length === 0)
-      await deployed(mesh, 1, { kind: 'snapshot.create', ...onData });
+    const [tar, { signal }] = [tarOfFiles(new Map([['row', 'saved']])), new AbortController()];
+    const seed = await mesh.settle(
+      host.platform.seeds.add('team', 'data', tar, { id: 'admin', role: 'admin' }, signal),
+    );
     files.set('row', 'changed');
     return {
-      start: (via) => begin(mesh, via, { kind: 'snapshot.restore', ...onData, toHostId: host.id }),
+      start: (via) => begin(mesh, via, { kind: 'seed.copy', seed, mode: 'create', ...onData, toHostId: host.id }),
       check: ({ state }) => expectRow(mesh, state === 'succeeded' ? 'saved' : 'changed'),
     };
   }),

@@ -143,11 +143,12 @@ it(
     const commands: Command[] = [
       { kind: 'volume.move', ...onData, toHostId },
       { kind: 'volume.reset', ...onData, toHostId },
-      { kind: 'snapshot.create', ...onData },
-      { kind: 'snapshot.schedule', ...onData, schedule: { expression: '@daily' }, keep: 7 },
     ];
     for (const command of commands)
       await expect(mesh.run(1, command)).rejects.toThrow('provided by the volume plugin rclone');
+    await expect(mesh.run(1, { kind: 'backup.create', stack: 'team', only: ['data'] })).rejects.toThrow(
+      'no local data',
+    );
     await expect(mesh.run(1, { kind: 'volume-plugin.delete', name: driver })).rejects.toThrow('team/data');
     await deployed(mesh, 1, { kind: 'app.delete', stack: 'team', app: 'db' });
     await mesh.run(1, { kind: 'volume.delete', ...onData });

@@ -80,15 +80,17 @@ describe('a volume', () => {
         const { host, engineId } = onlyReplica(mesh);
         const other = otherThan(mesh, host);
         await mesh.advance(1_000);
-        if (status === 'unreachable') powerOff(mesh, host);
-        else {
+        if (status === 'unreachable') {
+          powerOff(mesh, host);
+          host.dataplane.isDown = true;
+        } else {
           host.engine.volumes.clear();
           await mesh.settle(host.engine.remove(engineId, new AbortController().signal));
         }
         await mesh.advance(60_000);
         expect(replicasOf(mesh)).toHaveLength(0);
         expect(volumesOf(mesh)).toMatchObject([
-          { status, detail: expect.stringMatching(/volume restore.*volume reset/) },
+          { status, detail: expect.stringMatching(/shoal restore.*volume reset/) },
         ]);
         await deployed(mesh, other.number, { kind: 'volume.reset', ...onData, toHostId: other.id });
         await settledAt(mesh, 'db', 1, [other], 5_000);

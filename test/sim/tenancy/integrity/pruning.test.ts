@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, MiB, onMesh } from '../../framework/agent-scenario.ts';
+import { alertsOn } from '../../health/notifications/alert-scenario.ts';
 import { push, testImage } from '../../images/registry/image-scenario.ts';
 
 const web = { stack: 'team', app: 'web' };
@@ -29,7 +30,7 @@ it('deletes a version only if it is not in use, and rolls back past it', () =>
     for (const number of [1, 2, 3]) await deployed(mesh, 1, deployOf('web', 1, specOf(number)));
     const remove = (version: number) => mesh.run(1, { kind: 'version.delete', ...web, version });
     for (const version of [2, 3]) await expect(remove(version)).rejects.toMatchObject({ code: 'conflict' });
-    await mesh.advance(31_000);
+    await mesh.advance(61_000);
     await remove(2);
     await expect(remove(2)).rejects.toMatchObject({ code: 'not-found' });
     await deployed(mesh, 1, { kind: 'app.rollback', ...web, cluster: 'default' });
@@ -45,4 +46,5 @@ it('reports an image that was deleted by force, and does not restore it', () =>
     await mesh.run(1, { kind: 'image.delete', repository: 'team/app', digest: image.digest, force: true });
     await mesh.advance(5_000);
     expect(mesh.host(2).platform.danglingReferences()).toEqual([{ ...web, kind: 'image', name: resolvedImage }]);
+    expect(alertsOn(mesh.host(2))).toMatchObject([{ kind: 'app.missing-reference', app: 'web' }]);
   }));

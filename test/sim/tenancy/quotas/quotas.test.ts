@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { backupRecords } from '../../../../agent/storage/archives/records.ts';
 import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import {
@@ -63,23 +64,30 @@ describe('a quota', () => {
   );
 
   it(
-    'limits the size of snapshots and volumes',
+    'limits the size of backups and volumes',
     under({}, async (mesh) => {
-      const take = { kind: 'snapshot.create', ...onData } as const;
+      const take = { kind: 'backup.create', stack: 'team' } as const;
       await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
       onlyReplica(mesh).files.set('row', 'saved');
       await deployed(mesh, 1, take);
       await mesh.advance(40_000);
       const { used } = (await statusOf(mesh)) ?? expect.unreachable();
-      expect(Math.min(used.snapshotBytes, used.volumeBytes)).toBeGreaterThan(0);
-      await setQuota(mesh, { snapshotBytes: used.snapshotBytes + 1, volumeBytes: used.volumeBytes });
-      expect((await mesh.finished(1, await begin(mesh, 1, take))).problem?.detail).toContain('of snapshots');
+      expect(Math.min(used.backupBytes, used.volumeBytes)).toBeGreaterThan(0);
+      await setQuota(mesh, { backupBytes: used.backupBytes + 1, volumeBytes: used.volumeBytes });
+      expect((await mesh.finished(1, await begin(mesh, 1, take))).problem?.detail).toContain('of backups');
       await refused(mesh.run(1, deployOf('web', 1, { volumes: [{ ...data, name: 'more' }] })), 'cannot add a volume');
-      const snapshot = mesh.host(1).platform.snapshots.list('team')[0]?.id ?? '';
-      const restore = { kind: 'snapshot.restore', ...onData, snapshot, toHostId: mesh.host(1).id } as const;
-      await refused(mesh.run(1, { ...restore, volume: 'copy' }), 'in volumes');
+      const saved =
+        mesh.host(1).platform.resources.view.list(backupRecords.prefix())[0]?.value.volumes[0] ?? expect.unreachable();
+      const restoreInto = (volume: string) => ({
+        kind: 'backup.restore' as const,
+        stack: 'team',
+        volumes: [{ stack: 'team', volume, hostId: saved.hostId, data: saved }],
+      });
+      await refused(mesh.run(1, restoreInto('copy')), 'in volumes');
       await refused(mesh.run(1, { kind: 'volume.update', ...onData, standbyIntervalMs: 60_000 }), 'in volumes');
-      await deployed(mesh, 1, restore);
+      await deployed(mesh, 1, restoreInto('data'));
+      await deployed(mesh, 1, { ...take, isDefault: true });
+      expect((await statusOf(mesh))?.used.backupBytes).toBe(used.backupBytes);
     }),
   );
 

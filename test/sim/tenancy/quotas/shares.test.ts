@@ -258,7 +258,7 @@ it(
     mesh.postWebhook = async (_url, body) => void bodies.push(body);
     await mesh.run(1, webhookChannel(mesh.host(1).platform, 'https://hooks.test/secret'));
     for (const stack of ['blue', ...Array<string>(30).fill('red')])
-      mesh.host(1).services.events.record({ kind: 'run.failed', stack, message: verbatim(`${stack} failed`) });
+      mesh.host(1).services.events.record({ kind: 'git.disconnected', stack, message: verbatim(`${stack} failed`) });
     await mesh.until('the incident of blue', () => bodies.join().includes('blue failed'), 30_000);
   }),
 );

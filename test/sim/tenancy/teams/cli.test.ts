@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { startStackCli } from '../../../framework/stack-cli.ts';
+import { composeOf, startStackCli } from '../../../framework/stack-cli.ts';
 
-const { cli, fails, json } = await startStackCli();
+const { cli, fails, json, pushImage } = await startStackCli();
 
 it('creates a team with its quotas, changes one, and removes the team', async () => {
   expect(await cli('team set lab --description Research --containers 5 --volumes 2')).toContain('team lab created');
@@ -18,6 +18,31 @@ it('gives a name to a team, and returns it to the mesh admins', async () => {
   expect(await fails('team transfer stack spare')).toContain('either a team or --to-admins');
   await cli('team transfer stack spare --to-admins');
   expect(await cli('team show blue')).not.toContain('spare');
+});
+
+it('transfers a stack after a plan that lists all problems', async () => {
+  await pushImage('shop/web', 'first');
+  const image = '127.0.0.1:5000/shop/web';
+  const files = composeOf('privileged: true, x-shoal: { routes: ["shop.test:80"] }', { image });
+  await cli('stack deploy shop --yes', { files });
+  await cli('team set crew --containers 0');
+  expect(await fails('team transfer stack shop crew')).toContain('shoal stack transfer shop TEAM');
+  const plan = await fails('stack transfer shop crew --yes');
+  expect(plan).toMatch(
+    /namespace shop\n +network shop--default\n +domain shop.test\n.*quota.*shop\/web: Team crew needs the grant host-access/s,
+  );
+  await cli('team set crew --containers none');
+  expect(await fails('stack transfer shop crew --dry-run')).toContain('--force');
+  await cli('team grant crew host-access');
+  expect(await json('stack transfer shop crew --dry-run')).toMatchObject({ from: null, team: 'crew', notices: [] });
+  expect(await fails('stack transfer shop crew')).toContain('--confirm=shop');
+  expect(await cli('stack transfer shop crew --yes')).toContain('stack shop belongs to team crew');
+  expect(await cli('team show crew')).toMatch(/namespaces:? +crew, shop\n.*domains:? +shop.test/s);
+  expect(await fails('stack transfer shop blue --from lab --yes')).toContain('has changed');
+  await cli('stack transfer shop --to-admins --yes');
+  expect(await cli('team show crew')).not.toContain('shop');
+  expect(await cli('stack transfer shop blue --force --yes')).toMatch(/warning: shop\/web: Team blue needs/);
+  expect(await cli('stack transfer shop crew --dry-run')).toMatch(/robots of the old team .*: ci/);
 });
 
 it('reports usage at the prices of the mesh', async () => {

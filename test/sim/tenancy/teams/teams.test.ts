@@ -8,6 +8,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { createMeshRobot } from '../../../framework/mesh-robot.ts';
 import { deployed, deployOf, keptBy, onEngines, onMesh, settledAt } from '../../framework/agent-scenario.ts';
 import { putUpstream, testImage } from '../../images/registry/image-scenario.ts';
 
@@ -98,11 +99,30 @@ it(
     await mesh.run(1, { kind: 'membership.delete', team: 'red', user: 'bob' });
     await mesh.advance(1_000);
     for (const name of ['shop', 'infra']) await mesh.run(2, stack(name), eve);
+    await mesh.run(2, { kind: 'git-stack.put', stack: 'shop', settings: { url: 'https://git.test/eve.git' } }, eve);
     await mesh.run(2, { kind: 'membership.put', team: 'red', user: 'bob', role: 'admin' });
     mesh.heal();
     await mesh.advance(60_000);
     expect([owners(mesh, 'shop'), owners(mesh, 'infra')]).toEqual([['red'], [undefined]]);
+    expect(mesh.host(1).platform.stacks.get('shop')?.item.git, 'the repository of the other team').toBeUndefined();
     expect(mesh.hosts.flatMap(({ platform }) => platform.access.teamsOf('bob'))).toEqual([]);
+  }),
+);
+
+it(
+  'a name that a stack acquires on the other side of a partition follows its transfer',
+  scenario(async (mesh) => {
+    await mesh.run(1, stack('shop'), bob);
+    await mesh.advance(2_000);
+    mesh.partition([1], [2, 3]);
+    await mesh.advance(30_000);
+    await mesh.run(2, { kind: 'owner.set', type: 'stack', name: 'shop', team: 'blue', from: 'red' });
+    await mesh.run(1, { kind: 'owner.claim', type: 'namespace', name: 'shop', team: 'red' }, bob);
+    await mesh.run(1, { kind: 'network.create', network: 'shop--back' }, bob);
+    mesh.heal();
+    await mesh.advance(60_000);
+    const { access } = mesh.host(1).platform;
+    expect([access.ownerOf('namespace', 'shop'), access.ownerOf('network', 'shop--back')]).toEqual(['blue', 'blue']);
   }),
 );
 
@@ -232,4 +252,16 @@ it.each(['replicated', 'job'] as const)("a host that lacks the stack's owner rec
     );
     expect(new Set(started.map(({ env }) => env.NVIDIA_VISIBLE_DEVICES))).toEqual(new Set(['void']));
   })(),
+);
+
+it(
+  "a mesh admin's first push leaves the namespace of a team's stack to that team",
+  scenario(async (mesh) => {
+    const { platform, services } = mesh.host(1);
+    await mesh.run(1, stack('shop'), bob);
+    const client = { token: await createMeshRobot(mesh, 'admin', 'admin'), address: '127.0.0.1', isMirrored: false };
+    for (const name of ['shop', 'base'])
+      await mesh.settle(services.registry.authorize(client, 'image.push', `${name}/tool`));
+    expect(['shop', 'base'].map((name) => platform.access.ownerOf('namespace', name))).toEqual(['red', undefined]);
+  }),
 );

@@ -121,7 +121,7 @@ it("reports a provider's refusal and the CA's error, and retries when the zone i
   await addRoute(name);
   await failed(name);
   expect(ordersFor(name).sort()).toEqual(['dns', 'http']);
-  expect(await doctorOn(name)).toContainEqual(expect.stringMatching(/^FAIL .*did not publish the challenge.*HTTP 403/));
+  expect(await fails('doctor')).toMatch(/certificate\.failed.*\n.*did not publish the challenge.*HTTP 403/);
   await connect();
   await issued(name, 'dns-01');
   await mesh.until(

@@ -6,6 +6,7 @@ import { ProviderError } from '../../../../agent/traffic/dns/providers/dns-provi
 import { dnsChallengeRecords, dnsZoneRecords } from '../../../../agent/traffic/dns/records.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { startStackCli } from '../../../framework/stack-cli.ts';
+import { alertsOn } from '../../health/notifications/alert-scenario.ts';
 
 // The tests follow one zone from its creation to its removal.
 const { mesh, cli, fails, json } = await startStackCli(3, { hasPublicAddresses: true });
@@ -23,7 +24,7 @@ const leadsTo = (name: string, hosts: readonly number[], deadlineMs?: number) =>
     deadlineMs,
   );
 const zoneOn = (host = 1) => mesh.host(host).platform.dnsZones.list()[0] ?? expect.unreachable();
-const alerts = () => JSON.stringify(mesh.host(1).platform.alerts());
+const alerts = () => JSON.stringify(alertsOn(mesh.host(1)));
 const removeRoute = (name: string) =>
   cli(
     `route rm ${

@@ -3,6 +3,7 @@ import { dnsChallengeRecords } from '../../../../agent/traffic/dns/records.ts';
 import type { WhatIf } from '../../../../protocol/schemas/fleet/whatif.ts';
 import type { DnsZone } from '../../../../protocol/schemas/traffic/dns-zone.ts';
 import { startStackCli } from '../../../framework/stack-cli.ts';
+import { alertsOn } from '../../health/notifications/alert-scenario.ts';
 
 // The tests follow one zone from its creation to its removal.
 const { mesh, cli, fails, json } = await startStackCli(5, { hasPublicAddresses: true });
@@ -14,11 +15,7 @@ const servedOn = (host: number) => mesh.host(host).dataplane.model?.local.public
 const offeredBy = (host: number) =>
   servedOn(host)?.ingressHosts.flatMap(({ addresses, isDraining }) => (isDraining ? [] : addresses));
 const addresses = (...hosts: number[]) => hosts.map((number) => `203.0.113.${number}`);
-const alerts = () =>
-  mesh
-    .host(1)
-    .platform.alerts()
-    .filter(({ kind }) => kind.startsWith('dns.'));
+const alerts = () => alertsOn(mesh.host(1)).filter(({ kind }) => kind.startsWith('dns.'));
 async function nameFindings(subject: string) {
   const { losses }: WhatIf = await json(`host whatif ${subject}`);
   return losses.flatMap(({ findings }) => findings).filter(({ kind }) => kind === 'name');

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { WhatIf } from '../../../../protocol/schemas/fleet/whatif.ts';
 import type { FloatingAddresses } from '../../../../protocol/schemas/traffic/floating.ts';
 import { startStackCli } from '../../../framework/stack-cli.ts';
+import { alertsOn } from '../../health/notifications/alert-scenario.ts';
 
 const { mesh, cli, fails, json } = await startStackCli(3);
 const [INGRESS, DB, SPARE] = ['10.0.0.200', '10.0.0.201', '10.0.0.203'];
@@ -15,11 +16,7 @@ const candidatesOf = (address: string) =>
   [1, 2, 3].filter((number) => stateOn(number)?.floating?.some((each) => each.address === address && each.priority));
 const until = (address: string, hosts: readonly number[]) =>
   mesh.until(`the candidates ${hosts} for ${address}`, () => candidatesOf(address).join() === hosts.join());
-const alerts = () =>
-  mesh
-    .host(3)
-    .platform.alerts()
-    .flatMap(({ kind }) => (kind.startsWith('floating.') ? kind : []));
+const alerts = () => alertsOn(mesh.host(3)).flatMap(({ kind }) => (kind.startsWith('floating.') ? kind : []));
 const list = async (machine = {}) => ((await json('network floating ls', machine)) as FloatingAddresses).items;
 
 it('validates the range against the hosts, and reports no holder and two holders', async () => {
@@ -33,15 +30,15 @@ it('validates the range against the hosts, and reports no holder and two holders
   expect(stateOn(1)?.floating).toBeUndefined();
   await cli(`network floating set ingress --address ${INGRESS}`);
   await until(INGRESS, [1, 2, 3]);
-  expect(await cli('status')).toContain(`No host holds the floating address ${INGRESS}`);
   await mesh.advance(5_000);
   expect(alerts()).toEqual([]);
   await mesh.advance(25_000);
   expect(alerts()).toEqual(['floating.unheld']);
+  expect(await cli('status')).toContain(`No host holds the floating address ${INGRESS}`);
   for (const number of [1, 2]) hold(number, INGRESS);
-  expect(await cli('status')).toContain('is held by h1, h2');
   await mesh.advance(11_000);
   expect(alerts()).toEqual(['floating.duplicate']);
+  expect(await cli('status')).toContain('is held by h1, h2');
   hold(1);
   await mesh.advance(11_000);
   expect(alerts()).toEqual([]);

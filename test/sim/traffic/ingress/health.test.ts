@@ -150,7 +150,7 @@ it(
     expect(await serve(8, 1)).toBeUndefined();
     const reason = 'on h2. Connection refused on port 8080. The container listens on port 80';
     expect(await serve(60, 1)).toContain(reason);
-    expect(incidents).toMatchObject([{ kind: 'app.degraded', message: expect.stringContaining(reason) }]);
+    expect(incidents).toMatchObject([{ kind: 'route.failing', message: expect.stringContaining(reason) }]);
     expect(await serve(14, 0)).toBeUndefined();
     await deployed(mesh, 1, scaleOf('web', 0));
     expect(await serve(20, 1)).toBeUndefined();

@@ -9,6 +9,7 @@ import type { Container } from '../../../../protocol/schemas/foundation/host.ts'
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, drain, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
+import { kindsOn } from '../../health/notifications/alert-scenario.ts';
 import { scenario } from '../../stacks/deploys/stack-scenario.ts';
 
 const roles = [
@@ -124,6 +125,7 @@ describe('the name of a role', () => {
       primaries.add(later.address);
       await staysWith(earlier, 5_000);
       expect(on(2).roles).toMatchObject([{ name: 'primary', isOutranked: true }]);
+      expect(kindsOn(mesh)).toContain('role.conflict');
 
       for (const number of [3, 2]) {
         mesh.kill(number);
@@ -136,6 +138,8 @@ describe('the name of a role', () => {
       ]);
       primaries.delete(earlier.address);
       await mesh.until('the other primary', () => leadsTo([later]));
+      primaries.clear();
+      await mesh.until('the vacant role', () => kindsOn(mesh).includes('role.vacant'));
     })(),
   );
 

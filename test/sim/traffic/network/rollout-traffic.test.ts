@@ -46,6 +46,32 @@ async function percentsUntil(mesh: MemoryMesh, isDone: () => boolean): Promise<n
   return [...seen];
 }
 
+describe('a rolling update', () => {
+  it('lets every proxy try a 404 on the other version, until just before its last replica stops', async () => {
+    await onMesh(three, async (mesh) => {
+      const id = await upgrade(mesh, {});
+      await mesh.run(1, {
+        kind: 'route.put',
+        stack: 'team',
+        app: 'web',
+        protocol: 'http',
+        host: 'web.test',
+        targetPort: 80,
+      });
+      const backends = () => mesh.hosts.map(({ proxy }) => proxy.state?.routes[0]?.backend);
+      await mesh.until('two versions', () => backends().every((backend) => backend?.mixedVersions));
+      await untilPercent(mesh, 100);
+      await mesh.advance(800);
+      const running = mesh.hosts.flatMap(({ engine }) => engine.containers.filter(({ state }) => state === 'running'));
+      const last = backends().map((backend) => backend?.mixedVersions?.leaving.at(-1));
+      expect(last).toMatchObject(Array(3).fill({ version: 1 }));
+      expect(running.map(({ name }) => name)).toContain(last[0]?.container);
+      expect(await mesh.finished(1, id)).toMatchObject({ state: 'succeeded' });
+      await mesh.until('one version', () => backends().every((backend) => backend?.mixedVersions === undefined));
+    });
+  });
+});
+
 describe('a canary', () => {
   it('gets the chosen percentage, which can change until the rollout is continued', async () => {
     await onMesh(three, async (mesh) => {

@@ -47,7 +47,7 @@ it('reports a missing app, treats an app that went to another team as missing, a
       ['data', 'blue'],
     ] as const) {
       await mesh.run(1, { kind: 'team.put', team });
-      await mesh.run(1, { kind: 'owner.set', type: 'stack', name, team, from: null });
+      await mesh.run(1, { kind: 'owner.set', type: 'stack', name, team, from: null, force: true });
     }
     await mesh.advance(500);
     const scaled = await begin(mesh, 1, {

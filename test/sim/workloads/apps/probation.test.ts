@@ -18,7 +18,7 @@ async function upgraded(mesh: MemoryMesh) {
 }
 
 describe('after a rollout', () => {
-  it.each(['stays', 'dies'])('a crash within 30 s rolls the version back, if the steward %s', async (fate) => {
+  it.each(['stays', 'dies'])('a crash within 60 s rolls the version back, if the steward %s', async (fate) => {
     await onMesh(three, async (mesh) => {
       const { steward, other, engineId } = await upgraded(mesh);
       await deployed(mesh, 1, scaleOf('web', 4));
@@ -46,7 +46,7 @@ describe('after a rollout', () => {
       const lost = mesh.host((other.number % 3) + 1);
       mesh.kill(lost.number);
       lost.engine.crash();
-      await mesh.advance(26_000);
+      await mesh.advance(56_000);
       other.engine.exit(engineId, 7);
       await mesh.advance(10_000);
       expect(deployment(mesh, steward)).toMatchObject({ version: 2, reached: [1, 2] });

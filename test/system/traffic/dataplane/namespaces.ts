@@ -48,7 +48,8 @@ export class Namespace {
   async serve(name: string): Promise<void> {
     this.start(['socat', 'TCP-LISTEN:80,fork,reuseaddr,backlog=64', `SYSTEM:echo ${name} $SOCAT_PEERADDR`]);
     this.start(['socat', 'UDP-RECVFROM:81,fork', `SYSTEM:read -r line; echo ${name} $SOCAT_PEERADDR`]);
-    this.start(['socat', 'TCP-LISTEN:7,fork,reuseaddr', 'PIPE']);
+    // A writable pipe only has room for one page. A larger write can block, and only socat itself reads the pipe.
+    this.start(['socat', '-b', '4096', 'TCP-LISTEN:7,fork,reuseaddr', 'PIPE']);
     await this.sh('until [ "$(ss -Hlntu | grep -cE ":(7|80|81) ")" = 3 ]; do sleep 0.02; done');
   }
 

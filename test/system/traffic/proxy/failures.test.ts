@@ -271,3 +271,16 @@ describe('requests in flight', () => {
     expect(await world.tally(1, 'shop.test')).toEqual({ [backend.address]: 1 });
   });
 });
+
+it('counts a client that gives up after a long wait, but not one that leaves at once', async () => {
+  const backend = await world.backend();
+  const held = hold(backend);
+  await world.apply([route('hangs', backendOf(backend), { timeoutMs: 60_000 })]);
+  const visit = async () => (await world.open('hangs.test')).on('error', () => {}).end();
+  const [hasty, patient] = [await visit(), await visit()];
+  await waitFor('the requests', () => held.length === 2);
+  hasty.destroy();
+  patient.setTimeout(4_500, () => patient.destroy());
+  await waitFor('both to leave', async () => (await inFlight(backend)) === 0);
+  expect((await world.proxy.stats(NEVER)).routes).toMatchObject([{ requests: 2, errors: 0, abandoned: 1 }]);
+});

@@ -1,11 +1,15 @@
+import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { Encrypter } from 'age-encryption';
 import { expect, it, onTestFinished } from 'vitest';
-import { readConfig, restoreAgent } from '../../../../agent/daemon/main.ts';
+import { readConfig } from '../../../../agent/daemon/config.ts';
+import { restoreAgent } from '../../../../agent/daemon/main.ts';
 import { encodeEntry } from '../../../../agent/data/backups/archive.ts';
+import { writeDescription, writePart, writeSummary } from '../../../../agent/data/backups/transfer/parts.ts';
 import { newCatalog } from '../../../../agent/foundation/mesh/core/records/catalog.ts';
 import { encodeRecord } from '../../../../agent/foundation/mesh/core/records/codec.ts';
 import { draft } from '../../../../agent/foundation/mesh/core/records/draft.ts';
@@ -19,7 +23,10 @@ import { shoal } from '../../cli/io-fake.ts';
 
 const PASSPHRASE = 'correct horse battery';
 const { hostId } = new FakeIdentity('old');
-const kept = { 'future/kind': { text: 'x'.repeat(100_000) }, 'accesstokens/robot': { type: 'robot' } };
+const kept = {
+  'future/kind': { text: randomBytes(90_000).toString('base64') },
+  'accesstokens/robot': { type: 'robot' },
+};
 const dropped = {
   [`members/${hostId}`]: { hostId, name: 'old' },
   'tokens/join': {},
@@ -28,7 +35,7 @@ const dropped = {
   'runs/team/job/1': { state: 'pending' },
 };
 
-function archive(version = DATA_FORMAT): Buffer {
+function catalogArchive(version = DATA_FORMAT): Buffer {
   const values = { ...kept, ...dropped, 'operations/1': { state: 'running' } };
   const writes = Object.entries(values).map(([key, value]) => ({ key, value: JSON.stringify(value) }));
   const drafted = draft(newCatalog(), writes, hostId, 1_000);
@@ -38,9 +45,19 @@ function archive(version = DATA_FORMAT): Buffer {
     ...drafted.records.map((record) =>
       encodeEntry({ type: 'record', record: Buffer.from(encodeRecord(record)).toString() }),
     ),
-    encodeEntry({ type: 'end', records: writes.length, blobs: 0, missingBlobs: 0 }),
+    encodeEntry({ type: 'end', records: writes.length }),
   ]);
 }
+
+const id = `bk_${'0'.repeat(26)}`;
+const definition = { refs: [], sizeBytes: 0, addedBytes: 0 };
+const facts = { cause: 'manual', takenAt: new Date(0).toISOString(), createdBy: 'ann', places: ['mesh'], failed: [] };
+const mesh = { ...facts, id, meshId: 'old', definition, hostPaths: [] };
+const archive = Buffer.concat([
+  await buffer(writeDescription({ version: DATA_FORMAT, lineage: '', mesh, stacks: [], images: [] }, true)),
+  await buffer(writePart({ type: 'catalog' }, ReadableStream.from([catalogArchive()]))),
+  writeSummary({ missingBlobs: 0 }),
+]);
 
 function encrypt(content: Uint8Array, passphrase = PASSPHRASE): Promise<Uint8Array> {
   const encrypter = new Encrypter();
@@ -57,12 +74,17 @@ async function hostWith(file: Uint8Array) {
   return {
     path,
     dataDir,
-    restore: () => restoreAgent(readConfig({ SHOAL_NETWORK: 'off' }, { dataDir, name: 'new' }), path, PASSPHRASE),
+    restore: () =>
+      restoreAgent(readConfig({ SHOAL_NETWORK: 'off' }, { dataDir, name: 'new' }), {
+        path,
+        passphrase: PASSPHRASE,
+        signal: new AbortController().signal,
+      }),
   };
 }
 
 it('restores unknown kinds, but no members, join tokens, sessions or running work', async () => {
-  const { dataDir, restore } = await hostWith(await encrypt(archive()));
+  const { dataDir, restore } = await hostWith(await encrypt(archive));
   expect(await restore()).toMatchObject({ missingHosts: ['old'] });
   const store = await LevelStore.open(join(dataDir, 'store'));
   const records = await Array.fromAsync(storedRecords(store)).finally(() => store.close());
@@ -73,12 +95,13 @@ it('restores unknown kinds, but no members, join tokens, sessions or running wor
 });
 
 it.each([
-  ['a wrong passphrase', () => encrypt(archive(), 'another one'), 'passphrase is wrong'],
-  ['a backup of 0.3.0', () => encrypt(archive(1)), '0.3.0 or earlier'],
-  ['a backup of a newer version', () => encrypt(archive(DATA_FORMAT + 1)), 'newer version'],
-  ['a truncated file', async () => (await encrypt(archive())).subarray(0, -1), 'truncated'],
-  ['a truncated archive', () => encrypt(archive().subarray(0, -1)), 'truncated'],
-  ['a modified file', async () => (await encrypt(archive())).fill(0, 80_000, 80_032), 'damaged'],
+  ['a wrong passphrase', () => encrypt(archive, 'another one'), 'passphrase is wrong'],
+  ['a backup of 0.3.0', () => encrypt(catalogArchive(1)), '0.3.0 or earlier'],
+  ['a backup of a newer version', () => encrypt(catalogArchive(DATA_FORMAT + 1)), 'newer version'],
+  ['a truncated file', async () => (await encrypt(archive)).subarray(0, -1), 'truncated'],
+  ['a truncated archive', () => encrypt(archive.subarray(0, -1)), 'truncated'],
+  ['a modified file', async () => (await encrypt(archive)).fill(0, 80_000, 80_032), 'damaged'],
+  ['the backup of a stack', async () => encrypt(await buffer(writeDescription({}, false))), 'shoal backup upload'],
   ['an empty file', async () => new Uint8Array(), 'not a Shoal backup'],
 ])('%s changes nothing', async (_name, file, message) => {
   const { dataDir, restore } = await hostWith(await file());
@@ -87,18 +110,27 @@ it.each([
 });
 
 it('does not save a download that ended early', async () => {
-  const file = await encryptBackup(ReadableStream.from([archive().subarray(0, -300)]), PASSPHRASE);
+  const file = await encryptBackup(ReadableStream.from([archive.subarray(0, -300)]), PASSPHRASE);
   await expect(Array.fromAsync(file)).rejects.toThrow('ended the download early');
 });
 
-it('does not replace an earlier backup with one that lacks a snapshot', async () => {
+it('does not replace an earlier backup with one that lacks a volume', async () => {
   const { path } = await hostWith(Buffer.from('earlier'));
   const api = await FakeApi.start();
   onTestFinished(() => api.stop());
-  api.on('GET /v1/backup', (reply) => reply.end(encodeEntry({ type: 'end', records: 0, blobs: 0, missingBlobs: 1 })));
+  api.on(`GET /v1/backups/${id}/archive`, (reply) => reply.end(writeSummary({ missingBlobs: 1 })));
   await writeFile(`${path}.key`, PASSPHRASE);
-  const result = await shoal(api.url, ['backup', path, '--snapshots', '--passphrase-file', `${path}.key`]);
+  const result = await shoal(api.url, ['backup', 'download', id, '-o', path, '--passphrase-file', `${path}.key`]);
   expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('mesh.age.incomplete') });
   expect(await readFile(path, 'utf8')).toBe('earlier');
   expect(existsSync(`${path}.incomplete`)).toBe(true);
+});
+
+it('reports a wrong passphrase of an upload as such', async () => {
+  const { path } = await hostWith(await encrypt(archive, 'another one'));
+  const api = await FakeApi.start();
+  onTestFinished(() => api.stop());
+  await writeFile(`${path}.key`, PASSPHRASE);
+  const { stderr } = await shoal(api.url, ['backup', 'upload', path, 'shop', '--passphrase-file', `${path}.key`]);
+  expect(stderr).toContain('passphrase is wrong');
 });

@@ -137,7 +137,7 @@ describe('GitLab', () => {
     expect(lines).toEqual([`POST ${LAB}/statuses/${sha}`, `GET ${LAB}/hooks?per_page=100`, `POST ${LAB}/hooks`]);
     expect(bodies.filter(Boolean)).toEqual([
       { state: 'failed', name: 'shoal/shop', description: 'Why', target_url: 'https://shop.test', ref: 'main' },
-      { url: webhook.url, token: 'signs', push_events: true, merge_requests_events: true },
+      { url: webhook.url, token: 'signs', push_events: true, tag_push_events: true, merge_requests_events: true },
     ]);
   });
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { recordKinds } from '../../../../agent/daemon/modules.ts';
-import { restoredRecords } from '../../../../agent/data/backups/core/restored-records.ts';
+import { restoredRecords } from '../../../../agent/data/backups/mesh-restore/core/restored-records.ts';
 import { type MachineFacts, nextStep } from '../../../../agent/fleet/machine-pools/core/next-step.ts';
 import { type Demand, planGrowth } from '../../../../agent/fleet/machine-pools/core/plan-growth.ts';
 import { refuseVariables } from '../../../../agent/fleet/machine-pools/core/pools.ts';

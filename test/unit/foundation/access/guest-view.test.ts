@@ -32,8 +32,8 @@ const isShown = (path: readonly string[]) =>
 
 it('shows and hides exactly the texts in the reviewed table', async () => {
   const ofStacks = `App AppAddress AppOperation Autoscaler Build BuildDefinition BuildWebhook Container Database DatabaseLink
-    Decision DomainCheck Event GitStack Previews Route Run Secret Snapshot SnapshotSchedule Stack StackBackup
-    StackDataOperation StackDrills StackExport StackForge StackSnapshot TrafficHistory Version Volume VolumePart`;
+    Decision DomainCheck Event GitStack Previews Route Run Secret Stack
+    StackExport StackForge TrafficHistory Version Volume`;
   const others = Object.keys(schemas).filter((name) => schemas[name]?.properties?.stack !== undefined);
   const lines = [...new Set([...ofStacks.split(/\s+/), ...others])].sort().map((name) => {
     // Messages are tested below, and the other containers of a replica have the fields of the main one.

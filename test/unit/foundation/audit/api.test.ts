@@ -62,9 +62,9 @@ it('records changes and denials, but no ordinary reads', async () => {
 });
 
 it("shows team admins only their team's entries, and a transfer to both teams", async () => {
-  await ask('root', 'PUT', '/v1/owners/stack/shop', { team: 'blue', from: 'red' });
+  await ask('root', 'POST', '/v1/stacks/shop/transfer', { team: 'blue', from: 'red' });
   expect(await entries('', 'ann')).toHaveLength(6);
-  expect(await entries('', 'bob')).toMatchObject([{ action: 'setOwner', teams: ['red', 'blue'] }]);
+  expect(await entries('', 'bob')).toMatchObject([{ action: 'transferStack', teams: ['red', 'blue'] }]);
   expect((await ask('bob', 'GET', '/v1/audit/export')).body.trim().split('\n')).toHaveLength(1);
   expect((await ask('bob', 'GET', '/v1/audit?team=red')).statusCode).toBe(404);
   for (const user of ['dev', 'monitor']) expect((await ask(user, 'GET', '/v1/audit')).statusCode).toBe(403);

@@ -74,6 +74,20 @@ describe('a catalog with a renamed stack', () => {
     expect(catalog.list(deletedOf(stackRecords.key('store')))).toEqual([]);
   });
 
+  it('keeps a rename that has lost against a later write, and reads a lost version that has a former name', async () => {
+    const { member, catalog } = await withShop();
+    const renamed = (name: string, atMs: number) => ({ ...stackOf('shop', name), lastRename: { name, atMs } });
+    await member.receive(stackRecords.key('shop'), renamed('store', 1));
+    await member.clock.advance(1);
+    await member.receive(stackRecords.key('shop'), stackOf('shop', 'shop'));
+    expect(catalog.keys(stackRecords.prefix())).toEqual(['stacks/store']);
+    await member.clock.advance(1);
+    await member.put(stackRecords.key('store'), renamed('shop', 2));
+    expect(catalog.list(historyOf(stackRecords.key('shop'))).map(({ value }) => value.lastRename?.name)).toContain(
+      'store',
+    );
+  });
+
   it('refuses to change an ID', async () => {
     const { catalog } = await withShop();
     const copy = () => catalog.draft([{ key: stackRecords.key('copy'), value: stackOf('shop', 'copy') }]);
@@ -131,7 +145,6 @@ describe('the declarations', () => {
     );
     expect(marked.filter((field) => !field.startsWith('deleted/')).sort()).toEqual([
       'builds source.parentStack',
-      'drills copy',
       'gitstacks pin.parent',
       'routes previewOf',
       'stacks fork.source',

@@ -38,10 +38,10 @@ describe('revisions', () => {
   it('a conflict has its own error code', async () => {
     const { ask } = await openApi();
     await deploy(ask);
-    const response = await ask({ method: 'DELETE', url: '/v1/stacks/web' });
+    const response = await ask({ method: 'POST', url: '/v1/stacks/web/undelete' });
     expect(response.statusCode).toBe(409);
-    expect(response.json()).toMatchObject({ code: 'conflict', detail: expect.stringContaining('shop') });
-    expect((await ask({ method: 'DELETE', url: '/v1/stacks/web?others=remove' })).statusCode).toBe(202);
+    expect(response.json()).toMatchObject({ code: 'conflict', detail: expect.stringContaining('not in the bin') });
+    expect((await ask({ method: 'DELETE', url: '/v1/stacks/web' })).statusCode).toBe(202);
   });
 });
 

@@ -1,10 +1,6 @@
 import { expect, it } from 'vitest';
-import {
-  addToHistory,
-  type DiskHistory,
-  diskReadings,
-} from '../../../../agent/health/notifications/alerts/core/disks.ts';
-import { type Latches, nextLatches, raisedIn } from '../../../../agent/health/notifications/alerts/core/latch.ts';
+import { addToHistory, type DiskHistory, diskReadings } from '../../../../agent/health/problems/monitor/core/disks.ts';
+import { type Latches, nextLatches, raisedIn } from '../../../../agent/health/problems/monitor/core/latch.ts';
 
 const GiB = 1024 ** 3;
 

@@ -69,8 +69,8 @@ describe.each([
   );
 
   it("keeps an app's output on its line", () => {
-    expect(requestOf(format, { incidents: [incident('a\r\nResolved\u2028b\u202ec')] }).text).toContain(
-      'a Resolved b c',
+    expect(requestOf(format, { incidents: [incident('a\r\nResolved\u2028b\u202ec')] }).text).toMatch(
+      /a \\?\| Resolved b c/,
     );
   });
 });

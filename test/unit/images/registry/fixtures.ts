@@ -1,3 +1,5 @@
+import { mark, type ReachableInput } from '../../../../agent/images/registry/core/reachable.ts';
+import { digestsOf, type ImageUse } from '../../../../agent/workloads/runtime/core/image-digests.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import type { Descriptor, ManifestFacts, ManifestRecord } from '../../../../protocol/schemas/images/image.ts';
 import { hostA } from '../../../framework/model-world.ts';
@@ -36,3 +38,14 @@ export const recordOf = (facts: ManifestFacts, change: Partial<ManifestRecord> =
   pushedTo: hostA,
   ...change,
 });
+
+export type MarkInput = ReachableInput & { readonly uses: Iterable<ImageUse> };
+
+/** Marks as a sweep of blobs does, which also keeps the used digests that have no manifest. */
+export function reachable(input: MarkInput) {
+  const used = digestsOf(input.uses);
+  const marked = mark(input, used);
+  const blobs = new Map(marked.blobs);
+  for (const digest of used) if (!blobs.has(digest)) blobs.set(digest, new Set());
+  return { ...marked, blobs };
+}

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { FakeClock } from '../../../../agent/foundation/lib/clock-fake.ts';
 import { ControllerRuntime } from '../../../../agent/foundation/lib/controllers/controller-runtime.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
@@ -34,7 +34,11 @@ function collecting(nowMs: number) {
       return () => handlers.delete(handler);
     },
   };
+  const state = { uses: [] as ({ image: string } | undefined)[], isInMajority: true };
   const deps = {
+    records: world,
+    extensions: { all: () => [() => state.uses] },
+    events: { record: () => {} },
     blobs: { list: async () => [], remove: async () => {} },
     catalog,
     images: new ImageMetadata(catalog as never, () => new Map()),
@@ -49,7 +53,7 @@ function collecting(nowMs: number) {
     onRemoved: () => {},
     diskShortage: { whileShort: () => {}, bytesOf: () => 0 },
     isReady: () => true,
-    isInMajority: () => true,
+    isInMajority: () => state.isInMajority,
   } as unknown as GarbageCollectorDeps;
   const collector = new GarbageCollector(deps);
   /** Runs a sweep and returns the remaining image records. */
@@ -60,7 +64,7 @@ function collecting(nowMs: number) {
     await swept;
     return [...world.list('tags/'), ...world.list('manifests/')].map(({ key }) => key.replace(/sha256:0*/, '')).sort();
   };
-  return { world, clock, sweep };
+  return { world, clock, sweep, state };
 }
 
 function wrap<T>(value: T | undefined) {
@@ -162,4 +166,51 @@ it('retention keeps immutable tags', async () => {
   world.do({ kind: 'repository.put', repository: 'team/app', retention: { keepTags: [] }, immutableTags: ['v*'] });
   for (const tag of ['v1', 'test']) world.do({ kind: 'image.push', repository: 'team/app', manifest: factsOf(1), tag });
   expect(await sweep()).toEqual(['manifests/team/app/1', 'tags/team/app/v1']);
+});
+
+describe('an image that a stack has built', () => {
+  const repository = 'shop/web';
+  const push = { kind: 'image.push', repository, manifest: factsOf(1), tag: 'abc' } as const;
+  const STORED = ['manifests/shop/web/1', 'tags/shop/web/abc'];
+  function built() {
+    const all = collecting(Date.parse('2030-03-01T00:00:00Z'));
+    all.world.do({ ...push, builtBy: 'shop' });
+    const sweepIn = async (ms: number) => {
+      await all.clock.advance(ms);
+      return all.sweep();
+    };
+    return { ...all, sweepIn };
+  }
+
+  it('loses its tag after the grace period, and goes after another', async () => {
+    const { sweepIn } = built();
+    expect(await sweepIn(HOUR_MS)).toEqual(STORED);
+    expect(await sweepIn(HOUR_MS)).toEqual(['manifests/shop/web/1']);
+    expect(await sweepIn(2 * HOUR_MS)).toEqual([]);
+  });
+
+  it.each<[string, (all: ReturnType<typeof built>) => unknown]>([
+    ['it is in use', ({ state }) => state.uses.push({ image: `other/name@${digestOf(1)}` })],
+    ['a use cannot be read', ({ state }) => state.uses.push(undefined)],
+    ['the member is in a minority', ({ state }) => Object.assign(state, { isInMajority: false })],
+    ['a user has pushed the same tag', ({ world }) => [world.do(push), world.do({ ...push, builtBy: 'shop' })]],
+    ['its tag is immutable', ({ world }) => world.do({ kind: 'repository.put', repository, immutableTags: ['*'] })],
+    [
+      'its repository has rules',
+      ({ world }) => world.do({ kind: 'repository.put', repository, retention: { keepLast: 1 } }),
+    ],
+    ['the clean-up is off', ({ world }) => world.do({ kind: 'image-cleanup.put', keepsUnused: true })],
+  ])('stays if %s', async (_name, prepare) => {
+    const all = built();
+    prepare(all);
+    await all.sweepIn(3 * HOUR_MS);
+    expect(await all.sweepIn(3 * HOUR_MS)).toEqual(STORED);
+  });
+
+  it('stays under the tag that a user has added', async () => {
+    const { world, sweepIn } = built();
+    world.do({ ...push, tag: 'good' });
+    await sweepIn(3 * HOUR_MS);
+    expect(await sweepIn(3 * HOUR_MS)).toEqual(['manifests/shop/web/1', 'tags/shop/web/good']);
+  });
 });

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type ReachableInput, reachable } from '../../../../agent/images/registry/core/reachable.ts';
 import type { ManifestRecord } from '../../../../protocol/schemas/images/image.ts';
-import { blob, digestOf, factsOf, indexOf, recordOf } from './fixtures.ts';
+import { blob, digestOf, factsOf, indexOf, type MarkInput, reachable, recordOf } from './fixtures.ts';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -12,7 +11,7 @@ const numbersOf = (manifests: readonly ManifestRecord[]) =>
   manifests.map(({ digest }) => Number(`0x${digest.slice('sha256:'.length)}`));
 
 /** Returns the numbers of the unreachable manifests. Each has been unreferenced for 31 days unless the row says otherwise. */
-function unreachable(all: readonly ManifestRecord[], more: Partial<ReachableInput> = {}): number[] {
+function unreachable(all: readonly ManifestRecord[], more: Partial<MarkInput> = {}): number[] {
   const manifests = all.map((manifest) => ({ ...since(31 * DAY_MS), ...manifest }));
   const input = { manifests, tags: [], uses: [], nowMs, graceMs: 2 * HOUR_MS, ...more };
   return numbersOf(reachable(input).unreachable);
@@ -27,7 +26,7 @@ const referrer = recordOf(factsOf(7, { subject: digestOf(1) }));
 const upstream = { repository: 'docker.io/library/nginx' };
 
 describe('garbage collection', () => {
-  const rows: { name: string; manifests: ManifestRecord[]; more?: Partial<ReachableInput>; goes: number[] }[] = [
+  const rows: { name: string; manifests: ManifestRecord[]; more?: Partial<MarkInput>; goes: number[] }[] = [
     { name: 'deletes an untagged image', manifests: [recordOf(factsOf(1))], goes: [1] },
     { name: 'keeps a tagged image', manifests: [recordOf(factsOf(1))], more: { tags: [tag(1)] }, goes: [] },
     {

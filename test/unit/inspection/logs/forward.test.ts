@@ -10,6 +10,7 @@ import {
 import { SEGMENT_BYTES, Segments } from '../../../../agent/inspection/logs/core/segments.ts';
 import { FakeCollectors } from '../../../../agent/inspection/logs/forwarding/collector-fake.ts';
 import { Forwarder } from '../../../../agent/inspection/logs/forwarding/forwarder.ts';
+import { Spool } from '../../../../agent/inspection/logs/forwarding/spool.ts';
 
 const line = (text: string, change: Partial<ContainerLine> = {}): ContainerLine => ({
   at: '2026-01-31T12:00:00.123456789Z',
@@ -169,4 +170,36 @@ describe('a forwarder', () => {
     expect(texts().at(-1)).toMatch(/^399 /);
     await forwarder.stop();
   });
+});
+
+it('a spool keeps the lines that are being written while the earlier ones are marked as sent', async () => {
+  const folder = new FakeFolder();
+  const spool = await Spool.open({
+    name: 'http',
+    folder,
+    store: new FakeStore(),
+    clock: new FakeClock(),
+    maxBytes: SEGMENT_BYTES,
+    teamOf: () => undefined,
+    teamCount: () => 0,
+    onLost: () => {},
+    onLines: () => {},
+  });
+  await spool.add('ct_1', [line('first')]);
+  await spool.flush();
+  const batch = (await spool.next()) ?? expect.unreachable();
+  await spool.add('ct_1', [line('second')]);
+  const [began, disk] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const append = folder.append.bind(folder);
+  folder.append = async (...args) => {
+    await append(...args);
+    began.resolve();
+    await disk.promise;
+  };
+  const flushed = spool.flush();
+  await began.promise;
+  const marked = spool.markSent(batch);
+  disk.resolve();
+  await Promise.all([flushed, marked]);
+  expect((await spool.next())?.lines).toMatchObject([{ text: 'second' }]);
 });

@@ -112,7 +112,7 @@ describe('a Dockerfile', () => {
       'FROM pin/a',
       'COPY --chown=node . /app',
       'WORKDIR /app',
-      'RUN --mount=type=secret,id=npm,mode=0444 ["/bin/sh","-ec","cat <<A\\nFROM b"]',
+      'RUN --mount=type=secret,id=npm,mode=0444 ["/bin/sh","-ec","export NPM=\\"$(cat /run/secrets/npm)\\" npm=\\"$(cat /run/secrets/npm)\\"; cat <<A\\nFROM b"]',
       'ENTRYPOINT []',
       'CMD ["/bin/sh","-ec","x"]',
     ]);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { imageTag } from '../../../../agent/stacks/builds/core/image-tag.ts';
-import { selectRef } from '../../../../agent/stacks/builds/core/refs.ts';
+import { byVersion, matchesRef, selectRef } from '../../../../agent/stacks/builds/core/refs.ts';
 
 it.each([
   ['main', 'v1.2+rc', 'v1.2-rc'],
@@ -17,15 +17,26 @@ const refs = ['heads/main', 'heads/release/1', `heads/${'a'.repeat(200)}`, 'tags
 );
 
 it.each([
-  [{}, undefined, 'refs/heads/main'],
-  [{ tag: 'v*' }, undefined, 'refs/tags/v10'],
-  [{ branch: 'r*/*', tag: 'v*' }, undefined, 'refs/heads/release/1'],
-  [{}, 'v9', 'refs/tags/v9'],
-  [{}, 'main', 'refs/heads/main'],
-  [{}, 'refs/tags/main', 'refs/tags/main'],
-  [{}, 'deleted', undefined],
-  [{ branch: 'mai*in' }, undefined, undefined],
-  [{ branch: `${'a*'.repeat(50)}b` }, undefined, undefined],
-])('selects a ref for %j and the name %s', (git, name, expected) => {
-  expect(selectRef(git, refs, name)?.ref).toBe(expected);
+  ['v9', 'refs/tags/v9'],
+  ['v*', 'refs/tags/v10'],
+  ['main', 'refs/heads/main'],
+  ['refs/tags/main', 'refs/tags/main'],
+  ['deleted', undefined],
+  ['mai*in', undefined],
+  [`${'a*'.repeat(50)}b`, undefined],
+])('selects a ref for the name %s', (name, expected) => {
+  expect(selectRef(refs, name)?.ref).toBe(expected);
+});
+
+it.each([
+  [{}, 3],
+  [{ tag: 'v*' }, 2],
+  [{ branch: 'r*/*', tag: 'v*' }, 3],
+])('may follow with %j %i refs', (git, count) => {
+  expect(refs.filter(({ ref }) => matchesRef(git, ref))).toHaveLength(count);
+});
+
+it('sorts tags by version', () => {
+  const sorted = ['v1.9', 'v1.10', 'v2.0-rc1', 'v2.0', 'v2.0.1', 'v10'].map((ref) => ({ ref }));
+  expect(sorted.toReversed().sort(byVersion)).toEqual(sorted);
 });

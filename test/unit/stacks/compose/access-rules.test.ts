@@ -54,7 +54,7 @@ describe('an address rule behind the ingress', () => {
   });
 
   it('is suspected where a range has an unknown purpose', () => {
-    expect(onPort80('lan 10.0.0.0/8').text).toMatch(/^warning .*each client's address.*\.\/conf/m);
+    expect(onPort80('lan 10.0.0.0/8').text).toMatch(/^warning .*private address.*\.\/conf/m);
   });
 
   it.each([

@@ -78,8 +78,8 @@ describe("a stack's own proxy", () => {
 });
 
 it('a service with the Docker socket is told what it sees', () => {
-  expect(mapCompose({ a: socket }).text).toMatch(/^warning.*its own host.*node\.hostname/m);
-  expect(mapCompose({ a: `${socket}, deploy: { mode: global }` }).text).toMatch(/its own host.*Each replica/);
+  expect(mapCompose({ a: socket }).text).toMatch(/^warning.*its own host.*none on other hosts/m);
+  expect(mapCompose({ a: `${socket}, deploy: { mode: global }` }).text).toMatch(/its own host.*none on other hosts/);
 });
 
 describe('ipv4_address', () => {

@@ -184,7 +184,7 @@ describe('a recipe', () => {
       { ...site('next'), Dockerfile: 'FROM scratch' },
       { type: 'detect', baseImage: 'team/node:1', buildScript: 'make', args: { API: '1' }, secrets: ['npm'] },
     );
-    expect(text).toMatch(/FROM team\/node:1\n.*ARG API.*id=npm.* npm install.*"make".*"next", "start"/s);
+    expect(text).toMatch(/FROM team\/node:1\n.*ARG API.*id=npm.* npm install.*; make".*"next", "start"/s);
     expect(text).not.toContain('run build');
     expect(await generated({ ...flask, Procfile: 'web: a' }, { type: 'detect', startScript: 'b' })).toContain(
       'CMD ["b"]',

@@ -100,7 +100,7 @@ describe("a developer's command", () => {
     [route({ protocol: 'tcp', port: 5432 }), 'conflict'],
     [{ kind: 'volume.create', stack: 'red', volume: 'data', hostId: hostB }, 'conflict'],
     [{ kind: 'volume.create', stack: 'red', volume: 'data', nfs }, 'forbidden'],
-    [{ kind: 'snapshot.restore', stack: 'red', volume: 'data', toHostId: hostB }, 'conflict'],
+    [{ kind: 'seed.copy', seed: 'sd_1', mode: 'create', stack: 'red', volume: 'data', toHostId: hostB }, 'conflict'],
     [{ kind: 'network.create', network: 'new', macvlan }, 'forbidden'],
     [claim('stack', 'new'), 'ok'],
     [claim('stack', 'web'), 'conflict'],

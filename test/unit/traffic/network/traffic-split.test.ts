@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { NetworkContainer } from '../../../../agent/traffic/network/core/network-state.ts';
-import { splitTraffic } from '../../../../agent/traffic/network/core/traffic-split.ts';
+import { mixedVersionsOf, splitTraffic } from '../../../../agent/traffic/network/core/traffic-split.ts';
 import { startRollout } from '../../../../agent/workloads/apps/core/rollout/rollout.ts';
 import type { ContainerId, HostId } from '../../../../protocol/ids.ts';
 import type { Deployment } from '../../../../protocol/schemas/workloads/app.ts';
@@ -88,5 +88,39 @@ describe('splitTraffic', () => {
     const deployments = [deployment('eu', canary({ header, cookie, weight: 5 }))];
     expect(splitTraffic(deployments, ready('eu', '12')).canaryMatch).toEqual({ header, cookie });
     expect(splitTraffic(deployments, ready('eu', '11')).canaryMatch).toBeUndefined();
+  });
+});
+
+describe('mixedVersionsOf', () => {
+  /** Stops the first containers one by one. Returns the replicas that are leaving, or undefined if a 404 is final. */
+  function leavingOf(deployments: readonly Deployment[], versions: string, stops: number) {
+    let app: Parameters<typeof mixedVersionsOf>[3];
+    for (let stopped = 0; stopped <= stops; stopped++) {
+      const all = ready('a', versions).map((each) =>
+        each.replica < stopped ? { ...each, phase: 'stopping' as const } : each,
+      );
+      const { endpoints } = splitTraffic(deployments, all.slice(stopped));
+      const mixedVersions = mixedVersionsOf(deployments, endpoints, all, app);
+      app = { endpoints, ...(mixedVersions && { mixedVersions }) };
+    }
+    return app?.mixedVersions?.leaving.map(({ replica }) => replica);
+  }
+
+  it.each<[string, Partial<Rollout> | undefined, string, number, number[] | undefined]>([
+    ['no rollout', undefined, '12', 0, undefined],
+    ['a rolling update', {}, '112', 0, []],
+    ['a rolling update without a new replica', {}, '11', 1, undefined],
+    ['a rolling update whose old replicas stop', {}, '1122', 2, [0, 1]],
+    ['a rolling update without any replica', {}, '12', 2, undefined],
+    ['a canary', { holdAt: 1 }, '112', 0, undefined],
+    ['an abandoned canary', { abandoned: [3] }, '322', 1, undefined],
+    ['blue-green', blueGreen, '1122', 0, undefined],
+    ['blue-green after its switch', switched, '1122', 2, undefined],
+  ])('%s', (_name, rollout, versions, stops, expected) => {
+    expect(leavingOf([deployment('a', rollout)], versions, stops)).toEqual(expected);
+  });
+
+  it('is absent while another cluster has a canary', () => {
+    expect(leavingOf([deployment('a', {}), deployment('b', { holdAt: 1 })], '12', 0)).toBeUndefined();
   });
 });

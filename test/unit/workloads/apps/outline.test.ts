@@ -54,6 +54,13 @@ describe('the outline of a rollout', () => {
       batches: [[0], [1]],
       why: [/stop first: no extra replicas are allowed \(maxSurge 0\); at most 1 unavailable/],
     },
+    {
+      name: 'the only replica stops first',
+      replicas: 1,
+      change: { policy: { maxSurge: 0 } },
+      batches: [[0]],
+      why: [/the app is down until a replacement is ready/],
+    },
   ])('$name', ({ replicas, change, batches, why }) => {
     const planned = outline(replicas, change);
     expect(planned.batches).toEqual(batches);

@@ -10,7 +10,7 @@ const deployment: Deployment = {
   version: 2,
   replicas: 1,
   operationId: 'op',
-  probation: { version: 2, previous: 1, until: at(30), earlierCrashes: [`c1 ${at(-40)}`] },
+  probation: { version: 2, previous: 1, until: at(60), earlierCrashes: [`c1 ${at(-40)}`] },
 };
 const failure = (nowSeconds: number, crashSeconds: number, change: Partial<Deployment> = {}, version = 2) => {
   const lastCrash = { at: at(crashSeconds), detail: 'exited with code 7' };
@@ -22,15 +22,15 @@ describe('the probation of a version', () => {
   it('fails with the container and its exit', () => {
     const reason = failure(10, 9);
     expect(reason && formatMessage(reason)).toBe(
-      'Version 2 crashed within 30 s of its rollout: web-0 exited with code 7.',
+      'Version 2 crashed within 60 s of its rollout: web-0 exited with code 7.',
     );
   });
 
   it.each([
-    ['a crash that a new steward sees late', failure(50, 29), true],
+    ['a crash that a new steward sees late', failure(80, 59), true],
     ['a crash on a host whose clock is ahead', failure(10, 3_600), true],
     ['a crash during the rollout', failure(10, -40), false],
-    ['a later crash', failure(32, 31), false],
+    ['a later crash', failure(62, 61), false],
     ['a much later crash on a host whose clock is behind', failure(3_600, 10), false],
     ['a crash of the old version', failure(10, 9, {}, 1), false],
     ['a crash after another version was deployed', failure(10, 9, { version: 3 }, 3), false],

@@ -87,6 +87,15 @@ describe('an auction', () => {
     expect(trial.awards).toHaveLength(1);
   });
 
+  it('waits for a slow host instead of giving another one two replicas', () => {
+    const trial = new Trial(['a', 'b', 'c'], { replicas: replicas(3) });
+    trial.offers('a', 2);
+    trial.offers('b', 2);
+    trial.pass(ASK_MS - 50);
+    trial.offers('c', 2);
+    expect(trial.awards.map(({ host }) => host).sort()).toEqual(['a', 'b', 'c']);
+  });
+
   it('waits for slow hosts no longer than the deadline of the round', () => {
     const trial = new Trial(['a', 'b']);
     trial.offers('a', 1);

@@ -1,148 +1,66 @@
-import { type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
-import { checkSchedule, nextTick } from '../../../../../protocol/schedule.ts';
+import Type from 'typebox';
+import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
-import { type Drill, type DrillRequest, drillLimits } from '../../../../../protocol/schemas/data/drill.ts';
+import { DrillInput } from '../../../../../protocol/schemas/data/backups/schedule.ts';
+import { Name } from '../../../../../protocol/schemas/foundation/common.ts';
 import {
-  accept,
   type CatalogView,
   type DecideContext,
   refuse,
-  refuseField,
-  timestamp,
   type Verdict,
-  type Write,
 } from '../../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
 import { compareText } from '../../../../foundation/lib/core/order.ts';
-import { fullNameOf } from '../../../../stacks/deploys/snapshots/core/stack-data.ts';
-import { deployStateOf, noDeploysOf } from '../../../../workloads/apps/core/stacks.ts';
-import { backupOwnerOf } from '../../offsite/core/owners.ts';
-import type { SavedStack } from '../../stacks/core/saved-stack.ts';
-import { drillRecords, drillScheduleRecords } from '../records.ts';
-import { activeDrillOf, drillsOf, hasStack } from './history.ts';
+import { runningOperationsOf } from '../../../../foundation/operations/core/locks.ts';
+import { operationType } from '../../../../foundation/operations/core/operation-type.ts';
+import { forkOf } from '../../../../workloads/apps/core/stacks.ts';
+import { backupOriginOf } from '../../core/owners.ts';
+import { scheduleKeyOf } from '../../schedules/records.ts';
+import { canDrill } from './results.ts';
 
 /** Each team, and the mesh admins, can have one of them. */
 const DRILLS_AT_ONCE = 2;
-const INTERVAL_MIN_MS = 3_600_000;
-const TICKS_CHECKED = 4;
 
-export const drillWrite = (value: Drill): Write => ({ key: drillRecords.key(value.stack, value.number), value });
+export const drillOperation = operationType('drill', Type.Object({ ...DrillInput.properties, copy: Name }));
+
+/** Lists the drills that run or wait, oldest first. */
+export const runningDrillsOf = (view: CatalogView) =>
+  runningOperationsOf(view)
+    .filter(drillOperation.is)
+    .sort((a, b) => compareText(a.id, b.id));
 
 /** All drills of a stack use one name, because a team keeps each name that it has used. Another team cannot guess it. */
 function copyNameOf(view: CatalogView, stack: string): string {
-  const parts = [stack, deployStateOf(view, stack)?.createdAt, backupOwnerOf(view, stack)?.createdAt];
-  return `${stack.slice(0, 24).replace(/-+$/, '')}-drill-${hashHex(parts.join(' ')).slice(0, 8)}`;
+  const { stackCreatedAt, owner } = backupOriginOf(view, stack);
+  const hash = hashHex([stack, stackCreatedAt, owner?.createdAt].join(' '));
+  return `${stack.slice(0, 24).replace(/-+$/, '')}-drill-${hash.slice(0, 8)}`;
 }
 
 /** Checks whether a stack, which may be gone, has the name of a drill's copy. */
 export const isCopyName = (name: string): boolean => /-drill-[0-9a-f]{8}$/.test(name);
 
-/** Returns the writes that queue a drill and drop the oldest. The last result stays, so that cancelled drills hide no failure. */
-export function queueWrites(
-  view: CatalogView,
-  stack: string,
-  request: DrillRequest,
-  nowMs: number,
-): [Write, ...Write[]] {
-  const { schedule: _, updatedAt: __, ...saved } = view.get(drillScheduleRecords.key(stack)) ?? {};
-  const [earlier, owner] = [drillsOf(view, stack), backupOwnerOf(view, stack)];
-  const last = earlier.findLast(({ result }) => result !== 'cancelled');
-  const added = drillWrite({
-    ...saved,
-    ...request,
-    stack,
-    number: (earlier.at(-1)?.number ?? 0) + 1,
-    ...(owner && { owner }),
-    copy: copyNameOf(view, stack),
-    phase: 'waiting',
-    createdAt: timestamp({ nowMs }),
-    notices: [],
-  });
-  const dropped = earlier.slice(0, 1 - drillLimits.history).filter((drill) => drill !== last);
-  return [added, ...dropped.map(({ number }) => ({ key: drillRecords.key(stack, number), value: undefined }))];
+/** Returns the stack of which a drill has made this copy, if that drill has ended. */
+export function sourceOfLeftover(view: CatalogView, copy: string): string | undefined {
+  const { drill, source } = forkOf(view, copy) ?? {};
+  return drill && runningDrillsOf(view).every(({ input }) => input.copy !== copy) ? source : undefined;
 }
-
-const refuseUnknown = (view: CatalogView, stack: string) => refuse('not-found', noDeploysOf(view, stack));
 
 export function startDrill(
-  { kind: _, stack, ...request }: CommandOf<'drill.start'>,
-  view: CatalogView,
-  { nowMs }: DecideContext,
-): Verdict {
-  if (!hasStack(view, stack)) return refuseUnknown(view, stack);
-  if (activeDrillOf(view, stack)) return refuse('in-progress', msg('drills.running', { stack }));
-  const writes = queueWrites(view, stack, request, nowMs);
-  return accept({}, ...writes);
-}
-
-/** Returns a drill with its result. Its copy is removed next. */
-export const withResult = (
-  drill: Drill,
-  result: NonNullable<Drill['result']>,
-  nowMs: number,
-  problem?: Message,
-): Drill => ({
-  ...drill,
-  phase: 'removing',
-  result,
-  finishedAt: timestamp({ nowMs }),
-  ...(problem && { problem: toDetail(problem, drillLimits.detailLength) }),
-});
-
-export function cancelDrill(
-  { stack }: CommandOf<'drill.cancel'>,
-  view: CatalogView,
-  { nowMs }: DecideContext,
-): Verdict {
-  const drill = activeDrillOf(view, stack);
-  if (drill === undefined || drill.result) return refuse('conflict', msg('drills.not-running', { stack }));
-  return accept({}, drillWrite(withResult(drill, 'cancelled', nowMs)));
-}
-
-export function setSchedule(
-  { kind: _, ...fields }: CommandOf<'drill.schedule'>,
+  { kind: _, stack, ...given }: CommandOf<'drill.start'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { stack, schedule } = fields;
-  if (!hasStack(view, stack)) return refuseUnknown(view, stack);
-  const problem = checkSchedule(schedule, context.nowMs);
-  if (problem !== undefined) return refuseField('invalid-request', `/schedule/${problem.field}`, problem.message);
-  for (let count = 0, tickMs = nextTick(schedule, context.nowMs); tickMs && count < TICKS_CHECKED; count++) {
-    const nextMs = nextTick(schedule, tickMs);
-    if (nextMs !== undefined && nextMs - tickMs < INTERVAL_MIN_MS)
-      return refuseField('invalid-request', '/schedule/expression', msg('drills.too-often'));
-    tickMs = nextMs;
-  }
-  return accept({}, { key: drillScheduleRecords.key(stack), value: { ...fields, updatedAt: timestamp(context) } });
+  if (!canDrill(view, stack)) return refuse('not-found', msg('stacks.not-found', { stack }));
+  const { schedule: __, ...saved } = view.get(scheduleKeyOf(stack))?.drill ?? {};
+  const input = { ...saved, ...given, copy: copyNameOf(view, stack) };
+  const title = msg('operation-kinds.drill', { stack });
+  return drillOperation.start({ stack, subject: { type: 'stack' }, title, locks: ['drill'], input }, view, context);
 }
 
-/** Removes the schedule, and ends the incident of a failed drill. */
-export function turnOff({ stack }: CommandOf<'drill.unschedule'>, view: CatalogView): Verdict {
-  const failed = drillsOf(view, stack).findLast(({ result }) => result === 'failed');
-  const dismissed = failed ? [drillWrite({ ...failed, isDismissed: true })] : [];
-  return accept({}, { key: drillScheduleRecords.key(stack), value: undefined }, ...dismissed);
-}
-
-/** Checks whether it is the turn of a waiting drill. The oldest goes first among the teams that have none running. */
-export function isNext(view: CatalogView, { stack }: Drill): boolean {
-  const { waiting = [], restoring = [], removing = [] } = Object.groupBy(drillsOf(view), ({ phase }) => phase);
-  const [first] = waiting
-    .filter(({ owner }) => [...restoring, ...removing].every((other) => other.owner?.team !== owner?.team))
-    .sort((a, b) => compareText(a.createdAt, b.createdAt));
-  return restoring.length < DRILLS_AT_ONCE && first?.stack === stack;
-}
-
-/** Returns why healthy apps would not prove a backup. Most of them start happily on an empty volume. */
-export function whyUnprovable(saved: SavedStack, { allowMissing }: DrillRequest): Message | undefined {
-  const { backup, volumes, external, optedOut } = saved;
-  const images = backup.failed.flatMap(({ kind }) => (kind === 'images' && saved.usesOwnImages ? kind : []));
-  const names = [...saved.missing, ...images];
-  if (names.length > 0) return msg('drills.partial', { names, backup: backup.id });
-  if (external.length > 0 && !allowMissing) return msg('drills.not-backed-up', { names: external });
-  const filled = volumes.filter(({ stored }) => !stored.isEmpty).map(({ copy }) => fullNameOf(copy));
-  const lacksDatabase = [...volumes, ...optedOut].some(
-    ({ database, copy }) => database && !filled.includes(fullNameOf(copy)),
-  );
-  return filled.length === 0 || lacksDatabase ? msg('drills.no-data', { backup: backup.id }) : undefined;
-}
+/**
+ * Selects the drills that may run: the oldest one of each of the first teams. A selected drill stays selected until it ends.
+ *
+ * @param drills oldest first
+ */
+export const drillsInTurn = <T>(drills: readonly T[], teamOf: (drill: T) => string | undefined): T[] =>
+  [...Map.groupBy(drills, teamOf).values()].slice(0, DRILLS_AT_ONCE).flatMap((ofTeam) => ofTeam.slice(0, 1));

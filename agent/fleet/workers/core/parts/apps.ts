@@ -16,10 +16,12 @@ export const appsPart: ViewPart = {
       const team = ownerOf(catalog, 'stack', stack);
       const isSameApp = catalog.get(appRecords.key(stack, app))?.uid === appUid;
       const record = readStack(catalog, stack);
+      const value = record && { ...withoutDeploys(record), ...(record.stop && { stop: record.stop }) };
       return [
-        ...(record ? [{ key: stackRecords.key(stack), value: withoutDeploys(record) }] : []),
+        ...(value ? [{ key: stackRecords.key(stack), value }] : []),
         ...recordsAt(catalog, [
           ownerRecords.key('stack', stack),
+          ...(record?.preview ? [ownerRecords.key('stack', record.preview.parent)] : []),
           ...(isSameApp ? [appRecords.key(stack, app)] : []),
           ...(team === undefined
             ? []

@@ -1,7 +1,9 @@
 import type { HostId } from '../../../../../protocol/ids.ts';
-import { isStackDataOperation, isVolumePart } from '../../../../../protocol/schemas/foundation/operation.ts';
+import { isRestore } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
+import type { SequentialRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
+import type { StepRecord } from '../../../../../protocol/schemas/foundation/operation-step.ts';
 import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
-import { taskRecords } from '../../../../data/backups/offsite/records.ts';
+import { runningBackups } from '../../../../data/backups/core/operations.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { allowListRecords } from '../../../../foundation/access/records.ts';
 import { stackIdOf } from '../../../../foundation/catalog/core/stack-id.ts';
@@ -16,6 +18,8 @@ import { volumeMove } from '../../../../storage/volumes/core/operations.ts';
 import { optionsPurposeOf } from '../../../../storage/volumes/core/plugins.ts';
 import { assignedMounts, mayReclaim } from '../../../../storage/volumes/core/worker-volumes.ts';
 import { copyRecords, pluginRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
+import { linkRecords } from '../../../../traffic/network/records.ts';
+import { hasStoppedApps } from '../../../../workloads/apps/core/restore-holds.ts';
 import { recordsAt, type ViewPart, type ViewRecord } from '../view-part.ts';
 
 /**
@@ -45,9 +49,10 @@ export const volumesPart: ViewPart = {
       if (isDeleted || volume === undefined || (volume.nfs ?? volume.plugin)) return [{ key, value: copy }];
       return [...settingsOf(catalog, volume), ...stateOf(catalog, copy.stack, copy.volume)];
     });
-    const backedUpWith = catalog
-      .list(taskRecords.prefix())
-      .flatMap(({ value }) => (value.hostId === hostId ? value.hostIds : []));
+    const backedUpWith = hostsPausingWith(
+      catalog,
+      copies.flatMap(({ value }) => (value.generation > 0 ? value.stack : [])),
+    );
     return [
       ...hostsOf(catalog, backedUpWith),
       ...recordsAt(catalog, [outsidePauseRecord.key()]),
@@ -58,6 +63,18 @@ export const volumesPart: ViewPart = {
     ];
   },
 };
+
+/** While stacks are backed up, returns the hosts with their volumes, and with those of the stacks that database links join to them. */
+function hostsPausingWith(catalog: CatalogView, own: readonly string[]): HostId[] {
+  const backups = own.length > 0 ? runningBackups(catalog) : [];
+  if (backups.length === 0) return [];
+  const links = catalog.list(linkRecords.prefix()).map(({ value }) => [value.stack, value.database.stack]);
+  const stacks = new Set(own);
+  for (const stack of stacks)
+    for (const other of links.filter((link) => link.includes(stack)).flat()) stacks.add(other);
+  if (!backups.some(({ stack }) => stack === undefined || stacks.has(stack))) return [];
+  return [...stacks].flatMap((stack) => catalog.list(copyRecords.prefix(stack))).map(({ value }) => value.hostId);
+}
 
 function settingsOf(catalog: CatalogView, volume: VolumeRecord | undefined): ViewRecord[] {
   if (volume === undefined) return [];
@@ -96,13 +113,11 @@ const hostsOf = (catalog: CatalogView, hostIds: readonly HostId[]): ViewRecord[]
 
 function stateOf(catalog: CatalogView, stack: string, name: string): ViewRecord[] {
   const operation = runningOperationOf(catalog, readVolume(catalog, stack, name));
-  const parent = operation && isVolumePart(operation) && catalog.get(operationRecords.key(operation.parentId));
-  const parts = parent && isStackDataOperation(parent) ? parent.parts : [];
   const copies = copiesOf(catalog, stack, name);
   return [
     ...hostsOf(
       catalog,
-      [...copies, ...parts].map(({ hostId }) => hostId),
+      copies.map(({ hostId }) => hostId),
     ),
     ...copies.map((copy) => ({ key: copyKey(copy), value: copy })),
     ...(operation ? [{ key: operationRecords.key(operation.id), value: redacted(operation) }] : []),
@@ -110,10 +125,13 @@ function stateOf(catalog: CatalogView, stack: string, name: string): ViewRecord[
 }
 
 /** A worker needs only to know which operation runs, on which volumes and hosts, and how far the restore of a stack is. */
-function redacted(operation: VolumeWork): VolumeWork {
+function redacted(operation: VolumeWork): SequentialRecord {
   const { updatedAt: _updatedAt, problem: _problem, ...rest } = operation;
-  if (!('input' in rest)) return { ...rest, actor: '', bytes: 0, totalBytes: 0 };
-  const { volumes, hostName } = rest.input;
+  if (isRestore(operation)) {
+    const stop: StepRecord = { path: ['stop-stack'], state: 'running', since: operation.createdAt };
+    return { ...rest, actor: '', input: { volumes: [] }, steps: hasStoppedApps(operation) ? [stop] : [], notes: [] };
+  }
+  const { volumes, hostName } = operation.input;
   const input = volumeMove.is(operation) ? operation.input : { volumes, hostName };
   return { ...rest, actor: '', input, steps: [], notes: [] };
 }

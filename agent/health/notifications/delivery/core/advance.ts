@@ -4,7 +4,7 @@ import type {
   TrackedAlert,
 } from '../../../../../protocol/schemas/health/delivery.ts';
 import { notificationLimits } from '../../../../../protocol/schemas/health/notification.ts';
-import { covers } from '../../silences/core/silences.ts';
+import { covers } from '../../../problems/silences/core/silences.ts';
 import { messageIdOf, outageMessage, plainMessage, recoveryMessage } from './messages.ts';
 import { isFlapping, isOver, observe, remember } from './observe.ts';
 import { explains, isReacting, type Loss, lossOf } from './outages.ts';

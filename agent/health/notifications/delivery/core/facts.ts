@@ -1,14 +1,10 @@
+import { staleReason } from '../../../../../protocol/container-status.ts';
 import { endedOf } from '../../../../../protocol/ended-replicas.ts';
 import { isJob } from '../../../../../protocol/run-state.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep } from '../../../../../protocol/sleep.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
-import {
-  isGone,
-  isReachable,
-  isSettled,
-  type PlacedContainer,
-} from '../../../../foundation/hosts/core/placed-container.ts';
+import { isGone, isSettled, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 import { standbySetsOf } from '../../../../storage/standbys/core/sets.ts';
 import { isCurrent } from '../../../../storage/volumes/core/copies.ts';
 import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
@@ -44,7 +40,9 @@ export function factsOfApp(
   nameOf: (hostId: PlacedContainer['hostId']) => string,
 ): AppFacts | undefined {
   if (app.state === 'deleting' || isAsleep(app) || app.mode === 'global' || isJob(app)) return undefined;
-  const replicas = containers.filter((each) => each.appUid === app.uid && isReachable(each) && !isGone(each));
+  const replicas = containers.filter(
+    (each) => each.appUid === app.uid && staleReason(each) === undefined && !isGone(each),
+  );
   return {
     desired: app.deployments.reduce((sum, each) => sum + Math.max(0, each.replicas - endedOf(each).finished.length), 0),
     ready: replicas.filter(isSettled).map(({ hostId, createdAt }) => ({ hostId, hostName: nameOf(hostId), createdAt })),

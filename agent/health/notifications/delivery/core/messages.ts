@@ -66,10 +66,16 @@ export function plainMessage(
   return compose(head, alerts, incident.at === undefined ? [when, ...notes] : notes, situation);
 }
 
+/** What is down on a host whose containers may still be serving. */
+const partialLosses: Readonly<Record<string, string>> = {
+  'host.agent-down': 'The agent',
+  'host.docker-down': 'Docker',
+};
+
 /** Says what became of each app. Those that still lack replicas come first. */
 function describeApps(losses: readonly Loss[], { appOf }: Situation) {
   const sinceMs = Math.min(...losses.map(({ alert }) => alert.sinceMs)) - DETECTION_MS;
-  const [waiting, running]: [string[], string[]] = [[], []];
+  const [waiting, unknown, running]: [string[], string[], string[]] = [[], [], []];
   for (const app of new Set(losses.flatMap(({ apps }) => apps))) {
     const facts = appOf(app);
     if (facts === undefined || facts.desired === 0) continue;
@@ -79,13 +85,14 @@ function describeApps(losses: readonly Loss[], { appOf }: Situation) {
     );
     const hostsOf = (replicas: typeof ready) => listOf(replicas.map(({ hostName }) => hostName));
     const status = `${ready.length} of ${count(desired, 'replica')} ready`;
-    if (ready.length < desired)
+    if (facts.isUnknown) unknown.push(`The state of app ${app} is unknown. It may still be serving.`);
+    else if (ready.length < desired)
       waiting.push(`App ${app} ${isStarting ? 'is still starting' : 'still waits'}: ${status}.`);
     if (added.length > 0)
       running.push(`Shoal replaced ${count(added.length, 'replica')} of ${app}, on ${hostsOf(added)}.`);
     else if (ready.length >= desired) running.push(`App ${app} runs on ${hostsOf(ready)}: ${status}.`);
   }
-  return { waiting, running };
+  return { waiting, unknown, running };
 }
 
 /** Says what became of each volume. The incident of a failover has the age of the standby that took over. */
@@ -94,12 +101,25 @@ function describeVolumes({ name: host, alert, volumes }: Loss): string[] {
     const volume = `${stack}/${name}`;
     if (role === 'replaced' || hasEnded(alert)) return [];
     if (role === 'standby') return `The standby of volume ${volume} is on ${host}. The volume itself lost no data.`;
+    if (alert.incident.kind in partialLosses)
+      return `Volume ${volume} may still take writes on ${host}. Leave it there.`;
     if (standby === undefined) return `Volume ${volume} has no standby. Its data is unavailable until ${host} returns.`;
     return (
       `Volume ${volume} has not failed over. Its standby on ${standby.hostName} lacks the writes after ${standby.takenAt}. ` +
-      `To use it, run: shoal volume failover ${volume}`
+      `To use it and lose those writes, run: shoal volume failover ${volume}`
     );
   });
+}
+
+/** Says what has happened to each host. Only one that no longer responds is called lost. */
+function summarizeLosses(losses: readonly Loss[]): string {
+  const parts = [...Map.groupBy(losses, ({ alert }) => alert.incident.kind)].map(([kind, same]) => {
+    const [names, isOne] = [listOf(same.map(({ name }) => name)), same.length === 1];
+    if (kind in partialLosses) return `${partialLosses[kind]} on ${names} is down`;
+    const what = kind === 'host.shut-down' ? 'shut down' : `${isOne ? 'was' : 'were'} lost`;
+    return `${isOne ? 'Host' : 'Hosts'} ${names} ${what}`;
+  });
+  return parts.join('. ');
 }
 
 /** Builds the one message about hosts that went down together. */
@@ -111,23 +131,22 @@ export function outageMessage(
 ): QueuedNotification {
   const { minoritySender } = situation;
   const hosts = losses.map(({ alert }) => alert);
-  const [subject, isOne] = [listOf(losses.map(({ name }) => name)), losses.length === 1];
   const isShutDown = hosts.every(({ incident }) => incident.kind === 'host.shut-down');
-  const what = isShutDown ? 'shut down' : `${isOne ? 'was' : 'were'} lost`;
-  const { waiting, running } = describeApps(losses, situation);
+  const { waiting, unknown, running } = describeApps(losses, situation);
   const hasFailedOver = losses.some(({ volumes }) => volumes.some(({ role }) => role === 'replaced'));
   const results = [
     ...(hasFailedOver ? ['volumes failed over'] : []),
     ...(waiting.length > 0 ? [`${count(waiting.length, 'app')} not recovered`] : []),
-    ...(waiting.length === 0 && running.length > 0 ? ['all apps are running'] : []),
+    ...(waiting.length + unknown.length === 0 && running.length > 0 ? ['all apps are running'] : []),
   ];
-  const title = `${isOne ? 'Host' : 'Hosts'} ${subject} ${what}${results.length > 0 ? `: ${results.join(', ')}` : ''}`;
+  const title = `${summarizeLosses(losses)}${results.length > 0 ? `: ${results.join(', ')}` : ''}`;
   const notes = [
     `Shoal noticed it at ${timeOf(Math.min(...hosts.map(({ sinceMs }) => sinceMs)))}.`,
     ...(minoritySender === undefined || isShutDown
       ? []
       : [`${minoritySender} sent this without a majority. It may itself be cut off, while the other hosts still run.`]),
     ...waiting,
+    ...unknown,
     ...losses.flatMap(describeVolumes),
     ...running,
     ...(hasFailedOver ? [] : ['No volume has failed over, so no writes were discarded.']),

@@ -1,10 +1,13 @@
 import type { DeliveryState, TrackedAlert } from '../../../../../protocol/schemas/health/delivery.ts';
+import { isHostDown } from '../../../problems/core/causes.ts';
 import type { Incident } from '../../core/incidents.ts';
 import { clip, sizeBytesOf } from './queue.ts';
-import { isFailure, isHostDown, isVisible, partsOfApp, type Situation } from './situation.ts';
+import { isFailure, isVisible, partsOfApp, type Situation } from './situation.ts';
 
 /** A condition must last this long to be reported. */
 const GRACE_MS = 30_000;
+/** Hosts raise these only after that time. */
+const CONFIRMED_KINDS = ['disk.full', 'route.errors'];
 /** A condition must be absent this long to end, so that a crash loop is one alert. */
 const RECOVERY_MS = 120_000;
 /** The same for a condition that flaps: it has ended twice, each time less than `PAST_MS` before it began again. */
@@ -51,7 +54,12 @@ function newAlert({ id, kind, message, at, stack, app, hostId }: Incident, situa
     ...(hostId && { hostId }),
   };
   const team = stack && situation.teamOf(stack, at);
-  const alert = { incident, ...(team && { team }), state: at ? 'due' : 'pending', sinceMs: situation.nowMs } as const;
+  const alert = {
+    incident,
+    ...(team && { team }),
+    state: at || CONFIRMED_KINDS.includes(kind) ? 'due' : 'pending',
+    sinceMs: situation.nowMs,
+  } as const;
   if (hostId === undefined || !isHostDown(incident)) return alert;
   const { name = hostId, apps } = situation.hostOf(hostId);
   const visible = apps.filter((each) => isVisible(situation, partsOfApp(each).stack));
@@ -81,7 +89,12 @@ export function observe({ alerts: before, past }: DeliveryState, situation: Situ
   const isPresent = ({ incident, host, state }: TrackedAlert) =>
     (state === 'sent' ? lasting : live).has(incident.id) ||
     (host !== undefined && state === 'sent' && downHosts.has(incident.hostId));
-  const alerts = before.map((alert) => updated(alert, isPresent(alert), situation));
+  // An unsent message must not say that a host may be serving, once it is known to be lost.
+  const isOutdated = (alert: TrackedAlert) =>
+    alert.host !== undefined && !isPresent(alert) && downHosts.has(alert.incident.hostId);
+  const alerts = before
+    .filter((alert) => !isOutdated(alert))
+    .map((alert) => updated(alert, isPresent(alert), situation));
   const known = new Set(alerts.map(({ incident }) => incident.id));
   const done = new Set(past.map(({ id }) => id));
   const usedBytes = new Map<string | undefined, number>();

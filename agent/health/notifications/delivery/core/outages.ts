@@ -1,5 +1,5 @@
 import type { TrackedAlert } from '../../../../../protocol/schemas/health/delivery.ts';
-import { covers } from '../../silences/core/silences.ts';
+import { covers } from '../../../problems/silences/core/silences.ts';
 import { hasEnded, isFailure, isVisible, partsOfApp, type Situation, type VolumeFacts } from './situation.ts';
 
 /** A host is found dead some seconds after its loss, and Shoal may act before the sender has noticed. */
@@ -8,8 +8,8 @@ export const DETECTION_MS = 30_000;
 const EFFECT_BEGINS_MS = 180_000;
 const EFFECT_ENDS_MS = 480_000;
 
-const appEffects = /^(app\.(down|degraded|crash-loop)|route\.errors)$/;
-const volumeEffects = /^(standby\.|snapshot\.overdue$)/;
+const appEffects = /^(app\.(down|degraded|unknown|crash-loop)|route\.(errors|failing)|role\.vacant)$/;
+const volumeEffects = /^(standby\.|backup\.overdue$)/;
 
 /** A host that is or was down, with what the channel may know of its loss. */
 export interface Loss {
@@ -57,7 +57,7 @@ export function explains(loss: Loss, alert: TrackedAlert, { ageMs }: Situation):
   // A failover that happens later loses data, which must not wait for the host to return.
   if (isFailure(alert))
     return !isReported && (kind === 'job.failed' ? hadApp : /^volume\.fail/.test(kind) && data.some(isIn(stack)));
-  if (kind === 'host.unhealthy') return hostId === loss.hostId;
+  if (kind === 'host.network' || kind === 'host.proxy') return hostId === loss.hostId;
   const isEarly =
     Math.abs(alert.sinceMs - loss.alert.sinceMs) < EFFECT_BEGINS_MS &&
     (!isReported || ageMs(loss.alert.sinceMs) < EFFECT_ENDS_MS);

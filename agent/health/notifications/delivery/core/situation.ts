@@ -30,6 +30,8 @@ export interface AppFacts {
   readonly desired: number;
   readonly ready: readonly { readonly hostId: string; readonly hostName: string; readonly createdAt: string }[];
   readonly isStarting: boolean;
+  /** True if replicas whose state is unknown may still be serving. */
+  readonly isUnknown?: boolean;
 }
 
 /** What the sender knows when it looks at one channel. */
@@ -53,7 +55,6 @@ export interface Situation {
   appOf(app: string): AppFacts | undefined;
 }
 
-export const isHostDown = ({ kind }: Incident): boolean => kind === 'host.lost' || kind === 'host.shut-down';
 export const isFailure = ({ incident }: TrackedAlert): boolean => incident.at !== undefined;
 export const hasEnded = ({ endedMs }: TrackedAlert): boolean => endedMs !== undefined;
 

@@ -1,7 +1,7 @@
 import type { Digest } from '../../../../../protocol/digest.ts';
 import { fromDetail, msg } from '../../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../../protocol/messages/template.ts';
-import type { Build } from '../../../../../protocol/schemas/stacks/build.ts';
+import type { Build, BuildRecord } from '../../../../../protocol/schemas/stacks/build.ts';
 import type { BuildRecipe } from '../../../../../protocol/schemas/stacks/build-definition.ts';
 import type { Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import type { BuiltImage } from '../../../../../protocol/schemas/stacks/stack-source.ts';
@@ -15,7 +15,7 @@ import { buildRecords } from '../../records.ts';
 type Image = NonNullable<PushBuild['image']>;
 
 /** An image that one or more services of a commit build. */
-export interface WantedImage {
+export interface WantedImage extends Pick<BuildRecord, 'secretSources'> {
   /** Identifies it within a commit. */
   readonly key: string;
   readonly services: string[];
@@ -43,6 +43,9 @@ interface Known {
   readonly isSamePush: boolean;
 }
 
+/** The warnings that a build lacks a secret, which is a likely cause of its failure. */
+const SECRET_HINT = /^(previews\.no-build-secrets|detect\.secret-)/;
+
 const readBuild = (view: CatalogView, stack: string, { buildId: id }: Pick<PushBuild, 'buildId'>): Build | undefined =>
   view.get(buildRecords.key({ stack, id }));
 
@@ -52,20 +55,27 @@ export function isUnderWay(view: CatalogView, stack: string, started: Pick<PushB
 }
 
 /** Returns why a push fails because of one of its builds, if it does. */
-export function buildFailureOf(view: CatalogView, stack: string, { builds, commit }: Push): Message | undefined {
+export function buildFailureOf(
+  view: CatalogView,
+  stack: string,
+  { builds, commit, notices }: Push,
+): Message | undefined {
+  const hints = notices.filter(({ codedDetail }) => SECRET_HINT.test(codedDetail?.code ?? '')).map(fromDetail);
   for (const { services, buildId: id } of builds) {
     const { state, source, detail = '', codedDetail } = readBuild(view, stack, { buildId: id }) ?? {};
     // A build that was taken over from an earlier push is repeated, because a force push may have removed its commit.
-    if (state === 'cancelled' || (state === 'failed' && source?.type === 'git' && source.commit === commit))
-      return msg('pushes.build-failed', { services, id, reason: fromDetail({ detail, codedDetail }) });
+    if (state === 'cancelled' || (state === 'failed' && source?.type === 'git' && source.commit === commit)) {
+      const failure = msg('pushes.build-failed', { services, id, reason: fromDetail({ detail, codedDetail }) });
+      return state === 'failed' && hints.length > 0 ? msg('common.lines', { lines: [failure, ...hints] }) : failure;
+    }
   }
   return undefined;
 }
 
 function imageOf(build: Build | undefined): Image | undefined {
   if (build?.state !== 'succeeded' || build.result?.commit === undefined) return undefined;
-  const { digest, commit, inputHash } = build.result;
-  return { image: `${build.repository}@${digest}`, commit, ...(inputHash && { inputsHash: inputHash }) };
+  const { digest, commit, inputHash, baseImages } = build.result;
+  return { image: `${build.repository}@${digest}`, commit, baseImages, ...(inputHash && { inputsHash: inputHash }) };
 }
 
 /** Checks that an image has reached this member's catalog, and that the registry has not deleted it. */
@@ -83,8 +93,8 @@ export function chooseImage(
   const { key, services, hashes } = wanted;
   const forServices = (pick: (service: string) => Image) =>
     services.map((service): BuiltImage => {
-      const { image, commit, inputsHash } = pick(service);
-      return { service, image, ...(commit && { commit }), ...(inputsHash && { inputsHash }) };
+      const { image, commit, inputsHash, baseImages = [] } = pick(service);
+      return { service, image, baseImages, ...(commit && { commit }), ...(inputsHash && { inputsHash }) };
     });
   const own = isSamePush ? started.find((each) => each.key === key) : undefined;
   const built = own && (own.image ?? imageOf(readBuild(view, stack, own)));

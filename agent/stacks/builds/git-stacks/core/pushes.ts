@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../../../protocol/errors.ts';
 import type { MessageCode } from '../../../../../protocol/messages/english.ts';
-import { fromDetail, type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
+import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import { GitHead, type Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import {
@@ -8,22 +8,23 @@ import {
   type CatalogView,
   type DecideContext,
   refuse,
-  timestamp,
   type Verdict,
-  type Write,
 } from '../../../../foundation/catalog/core/verdict.ts';
-import {
-  operationWrite,
-  readOperation,
-  supersedeOperation,
-  transientCodes,
-} from '../../../../foundation/operations/core/lifecycle.ts';
+import { operationWrite, readOperation, transientCodes } from '../../../../foundation/operations/core/lifecycle.ts';
 import { operationType } from '../../../../foundation/operations/core/operation-type.ts';
-import { currentPush, isOpen, pushesOf, withPush } from '../../../deploys/core/push-states.ts';
-import { type GitStackRecord, type PushState, pushStateWrite, readPushState } from '../../../deploys/git-records.ts';
+import { historyWrites, isOfHead, nextNumber, storedDeploysOf, withDeploy } from '../../../deploys/core/history.ts';
+import { pushesOf, rollbackSince, supersedeOpen, wantedCommitOf } from '../../../deploys/core/push-states.ts';
+import { type GitStackRecord, pushStateWrite, readPushState } from '../../../deploys/git-records.ts';
+import { readTriggerState, triggerStateWrite } from '../../../deploys/trigger-records.ts';
 
-const PUSHES_KEPT = 10;
-const TRIES_PER_COMMIT = 3;
+const CAUSES = {
+  webhook: 'push',
+  poll: 'push',
+  manual: 'user',
+  settings: 'settings',
+  'base-change': 'base-change',
+} as const;
+export const TRIES_PER_COMMIT = 3;
 
 export const shortCommit = ({ commit }: Pick<Push, 'commit'>): string => commit.slice(0, 7);
 
@@ -32,39 +33,39 @@ export const isSameHead = (a: GitHead | undefined, b: GitHead): boolean => a?.re
 /** The id of the operation is that of its push. */
 export const pushOperation = operationType('push', GitHead);
 
-/** Returns the writes that end the open push of a stack. They run no undo step, so a later push can take over its builds. */
-export const supersedeOpen = (view: CatalogView, { pushes }: PushState, reason: Message, nowMs: number): Write[] =>
-  pushes.flatMap((push) => {
-    const operation = readOperation(view, push.id);
-    if (!pushOperation.is(operation) || !isOpen(currentPush(view, push))) return [];
-    const { paused: _paused, ...open } = operation;
-    return supersedeOperation(open, reason, nowMs);
-  });
-
-/** Starts a push. It supersedes an open one, and waits for one that is being deployed. */
+/**
+ * Starts a push. It supersedes an open one, and waits for one that is being deployed. A webhook or a poll starts none for the
+ * head that was pushed last, so that a lost record of the watcher cannot undo a rollback.
+ */
 export function addPush(
-  state: PushState,
+  connection: Pick<GitStackRecord, 'stack' | 'uid'>,
   { ref, commit }: GitHead,
   origin: Pick<Push, 'trigger' | 'createdBy' | 'options'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { stack } = state;
+  const { stack } = connection;
+  const cause = CAUSES[origin.trigger];
+  const { problem: _solved, ...watched } = readTriggerState(view, connection);
+  const seen = triggerStateWrite({ ...watched, head: { ref, commit } });
+  const isKnown = isSameHead(pushesOf(view, stack).find(isOfHead), { ref, commit });
+  if (cause === 'push' && isKnown && !deservesRetry(view, stack, { ref, commit })) return accept({}, seen);
   const names = { stack, commit: shortCommit({ commit }) };
   const title = msg('operation-kinds.push', names);
   const fields = { title, stack, subject: { type: 'stack' }, input: { ref, commit } } as const;
   const started = pushOperation.start(fields, view, context);
   if (!started.ok) return started;
   const { id, createdAt } = started.operation;
-  const push: Push = { id, ref, commit, ...origin, state: 'queued', notices: [], builds: [], createdAt };
-  const older = state.pushes
-    .filter((each, index) => index < PUSHES_KEPT - 1 || currentPush(view, each).state === 'deploying')
-    .map(({ options: _options, missingVariables: _missing, ...each }) => ({ ...each, notices: [] }));
-  // New variables apply to the commit that runs, which after a rollback is not the head.
-  const head = origin.trigger === 'variables' ? {} : { head: { ref, commit } };
-  const superseded = supersedeOpen(view, state, msg('pushes.superseded', { commit: names.commit }), context.nowMs);
-  const write = pushStateWrite({ ...state, ...head, pushes: [push, ...older] });
-  return { ...started, ...accept(push, write, ...started.writes, ...superseded) };
+  const number = nextNumber(storedDeploysOf(view, stack));
+  const push: Push = { number, id, cause, ref, commit, ...origin, state: 'queued', notices: [], builds: [], createdAt };
+  const listed = historyWrites(view, stack, (history) => [...history, { ...push, connectionId: connection.uid }]);
+  const superseded = supersedeOpen(view, stack, msg('pushes.superseded', { commit: names.commit }), context.nowMs);
+  // This record tells `cleanUpPushes` that a disconnected stack may have an open push.
+  const state = pushStateWrite(readPushState(view, connection));
+  return {
+    ...started,
+    ...accept(push, state, ...(isOfHead(origin) ? [seen] : []), ...listed, ...started.writes, ...superseded),
+  };
 }
 
 /** The errors that say only that the forge or the mesh is not available at this moment. */
@@ -89,35 +90,24 @@ const OUTAGES: ReadonlySet<string> = new Set<MessageCode>([
 ]);
 
 /** Checks whether a reason says that a forge, a registry or a host did not respond. */
-const isOutage = ({ code, params }: Message): boolean =>
+export const isOutage = ({ code, params }: Message): boolean =>
   OUTAGES.has(code) ||
   Object.values(params)
     .flat()
     .some((param) => typeof param === 'object' && isOutage(param));
 
-/** Checks whether a push that has just ended did so through no fault of its commit. */
-function deservesRetry(view: CatalogView, push: Push, all: readonly Push[]): boolean {
-  // The push that replaced it was lost in a partition.
-  if (push.state === 'superseded') return push === all[0];
+/** Checks whether the latest push was that of a head, and has ended through no fault of its commit. The next poll queues it again. */
+export function deservesRetry(view: CatalogView, stack: string, head: GitHead | undefined): boolean {
+  const all = pushesOf(view, stack);
+  const [push] = all;
+  if (push === undefined || !isSameHead(head, push) || rollbackSince(view, stack, push.commit)) return false;
+  // It has lost against the other side of a partition.
+  if (push.state === 'superseded') return true;
   const { problem } = readOperation(view, push.id) ?? {};
-  if (problem === undefined || push.operationId !== undefined || push.createdBy !== undefined) return false;
+  if (push.state !== 'failed' || !problem || push.operationId !== undefined || push.createdBy !== undefined)
+    return false;
   const tries = all.filter(({ commit }) => commit === push.commit).length;
   return tries < TRIES_PER_COMMIT && (OUTAGE_CODES.has(problem.code) || isOutage(fromDetail(problem)));
-}
-
-/** Copies the states of a stack's pushes from their operations. It forgets the head if the next poll should queue that again. */
-export function withResults(view: CatalogView, state: PushState, nowMs: number): PushState {
-  const { head, ...rest } = state;
-  const pushes = state.pushes.map((push): Push => {
-    if (push.finishedAt !== undefined || readOperation(view, push.id)) return currentPush(view, push);
-    const reason = msg('pushes.operation-gone', { id: push.id, stack: state.stack });
-    return { ...push, state: 'failed', ...toDetail(reason), finishedAt: timestamp({ nowMs }) };
-  });
-  const isRetried = pushes.some(
-    (push, index) =>
-      push.state !== state.pushes[index]?.state && isSameHead(head, push) && deservesRetry(view, push, pushes),
-  );
-  return { ...(isRetried ? rest : state), pushes };
 }
 
 export function queuePush(
@@ -126,13 +116,15 @@ export function queuePush(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const { trigger, options = {} } = command;
-  return addPush(readPushState(view, stack), command, { trigger, options, createdBy: context.actor.id }, view, context);
+  const { trigger, ref, options = {} } = command;
+  // A rollback or a push may have begun since the request was read.
+  const commit = (trigger === 'settings' && wantedCommitOf(view, stack.stack)) || command.commit;
+  return addPush(stack, { ref, commit }, { trigger, options, createdBy: context.actor.id }, view, context);
 }
 
 /** Lets a waiting push go on. It is planned again, and waits again if that plan differs from the confirmed one. */
 export function confirmPush(
-  gitStack: GitStackRecord,
+  _gitStack: GitStackRecord,
   { stack, id, planDigest }: CommandOf<'git-stack.confirm'>,
   view: CatalogView,
   { actor }: DecideContext,
@@ -142,6 +134,8 @@ export function confirmPush(
   if (push?.state !== 'waiting' || !pushOperation.is(operation))
     return refuse('conflict', msg('pushes.not-waiting', { stack }));
   const { paused: _confirmed, ...resumed } = operation;
-  const confirmed = withPush(readPushState(view, gitStack), id, { planDigest, confirmedBy: actor.id });
-  return accept({}, pushStateWrite(confirmed), operationWrite(resumed));
+  const confirmed = historyWrites(view, stack, (history) =>
+    withDeploy(history, id, { planDigest, confirmedBy: actor.id }),
+  );
+  return accept({}, operationWrite(resumed), ...confirmed);
 }

@@ -1,14 +1,16 @@
 import { deploysOf } from '../../../../../protocol/build-summary.ts';
+import { fromDetail } from '../../../../../protocol/messages/message.ts';
 import type { Build } from '../../../../../protocol/schemas/stacks/build.ts';
 import type { BuildDefinition } from '../../../../../protocol/schemas/stacks/build-definition.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { isActive } from '../../core/progress.ts';
 import { buildsOf, mayReuse } from '../../core/queue.ts';
 import { matchesRef } from '../../core/refs.ts';
+import { isOutage, TRIES_PER_COMMIT } from '../../git-stacks/core/pushes.ts';
 import { queueKey } from '../../records.ts';
 import type { GitRef } from '../../source/git.ts';
 
-/** Ends the loop of definitions that are each other's base. */
+/** Ends the loop of images that are each other's base. */
 const REBUILDS_PER_HOUR_MAX = 6;
 
 export type GitBuild = Build & { readonly source: { readonly type: 'git' } };
@@ -22,16 +24,32 @@ export const historyOf = (view: CatalogView, { stack, name }: BuildDefinition): 
 /** Reruns and rebuilds repeat a commit, so they do not show where a branch is now. */
 const isOfHead = ({ trigger }: Build) => trigger !== 'rerun' && trigger !== 'base-change';
 
+const lastBuildOf = (history: readonly GitBuild[], { ref, commit }: GitRef): GitBuild | undefined => {
+  const last = history.findLast((build) => isOfHead(build) && build.source.ref === ref);
+  return last?.source.commit === commit ? last : undefined;
+};
+
 /** Checks whether a build of this head was already started, whatever its result. */
-export const isBuilt = (history: readonly GitBuild[], { ref, commit }: GitRef): boolean =>
-  history.findLast((build) => isOfHead(build) && build.source.ref === ref)?.source.commit === commit;
+export const isBuilt = (history: readonly GitBuild[], head: GitRef): boolean =>
+  lastBuildOf(history, head) !== undefined;
+
+/** Checks whether the automatic build of a head has failed only because a forge, a registry or a host did not respond. */
+export function deservesRetry(history: readonly GitBuild[], head: GitRef): boolean {
+  const { state, trigger, codedDetail } = lastBuildOf(history, head) ?? {};
+  if (state !== 'failed' || trigger === 'manual' || codedDetail === undefined) return false;
+  const tries = history.filter(({ source }) => source.commit === head.commit).length;
+  return tries < TRIES_PER_COMMIT && isOutage(fromDetail({ detail: '', codedDetail }));
+}
+
+/** Checks the builds of a definition, or the pushes of a stack. */
+export const hasRebuiltTooOften = (all: readonly { trigger: string; createdAt: string }[], nowMs: number): boolean =>
+  all.filter(({ trigger, createdAt }) => trigger === 'base-change' && nowMs - Date.parse(createdAt) < 3_600_000)
+    .length >= REBUILDS_PER_HOUR_MAX;
 
 /** Returns the build to repeat if its base changes: the last success of the latest commit that has one. */
-export function rebuildCandidate(history: readonly GitBuild[], nowMs: number): GitBuild | undefined {
-  const isRecentRebuild = ({ trigger, createdAt }: Build) =>
-    trigger === 'base-change' && nowMs - Date.parse(createdAt) < 3_600_000;
-  if (history.some(isActive)) return undefined;
-  if (history.filter(isRecentRebuild).length >= REBUILDS_PER_HOUR_MAX) return undefined;
+export function rebuildCandidate(all: readonly GitBuild[], nowMs: number): GitBuild | undefined {
+  if (all.some(isActive) || hasRebuiltTooOften(all, nowMs)) return undefined;
+  const history = all.filter(({ isTrial }) => !isTrial);
   const succeeded = history.filter(({ state }) => state === 'succeeded');
   const successOf = (head: GitBuild) => succeeded.findLast(({ source }) => source.commit === head.source.commit);
   return history.filter(isOfHead).map(successOf).findLast(Boolean) ?? succeeded.at(-1);
@@ -74,8 +92,8 @@ export function reusableBuilds(view: CatalogView, build: GitBuild): GitBuild[] {
   if (definition === undefined || build.noCache || !isOfHead(build)) return [];
   const usable = historyOf(view, definition)
     .filter((each, index, all) => each.result && !headAfterRerun(all.slice(0, index), each))
-    .filter((each) => isSameRef(each, build) || matchesRef(definition.spec.git, each.source.ref))
+    .filter((each) => isSameRef(each, build) || (!each.isTrial && matchesRef(definition.spec.git, each.source.ref)))
     .filter((each) => mayReuse(view, build, each))
-    .filter((each) => (['repository', 'cluster', 'team'] as const).every((field) => each[field] === build[field]));
+    .filter((each) => (['repository', 'cluster'] as const).every((field) => each[field] === build[field]));
   return usable.toReversed().filter(({ source }, index) => index === 0 || source.commit === build.source.commit);
 }

@@ -1,6 +1,5 @@
 import { type Message, msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
-import type { BuildDefinition } from '../../../../../protocol/schemas/stacks/build-definition.ts';
 import type { WebhookDelivery, WebhookReceipt } from '../../../../../protocol/schemas/stacks/build-trigger.ts';
 import {
   type CatalogView,
@@ -9,8 +8,8 @@ import {
   timestamp,
   type Verdict,
 } from '../../../../foundation/catalog/core/verdict.ts';
-import { matchesRef } from '../../core/refs.ts';
-import { readState, type TriggerState, triggerRecords } from '../records.ts';
+import { readTriggerState, triggerRecords } from '../../../deploys/trigger-records.ts';
+import { mayFollow, type Subject } from './subjects.ts';
 
 const PENDING_MAX = 32;
 /** An older delivery can be repeated, but has no effect: a trigger never builds the same head twice. */
@@ -26,28 +25,19 @@ export const settled = (
   reason?: Message,
 ): WebhookDelivery => ({ id, refs, receivedAt, state, ...(reason && toDetail(reason, REASON_LENGTH)) });
 
+/** Stores a delivery, unless it repeats one that has not failed. */
 export function acceptDelivery(
-  definition: BuildDefinition,
-  command: CommandOf<'build-webhook.deliver'>,
+  subject: Subject,
+  { id, refs }: CommandOf<'webhook.deliver'>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const log = { key: triggerRecords.key(definition.stack, definition.name), value: readState(view, definition) };
-  return decideDelivery(log, command, (ref) => matchesRef(definition.spec.git, ref), context);
-}
-
-/** Adds a delivery to the record of a definition or a stack, unless it repeats one that has not failed. */
-export function decideDelivery(
-  { key: primaryKey, value: state }: { readonly key: string; readonly value: Pick<TriggerState, 'deliveries'> },
-  { id, refs }: Pick<WebhookDelivery, 'id' | 'refs'>,
-  isFollowed: (ref: string) => boolean,
-  context: DecideContext,
-): Verdict {
+  const [primaryKey, state] = [triggerRecords.key(subject), readTriggerState(view, subject)];
   if (state.deliveries.some((each) => each.id === id && each.state !== 'failed'))
     return { ok: true, writes: [], primaryKey, body: { status: 'duplicate' } satisfies WebhookReceipt };
   if (state.deliveries.filter(isPending).length >= PENDING_MAX)
     return refuse('rate-limited', msg('triggers.too-many-deliveries'));
-  const isWanted = refs.some(isFollowed);
+  const isWanted = refs.some((ref) => mayFollow(subject, ref));
   const reason = refs.length === 0 ? msg('triggers.not-a-push') : msg('triggers.other-ref');
   const delivery: WebhookDelivery = {
     id,

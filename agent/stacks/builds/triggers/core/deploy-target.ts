@@ -1,24 +1,22 @@
-import { deployedApps, deploysOf } from '../../../../../protocol/build-summary.ts';
+import { deploysOf } from '../../../../../protocol/build-summary.ts';
 import { resolvedImage } from '../../../../../protocol/image-reference.ts';
 import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
 import type { BuildDeploy } from '../../../../../protocol/schemas/stacks/build.ts';
 import type { BuildDefinition } from '../../../../../protocol/schemas/stacks/build-definition.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { readOperation } from '../../../../foundation/operations/core/lifecycle.ts';
 import { readApp } from '../../../../workloads/apps/core/apps.ts';
-import { readAppOperation, runningOperation } from '../../../../workloads/apps/core/operations.ts';
+import { runningOperation } from '../../../../workloads/apps/core/operations.ts';
 import { readVersion } from '../../../../workloads/apps/core/versions.ts';
-import { buildRecords, definitionRecords, queueKey } from '../../records.ts';
-import { type BuiltCommit, readState } from '../records.ts';
+import { readTriggerState, type TriggerState } from '../../../deploys/trigger-records.ts';
+import { buildRecords, queueKey } from '../../records.ts';
 import { type GitBuild, historyOf, isGitBuild } from './build-history.ts';
+import type { DefinitionSubject } from './subjects.ts';
 
 /** The next state of a build's deploy. */
 export type DeployStep = Pick<BuildDeploy, 'state' | 'operationId'> & { readonly reason?: Message };
 
-export const commitOf = ({ source, result, createdAt }: GitBuild): BuiltCommit => ({
-  commit: source.commit,
-  committedAt: result?.committedAt ?? createdAt,
-  requestedAt: createdAt,
-});
+export const commitOf = ({ id, source: { ref, commit } }: GitBuild) => ({ id, ref, commit });
 
 /** Returns the cluster that a definition deploys to and the image that is deployed there, if there is one such deployment. */
 export function deployTarget(view: CatalogView, { stack, spec: { deploy } }: BuildDefinition, name: string) {
@@ -58,9 +56,9 @@ export const hasDeployedTo = (view: CatalogView, definition: BuildDefinition, na
 /** Returns the commit that an image was built from by any definition of the stack, or else the one that this definition last deployed. */
 export function deployedCommit(
   view: CatalogView,
-  definition: BuildDefinition,
+  definition: DefinitionSubject,
   image: string | undefined,
-): BuiltCommit | undefined {
+): TriggerState['deployed'] {
   const builds = view
     .list(buildRecords.prefix(definition.stack))
     .map(({ value }) => value)
@@ -70,21 +68,15 @@ export function deployedCommit(
   const build =
     builds.findLast((each) => deploysOf(each).some(({ state, operationId }) => operationId || state === 'succeeded')) ??
     builds[0];
-  return build ? commitOf(build) : readState(view, definition).deployed;
+  return build ? commitOf(build) : readTriggerState(view, definition).deployed;
 }
 
 /** Returns the result of a build's rollout once it has ended. */
 export function rolloutResult(view: CatalogView, deploy: BuildDeploy): DeployStep | undefined {
-  const operation = deploy.state === 'deploying' ? readAppOperation(view, deploy.operationId ?? '') : undefined;
+  const operation = deploy.state === 'deploying' ? readOperation(view, deploy.operationId ?? '') : undefined;
   if (operation === undefined || operation.state === 'running') return undefined;
   const { id: operationId, state, problem } = operation;
   if (state === 'succeeded') return { state, operationId };
   const reason = problem ? fromDetail(problem) : msg('triggers.rollout-cancelled');
   return { state: problem?.code === 'superseded' ? 'skipped' : 'failed', operationId, reason };
 }
-
-/** Checks whether a definition deploys images of this one's repository to an app. */
-export const deploysImageTo = (view: CatalogView, stack: string, app: string, image: string): boolean =>
-  view
-    .list(definitionRecords.prefix(stack))
-    .some(({ value: { spec } }) => deployedApps(spec.deploy).includes(app) && image.startsWith(`${spec.repository}@`));

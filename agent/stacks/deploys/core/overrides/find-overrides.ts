@@ -1,5 +1,6 @@
 import type { OverrideSelector } from '../../../../../protocol/schemas/stacks/stack-review.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { readVersion } from '../../../../workloads/apps/core/versions.ts';
 import type { Baseline } from '../change-set.ts';
 import { inventoryOf } from '../inventory.ts';
 import { currentSecret, type SecretCodec } from '../plan-objects.ts';
@@ -11,7 +12,7 @@ import { isSpecKey, specOf } from './spec-fields.ts';
 
 /** What earlier deploys have set. */
 export interface History {
-  /** Of the latest revision. */
+  /** Of the deploy that the stack runs. */
   readonly baselines: readonly Baseline[];
   /** Of a later deploy that is running or has failed. */
   readonly attempted: readonly Baseline[];
@@ -35,6 +36,8 @@ export interface Drift {
   readonly overrides: readonly Change[];
   /** The overrides that the request does not reset. */
   readonly wanted: readonly Change[];
+  /** Present if a user has rolled the app back, or has given it another image. Unlike the others, it holds only until the next deploy. */
+  readonly version?: Change | undefined;
   /** What failed deploys have left behind. */
   readonly leftovers: readonly Change[];
 }
@@ -65,6 +68,17 @@ const isExplained = ({ path, to }: Change, causes: readonly Change[]): boolean =
 /** A rollback of one app brings back an earlier source's settings with its image. Like the image, they hold until the next deploy. */
 const isRolledBack = ({ app, version }: LiveApp, baseline: Baseline): boolean =>
   (version.restartOf ?? version.number) < baseline.version && baseline.version <= app.latestVersion;
+
+/** Compares the version that an app runs with the one that its stack has given it. */
+function versionOverrideOf(view: CatalogView, live: LiveApp, baseline: Baseline): Change | undefined {
+  const { spec, resolvedImage = spec.image, number } = live.version;
+  const given = readVersion(view, live.app, baseline.version);
+  const hasOtherImage = given
+    ? (given.resolvedImage ?? given.spec.image) !== resolvedImage
+    : number !== baseline.version;
+  if (!hasOtherImage && !isRolledBack(live, baseline)) return undefined;
+  return { path: ['version'], from: String(baseline.version), to: String(number) };
+}
 
 /** Returns the current values of the secrets that a source declares. */
 export function liveSecretFields(view: CatalogView, input: Omit<OverridesInput, 'history'>, declared: Fields): Fields {
@@ -106,7 +120,9 @@ function driftOf(view: CatalogView, input: OverridesInput, name: string): Drift 
     reset !== undefined &&
     (reset.app ?? name) === name &&
     [undefined, fieldNameOf(change), fieldNameOf({ path: change.path.slice(0, 1) })].includes(reset.field);
-  return { baseline, live, overrides, wanted: overrides.filter((change) => !isReset(change)), leftovers };
+  const isAttempted = live?.version.number === attempted?.version && (!history.isUndone || live?.app.mode === 'job');
+  const version = live && !isAttempted ? versionOverrideOf(view, live, baseline) : undefined;
+  return { baseline, live, overrides, version, wanted: overrides.filter((change) => !isReset(change)), leftovers };
 }
 
 /** Compares each app of a stack, and its secrets, with the source that was deployed last. */

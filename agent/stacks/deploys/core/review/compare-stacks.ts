@@ -1,4 +1,5 @@
 import type { FieldChange } from '../../../../../protocol/schemas/stacks/stack-review.ts';
+import { projectOfStack } from '../../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { inventoryOf, union } from '../inventory.ts';
 import { readLiveApp } from '../overrides/app-fields.ts';
@@ -34,7 +35,7 @@ function appIn(view: CatalogView, stack: ReviewInput, name: string) {
   // It makes no difference whether a source writes out the defaults of a route.
   const plain = baseline && { ...baseline, declared: filterFields(baseline.declared, (key) => !isRouteKey(key)) };
   const live = inventoryOf(view, stack.stack).apps.includes(name) && readLiveApp(view, stack.stack, name, plain);
-  return live ? { ...live, fields: comparable(live.fields, stack.stack) } : undefined;
+  return live ? { ...live, fields: comparable(live.fields, projectOfStack(view, stack.stack)) } : undefined;
 }
 
 /** Lists the differences between what two stacks run. */

@@ -63,7 +63,7 @@ function imageField(image: string, resolved = image): Fields {
 
 type Extras = { readonly [Field in (typeof extraFields)[number]]?: readonly { name: string; image: string }[] };
 
-/** An app that runs, or one of a revision. */
+/** An app that runs, or one of a deploy. */
 interface ComparedApp {
   readonly fields: Fields;
   readonly version: Pick<Version, 'resolvedImage' | 'extraImages'> & { readonly spec: Extras & { image: string } };

@@ -20,6 +20,7 @@ interface Storage {
   /** A volume with its subpath, or a host path with its host. Absent if the mount keeps no data. */
   readonly source?: string;
   readonly volume?: string;
+  readonly isFromImage?: boolean | undefined;
   /** Present if each replica has its own volume. Their names depend on this. */
   readonly layout?: string;
 }
@@ -27,13 +28,14 @@ interface Storage {
 /** Host paths that hold no data of an app. */
 const SYSTEM_PATH = /^\/(dev|proc|sys|run|var\/run|etc\/(localtime|timezone))(\/|$)|\.sock$/;
 
-function storageOf(view: CatalogView, { app, version, fields }: LiveApp, pins: Pins): Storage[] {
+export function storageOf(view: CatalogView, { app, version, fields }: LiveApp, pins: Pins): Storage[] {
   return [{ ...version.spec, name: undefined }, ...extrasOf(version.spec)].flatMap(({ name: extra, ...spec }) => {
     const at = (path: string) => `${extra === undefined ? '' : `${extra}:`}${normalPath(path)}`;
-    const volumes = containerMounts(view, app, spec, extra).map(({ name, target, subpath, sharing }) => ({
+    const volumes = containerMounts(view, app, spec, extra).map(({ name, target, subpath, sharing, isFromImage }) => ({
       target: at(target),
       source: subpath ? `${name}/${subpath.path}` : name,
       volume: name,
+      isFromImage,
       ...(sharing === 'per-replica' && { layout: `${fields.cluster} ${app.mode === 'global'}` }),
     }));
     const binds = (spec.binds ?? []).flatMap((bind) => {
@@ -48,6 +50,13 @@ function storageOf(view: CatalogView, { app, version, fields }: LiveApp, pins: P
   });
 }
 
+/** Lists the volumes that may have data. One that a user has named counts even if it was empty when its host last looked. */
+export const volumesWithData = (view: CatalogView, stack: string): string[] =>
+  view.list(volumeRecords.prefix(stack)).flatMap(({ value: { name, nfs, plugin, image } }) => {
+    const copy = currentCopy(view, stack, name);
+    return nfs || plugin || (copy && !(image && copy.isDisposable)) ? baseName(name) : [];
+  });
+
 /** The first replica in the default cluster keeps a volume that becomes per-replica. */
 const hasSameData = (old: Storage, next: Storage): boolean =>
   old.source === next.source && (old.layout === next.layout || (!old.layout && next.layout === '"default" false'));
@@ -57,12 +66,13 @@ const hasSameData = (old: Storage, next: Storage): boolean =>
  *
  * @param pins the hosts of the data paths after the deploy
  */
-export function* mountRisks({ before, view }: Draft, stack: string, sides: Sides, pins: Pins): Generator<Risk> {
-  // A volume that a user has named counts even if it was empty when its host last looked.
-  const withData = before.list(volumeRecords.prefix(stack)).flatMap(({ value: { name, nfs, plugin, image } }) => {
-    const copy = currentCopy(before, stack, name);
-    return nfs || plugin || (copy && !(image && copy.isDisposable)) ? baseName(name) : [];
-  });
+export function* mountRisks(
+  { before, view }: Pick<Draft, 'before' | 'view'>,
+  stack: string,
+  sides: Sides,
+  pins: Pins,
+): Generator<Risk> {
+  const withData = volumesWithData(before, stack);
   const oldPins = { ...pins, ...inventoryOf(before, stack).pins };
   for (const [name, app] of sides.before) {
     const successor = sides.after.get(name);

@@ -9,6 +9,7 @@ import { type Drift, liveSecretFields, type OverridesInput } from '../overrides/
 import { staysRemoved } from '../overrides/merge-route.ts';
 import { isRouteKey, routeKeyOf } from '../overrides/route-fields.ts';
 import { readRoute } from '../plan-routes.ts';
+import { findTraps } from '../traps/find-traps.ts';
 import { describeChange, visibleChanges } from './describe-changes.ts';
 import { findRisks, type RisksInput } from './find-risks.ts';
 import type { Mask } from './mask.ts';
@@ -93,6 +94,20 @@ function reportOutcomes(
 interface Drafted extends Pick<RisksInput, 'drifts' | 'pruned' | 'pins'> {
   /** The source's, without overrides. */
   readonly document: PinnedDocument;
+  readonly hostCount: number;
+}
+
+/** Reports the traps that are errors or warnings, and returns those that a user must confirm. */
+function* reviewTraps(
+  draft: Draft,
+  { stack, secrets }: ReviewInput,
+  { document, pruned, hostCount }: Drafted,
+): Generator<Risk> {
+  const names = document.apps.map(({ name }) => name);
+  for (const { level, app, message } of findTraps(draft, { stack, names, pruned, hostCount, secrets })) {
+    if (level === 'risk') yield { kind: 'unsafe-change', app, message, needsConfirmation: true, blocksPush: true };
+    else draft.report(level, message, document.apps.find(({ name }) => name === app)?.at);
+  }
 }
 
 /** Losses are also warnings, for clients that show only notices. `draftRoutes` warns of changes to access. */
@@ -116,7 +131,8 @@ function reviewRisks(
 }
 
 /** Compares a finished draft with the catalog. Returns what users review, the next baselines, and the apps whose source changes. */
-export function reviewPlan(draft: Draft, input: ReviewInput, { document, drifts, pruned, pins }: Drafted) {
+export function reviewPlan(draft: Draft, input: ReviewInput, drafted: Drafted) {
+  const { document, drifts, pruned, pins } = drafted;
   const all = [
     ...document.apps.flatMap((app) => reviewApp(draft, input, app, drifts.get(app.name))),
     reviewSecrets(draft, input, document, drifts.get(STACK)),
@@ -147,6 +163,10 @@ export function reviewPlan(draft: Draft, input: ReviewInput, { document, drifts,
   for (const name of pruned)
     for (const change of drifts.get(name)?.overrides.filter(({ path }) => !isRouteKey(path[0])) ?? [])
       review.overrides.push({ ...describeChange(name, change, input.mask), outcome: 'replaced' });
+  for (const [name, { version }] of drifts) {
+    const isReset = input.reset && (input.reset.app ?? name) === name && (input.reset.field ?? 'version') === 'version';
+    if (version && isReset) review.overrides.push({ ...describeChange(name, version, input.mask), outcome: 'reset' });
+  }
   reportOutcomes(draft, input, review.overrides);
   const next = [...baselines.values()];
   const found = findRisks(draft, {
@@ -157,5 +177,6 @@ export function reviewPlan(draft: Draft, input: ReviewInput, { document, drifts,
     baselines: next,
     isPruneConfirmed: !input.isRollback,
   });
-  return { review: { ...review, risks: reviewRisks(draft, input, found) }, baselines: next, restated };
+  const risks = reviewRisks(draft, input, [...found, ...reviewTraps(draft, input, drafted)]);
+  return { review: { ...review, risks }, baselines: next, restated };
 }

@@ -54,8 +54,8 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ),
   ...each('stacks apps versions files runs ticks routes vips secrets secretversions stackchunks', byStack),
   ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byStack),
-  ...each('volumes volumecopies volumedeletions snapshots snapshotschedules snapshotticks databases', byStack),
-  ...each('drills drillschedules stacksnapshots', byStack),
+  ...each('volumes volumecopies volumedeletions seeds databases', byStack),
+  ...each('backups drills backupschedules schedulestates', byStack),
   ...each('previews pullrequests forges forgestatuses dblinks', byStack),
   ...each('floating', ([stack, app]) => account('stack', app && stack)),
   ...each('namespaces', ([name]) => account('namespace', name)),
@@ -65,7 +65,8 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('clusters hostrequests', ([name]) => account('cluster', name)),
   ...each('teams teaminvitations', ([team]) => account('team', team)),
   ...each('memberships', ([, team]) => account('team', team)),
-  ...each('owners usednames invitations invitedusers', (_, fields) => account('team', fields().team)),
+  ...each('owners', (_, fields) => account('stack', fields().stack) ?? account('team', fields().team)),
+  ...each('usednames invitations invitedusers', (_, fields) => account('team', fields().team)),
   ...each('silences deliveries', (_, fields) => account('team', fields().team)),
   ...each('users', ([name]) => account('actor', name)),
   ...each('sshkeys', (_, fields) => account('actor', fields().owner)),
@@ -74,7 +75,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('idempotency', byRequest),
   ...each('deleted history', (path, fields) => accountOf(path.slice(0, -1).join('/'), fields)),
   // Only mesh admins and hosts add these.
-  ...each('settings removedusers quotas grants usage', byAdmins),
+  ...each('settings removedusers quotas grants usage problems', byAdmins),
   ...each('templatechunks machinepools machines machinepoolstates', byAdmins),
   ...each(
     'members evictions tokens hosts restarts moves features reachability subnets adoptions releases upgrades reboots',
@@ -82,7 +83,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ),
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),
   ...each('buckets bucketobjects dnschallenges dnschecks dnssyncs', byAdmins),
-  ...each('backupstates backuptasks backups backuppages', byAdmins),
+  ...each('backupstates backupdeletions meshbackups restorechunks', byAdmins),
   // These are small, and there is one per user or route, or a fixed number.
   ...each('passwords certificates orders hiddenblobs floatingfailures cancellations', byAdmins),
   ...each('secondfactors codeattempts usedrecoverycodes lastsignins sessionorigins', byAdmins),

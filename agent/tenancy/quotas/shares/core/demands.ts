@@ -1,4 +1,5 @@
 import { sharedLimitNames } from '../../../../../protocol/schemas/tenancy/shared-limit.ts';
+import { listOwners, ownerOf } from '../../../../foundation/access/core/access.ts';
 import { ownerRecords } from '../../../../foundation/access/records.ts';
 import type { AnyCommand } from '../../../../foundation/catalog/core/command.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
@@ -15,7 +16,7 @@ import type { Demand, ShareState } from './standing.ts';
 const ALWAYS_ACCEPTED =
   /\.(delete|undeploy|cancel|revoke|untag|stop|unschedule|remove-host)$|^(session|password|second-factor)\./;
 /** Agents send these with an admin's rights on behalf of a team: for upstream images, schedules, previews and drills. */
-const SENT_FOR_TEAMS = /^(image\.push|snapshot\.|preview\.create|stack\.fork)/;
+const SENT_FOR_TEAMS = /^(image\.push|backup\.(create|add)|preview\.create|stack\.fork)/;
 /** The kinds of records that a team adds while it only operates what it already has. */
 const ROUTINE_KINDS = new Set([
   'runs',
@@ -25,8 +26,8 @@ const ROUTINE_KINDS = new Set([
   'buildtriggers',
   'stackpushes',
   'forgestatuses',
-  'snapshots',
-  'snapshotticks',
+  'seeds',
+  'backups',
   'volumecopies',
   'accesstokens',
   'memberships',
@@ -69,21 +70,23 @@ function toleranceOf(changes: readonly FootprintChange[]): number {
   return growthBytes <= SMALL_GROWTH_BYTES && (startsOperation || setsRetentionOrRole) ? Infinity : ROUTINE_TOLERANCE;
 }
 
-/** A transferred name brings all its records to the new team. */
-function transferCharges({ view, ledger }: ShareState, after: CatalogView, { key }: Write): Charge[] {
-  if (!ownerRecords.owns(key)) return [];
-  const owner = after.get(key);
-  if (owner === undefined || owner.team === view.get(key)?.team) return [];
-  const account = `${owner.kind}/${owner.name}` as const;
+/** A transferred name brings all its records to the new team, and a stack also those of the names that it owns. */
+function transferCharges({ view, ledger }: ShareState, after: CatalogView, writes: readonly Write[]): Charge[] {
+  if (!writes.some(({ key }) => ownerRecords.owns(key))) return [];
+  const accounts = listOwners(after)
+    .filter(({ kind, name, team }) => team !== ownerOf(view, kind, name))
+    .map(({ kind, name }) => `${kind}/${name}` as const);
   return sharedLimitNames
     .filter((limit) => limit !== 'events' && limit !== 'deleted-values')
-    .map((limit) => ({ limit, account, amount: ledger.useOf(limit).byAccount.get(account) ?? 0 }));
+    .flatMap((limit) =>
+      accounts.map((account) => ({ limit, account, amount: ledger.useOf(limit).byAccount.get(account) ?? 0 })),
+    );
 }
 
 /** Returns what a batch of writes needs of each share. `changes` are the footprints of the same writes. */
 export function demandsOf(state: ShareState, writes: readonly Write[], changes: readonly FootprintChange[]): Demand[] {
   const after = overlay(state.view, writes);
-  const transfers = writes.flatMap((write) => transferCharges(state, after, write));
+  const transfers = transferCharges(state, after, writes);
   const tolerance = transfers.length > 0 ? 1 : toleranceOf(changes);
   const charges = changes.flatMap((change): Charge[] => {
     const net = netCharges(change);

@@ -60,7 +60,7 @@ export function overCount(view: CatalogView, old: readonly HistoryRecord[], coun
   if (count <= limits.requestHistoryRecords) return [];
   const isReferenced = ({ fields, ageMs }: HistoryRecord) =>
     ageMs < REFERENCED_MS &&
-    (fields.kind === 'preheat' || (/^(volume-|restore-part)/.test(String(fields.kind)) && 'problem' in fields));
+    (fields.kind === 'preheat' || (/^(volume-|restore$)/.test(String(fields.kind)) && 'problem' in fields));
   const byHolder = Map.groupBy(
     old.filter((record) => !isReferenced(record)),
     (record) => {

@@ -9,8 +9,10 @@ import type { CatalogView, Write } from '../../../../foundation/catalog/core/ver
 import { outsidePauseOf, resumedAtMs } from '../../../../foundation/hosts/core/outside-pause.ts';
 import type { Context } from '../../../../foundation/lib/core/context.ts';
 import { lastTickRecords } from '../../records.ts';
+import { restoreHolding } from '../restore-holds.ts';
 import { cancelRun, endRun, newRun, runsOf, runWrite } from '../runs.ts';
 import { hasForkLimit } from '../stacks.ts';
+import { isStackStopped, stopChangedMs } from '../stopped-stacks.ts';
 
 /** A tick that is later than this starts no run. */
 const LATE_MAX_MS = 5 * 60_000;
@@ -45,8 +47,14 @@ export function planTicks(view: CatalogView, app: App, context: Context, refusal
   const { nowMs } = context;
   if (app.state !== 'active' || cron === undefined || cron.suspended || deployment === undefined)
     return { runs: [], writes: [] };
-  if (outsidePauseOf(view) !== undefined) return { runs: [], writes: [] };
-  const afterMs = Math.max(Date.parse(cron.since), lastTickMs(view, app.stack, app.name), resumedAtMs(view));
+  if (
+    outsidePauseOf(view) !== undefined ||
+    isStackStopped(view, app.stack) ||
+    restoreHolding(view, app.stack, app.name)
+  )
+    return { runs: [], writes: [] };
+  const resumedMs = Math.max(resumedAtMs(view), stopChangedMs(view, app.stack));
+  const afterMs = Math.max(Date.parse(cron.since), lastTickMs(view, app.stack, app.name), resumedMs);
   const nextMs = nextTick(scheduleOf(cron), afterMs);
   if (nextMs === undefined) return { runs: [], writes: [] };
   if (nextMs > nowMs) return { runs: [], writes: [], waitMs: nextMs - nowMs };

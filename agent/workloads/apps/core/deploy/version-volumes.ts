@@ -5,8 +5,9 @@ import type {
   Refusal,
   SequentialRecord,
 } from '../../../../../protocol/schemas/foundation/operation.ts';
-import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
+import type { App, Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
+import type { HostPreference } from '../../../placement/core/types.ts';
 
 /** Where a replica's volumes are. */
 export interface ReplicaVolumes {
@@ -52,6 +53,10 @@ export interface VolumePlacement {
   pluginsOf(app: App, version: Version): readonly string[];
   /** Returns why the replica of a global app must not start on a host yet. */
   whyHeldBack(app: App, cluster: string, version: Version, hostName: string): Message | undefined;
+  /** Returns the hosts that keep an app away from its peers, or with the apps that it is tied to. */
+  preferenceOf(app: App, deployment: Deployment, version: Version): HostPreference;
+  /** Lists the apps of a stack that have peers or ties. */
+  relatedAppsOf(stack: string): readonly string[];
   ofDrain(drain: MoveOperationRecord): DrainVolumes;
   movesOf(drain: MoveOperationRecord): SequentialRecord[];
 }

@@ -1,7 +1,7 @@
 import { formatMessage, type Message, msg } from '../../../../../protocol/messages/message.ts';
 import type { PlannedRollout } from '../../../../../protocol/schemas/workloads/plan.ts';
 import type { Rollout } from '../../../../../protocol/schemas/workloads/rollout.ts';
-import { stopFirstReason, unavailableAllowed } from './policy.ts';
+import { stopFirstReason, stopsAllReplicas, unavailableAllowed } from './policy.ts';
 import { duration } from './rollout.ts';
 
 /**
@@ -31,6 +31,7 @@ function describePolicy(rollout: Rollout, order: readonly number[]): Message[] {
     reason === undefined
       ? msg('apps.plan-start-first', { minHealthy })
       : msg('apps.plan-stop-first', { reason, max: unavailableAllowed(rollout) }),
+    ...(reason && stopsAllReplicas(rollout) ? [msg('apps.plan-outage')] : []),
     onFailure === 'pause'
       ? msg('apps.plan-pause', { deadline })
       : msg('apps.plan-roll-back', { version: from.version, deadline }),

@@ -53,3 +53,7 @@ export const stopFirstReason = ({ stopFirst, codedStopFirst }: ResolvedPolicy): 
 /** Returns how many replicas may be unavailable during replacements. The default is 1 if old containers stop first, otherwise 0. */
 export const unavailableAllowed = (policy: Pick<ResolvedPolicy, 'maxUnavailable' | 'stopFirst'>): number =>
   policy.maxUnavailable ?? (policy.stopFirst === undefined ? 0 : 1);
+
+/** Checks whether a rollout whose old containers stop first begins by stopping all of them. */
+export const stopsAllReplicas = ({ maxUnavailable = 1, open, from }: Rollout): boolean =>
+  Math.min(maxUnavailable, open) >= from.replicas;

@@ -1,3 +1,4 @@
+import { PROBATION_MS } from '../../../../../protocol/deploy-history.ts';
 import type { OperationId } from '../../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../../protocol/problem.ts';
@@ -7,24 +8,37 @@ import type { Deployment } from '../../../../../protocol/schemas/workloads/app.t
 import type { Probation, RolloutPolicy } from '../../../../../protocol/schemas/workloads/rollout.ts';
 import { type Rolling, revert, startRollout } from './rollout.ts';
 
-/** How long after its rollout a crash rolls a version back. */
-const PROBATION_MS = 30_000;
 /** How late a steward may learn of such a crash, for example after a failover. It also limits the effect of a wrong clock. */
-const REPORT_DELAY_MS = 60_000;
+export const REPORT_DELAY_MS = 60_000;
 
-type Observed = Pick<ContainerState, 'id' | 'name' | 'version' | 'lastCrash'>;
+type Observed = Pick<ContainerState, 'id' | 'name' | 'version' | 'lastCrash'> &
+  Partial<Pick<ContainerState, 'phase' | 'health'>>;
 
-/** Returns the probation that follows a completed rollout. Only an upgrade has a different version to return to. */
+/**
+ * Returns the probation that follows a successful operation. The steward of a stack judges each version that the stack has
+ * deployed. Otherwise only an upgrade has a different version to return to.
+ */
 export function startProbation(
-  { version, rollout }: Rolling,
-  kind: AppOperationRecord['kind'],
+  { version, rollout }: Deployment,
+  { kind, previous, stackOperationId }: AppOperationRecord,
   containers: readonly Observed[],
   nowMs: number,
 ): Probation | undefined {
-  if (kind !== 'upgrade' || rollout.onFailure !== 'rollback' || rollout.reverting !== undefined) return undefined;
+  if (rollout?.reverting !== undefined) return undefined;
   const earlierCrashes = containers.flatMap((c) => (c.version === version ? (crashKey(c) ?? []) : []));
-  const until = new Date(nowMs + PROBATION_MS).toISOString();
-  return { version, previous: rollout.from.version, until, earlierCrashes };
+  const probation = { version, until: new Date(nowMs + PROBATION_MS).toISOString(), earlierCrashes };
+  if (stackOperationId !== undefined)
+    return previous?.version === version ? undefined : { ...probation, stackOperationId };
+  if (kind !== 'upgrade' || rollout?.onFailure !== 'rollback') return undefined;
+  return { ...probation, previous: rollout.from.version };
+}
+
+/** Replaces the time of a probation with that of a stack's deploy. */
+interface Period {
+  /** The time since the deploy ended, or 0 while it runs. */
+  readonly sinceMs: number;
+  /** Nothing counts until this long after its end. */
+  readonly graceMs?: number;
 }
 
 /** Returns why the deployed version has failed its probation, or undefined if it has not. `agoMs` gives the time since a timestamp. */
@@ -32,21 +46,22 @@ export function probationFailure(
   { probation, version, replicas, rollout }: Deployment,
   containers: readonly Observed[],
   agoMs: (atMs: number) => number,
+  period?: Period,
 ): Message | undefined {
   if (probation?.version !== version || rollout !== undefined || replicas === 0) return undefined;
-  const endedAgoMs = agoMs(Date.parse(probation.until) - PROBATION_MS) - PROBATION_MS;
-  if (Math.abs(endedAgoMs) > REPORT_DELAY_MS) return undefined;
-  for (const container of containers) {
-    const { name, lastCrash } = container;
-    if (container.version !== version || lastCrash === undefined) continue;
-    if (probation.earlierCrashes.some((key) => key === crashKey(container))) continue;
-    if (Math.max(0, agoMs(Date.parse(lastCrash.at))) < endedAgoMs) continue;
-    return msg('apps.crashed-after-rollout', {
-      version,
-      name,
-      seconds: PROBATION_MS / 1_000,
-      reason: fromDetail(lastCrash),
-    });
+  const { sinceMs = agoMs(Date.parse(probation.until) - PROBATION_MS), graceMs = -Infinity } = period ?? {};
+  if (sinceMs < -REPORT_DELAY_MS || sinceMs > PROBATION_MS + REPORT_DELAY_MS) return undefined;
+  const counts = (afterMs: number) => afterMs >= graceMs && afterMs <= PROBATION_MS;
+  const failure = ({ name }: Observed, reason: Message) =>
+    msg('apps.crashed-after-rollout', { version, name, seconds: PROBATION_MS / 1_000, reason });
+  for (const container of containers.filter((each) => each.version === version)) {
+    const { lastCrash, phase, health } = container;
+    const isNew = lastCrash && probation.earlierCrashes.every((key) => key !== crashKey(container));
+    if (isNew && counts(sinceMs - Math.max(0, agoMs(Date.parse(lastCrash.at)))))
+      return failure(container, fromDetail(lastCrash));
+    // The output of the check is left out, because a forge and guests get this reason.
+    if (period && phase === 'running' && health === 'unhealthy' && counts(sinceMs))
+      return failure(container, msg('apps.became-unhealthy'));
   }
   return undefined;
 }

@@ -1,17 +1,18 @@
 import { useState } from 'preact/hooks';
+import { changedAppsOf } from '../../../../../protocol/deploy-history.ts';
+import type { Deploy } from '../../../../../protocol/schemas/stacks/deploy.ts';
 import type { Stack } from '../../../../../protocol/schemas/stacks/stack.ts';
 import type { FileChange } from '../../../../../protocol/schemas/stacks/stack-review.ts';
-import { operationState } from '../../../../format/state.ts';
 import { formatElapsed } from '../../../../format/time.ts';
 import { linkTo } from '../../../../store/link.ts';
 import { can } from '../../../../store/permissions.ts';
 import { useOnce } from '../../../../store/resource.ts';
-import { sourceText } from '../../../../text/source-text.ts';
 import { stackPageText as text } from '../../../../text/stack-page-text.ts';
 import { detailText, t } from '../../../../text/text.ts';
 import { Age } from '../../../../ui/age.tsx';
+import { Notices } from '../../../../ui/notices.tsx';
 import { ResourceView } from '../../../../ui/resource-view.tsx';
-import { Badge, Status } from '../../../../ui/status.tsx';
+import { Badge } from '../../../../ui/status.tsx';
 import { LineDiff } from '../../../workloads/apps/version-files.tsx';
 import { DialogButton } from '../../builds/dialog-button.tsx';
 import { pushLink } from '../display.ts';
@@ -19,7 +20,6 @@ import { ChangesByApp } from '../field-changes.tsx';
 import { CommitId, PushStatus } from '../git/push-status.tsx';
 import { textOf } from '../source/file-content.ts';
 import { RollbackDialog } from '../stack-dialogs.tsx';
-import type { Deploy } from './history-of.ts';
 
 interface Props {
   readonly stack: Stack;
@@ -30,34 +30,36 @@ interface Props {
 
 /** Shows what was deployed, by whom and with which result. It leads to the changes and the logs, and rolls back. */
 export function DeployRow({ stack, deploy, isLatest }: Props) {
-  const { name, status } = stack;
-  const { push, operation, revision, origin, createdAt, durationMs, isCurrent } = deploy;
+  const { name, status, deploys = [] } = stack;
+  const { number, id, state, commit, subject, createdBy, createdAt, finishedAt, rollbackTo, undoneBy } = deploy;
   const [isOpen, setOpen] = useState(false);
-  const commit = push?.commit ?? revision?.commit;
-  const user = push ? push.createdBy : (operation?.actor ?? revision?.createdBy);
-  const problem = detailText(push ?? operation?.problem);
-  const logs = push ? pushLink(name, push.id) : operation && linkTo(['operations', operation.id]);
-  const isRollback = operation?.kind === 'stack-rollback';
-  const kind = t(isRollback ? 'kind.stack-rollback' : 'kind.stack-deploy');
+  const isCurrent = number === stack.deploy?.number;
+  const problem = detailText(deploy);
+  const cause = text(`cause.${deploy.cause}`, { number: rollbackTo ?? 0 });
+  const isTitled = subject && rollbackTo === undefined;
   const facts = [
-    origin?.author,
-    push && sourceText(`trigger.${push.trigger}`),
-    user && text('by', { user }),
-    durationMs !== undefined && text('took', { time: formatElapsed(durationMs) }),
+    isTitled ? cause : subject,
+    deploy.author,
+    createdBy && text('by', { user: createdBy }),
+    changedAppsOf(deploy).join(', '),
+    finishedAt && text('took', { time: formatElapsed(Date.parse(finishedAt) - Date.parse(createdAt)) }),
   ];
-  // A failed deploy can leave changes or a failed job behind. Deploying the latest revision again repairs that.
-  const canRollBack = !stack.preview && (!isCurrent || status === 'failed' || status === 'degraded');
+  // A failed deploy can leave changes or a failed job behind. Repeating the current deploy repairs that.
+  const isRepair = status === 'failed' || stack.lastDeploy === 'failed' || stack.health !== 'healthy';
+  const canRollBack = deploy.isRetained && state === 'succeeded' && !stack.preview && (!isCurrent || isRepair);
+  const canCompare =
+    deploy.previous === undefined || deploys.some((each) => each.number === deploy.previous && each.isRetained);
   return (
     <li class="deploy-row">
       <div class="deploy-head">
         <div class="deploy-state">
-          <Result deploy={deploy} />
+          <PushStatus push={deploy} />
         </div>
         <div class="deploy-title">
-          <strong>{origin?.subject ? `${isRollback ? `${kind}: ` : ''}${origin.subject}` : kind}</strong>{' '}
-          {isCurrent && <Badge tone="ok">{text('current')}</Badge>}
+          <strong>{isTitled ? subject : cause}</strong> {isCurrent && <Badge tone="ok">{text('current')}</Badge>}
+          {undoneBy !== undefined && <Badge tone="idle">{text('undoneBy', { number: undoneBy })}</Badge>}
           <p class="muted small">
-            {revision && `#${revision.number} · `}
+            {`#${number} · `}
             {commit && (
               <>
                 <CommitId commit={commit} /> ·{' '}
@@ -68,52 +70,39 @@ export function DeployRow({ stack, deploy, isLatest }: Props) {
           </p>
         </div>
         <div class="row">
-          {revision && canRollBack && (
+          {canRollBack && (
             <DialogButton permission="stack.deploy" label={t('kind.rollback')}>
-              <RollbackDialog name={name} number={revision.number} />
+              <RollbackDialog name={name} number={number} />
             </DialogButton>
           )}
-          {revision && can('config.read') && (
+          {deploy.isRetained && can('config.read') && (
             <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
               {text('changes')}
             </button>
           )}
-          {logs && (
-            <a class="button" href={logs}>
-              {text('deployLogs')}
-            </a>
-          )}
+          <a class="button" href={deploy.trigger && stack.git ? pushLink(name, id) : linkTo(['operations', id])}>
+            {text('deployLogs')}
+          </a>
         </div>
       </div>
       {problem && isLatest && (
-        <div class={(push ?? operation)?.state === 'failed' ? 'problem' : 'note'}>
+        <div class={state === 'failed' ? 'problem' : 'note'}>
           <p class="lines wrap">{problem}</p>
         </div>
       )}
       {problem && !isLatest && <p class="muted small wrap">{problem.split('\n')[0]}</p>}
-      {isOpen && revision && (
+      {rollbackTo !== undefined && <Notices of={deploy.notices} />}
+      {isOpen && (
         <div class="deploy-changes column-tight">
-          {revision.number > 1 && revision.number === stack.revisions[0]?.number ? (
-            <p>{text('oldestRevision')}</p>
-          ) : (
-            <Changes stack={name} revision={revision.number} />
-          )}
+          {canCompare ? <Changes stack={name} deploy={number} /> : <p>{text('oldestDeploy')}</p>}
         </div>
       )}
     </li>
   );
 }
 
-function Result({ deploy: { push, operation } }: Pick<Props, 'deploy'>) {
-  if (push) return <PushStatus push={push} />;
-  if (operation === undefined || operation.state === 'succeeded')
-    return <Status tone="ok">{sourceText('push.succeeded')}</Status>;
-  const { tone, label } = operationState(operation);
-  return <Status tone={tone}>{operation.state === 'running' ? sourceText('push.deploying') : t(label)}</Status>;
-}
-
-const Changes = ({ stack, revision }: { readonly stack: string; readonly revision: number }) => (
-  <ResourceView of={useOnce('diffStacks', { params: { stack }, query: { revision: String(revision) } })}>
+const Changes = ({ stack, deploy }: { readonly stack: string; readonly deploy: number }) => (
+  <ResourceView of={useOnce('diffStacks', { params: { stack }, query: { deploy: String(deploy) } })}>
     {({ changes, files }) => (
       <>
         {changes.length + files.length === 0 && <p>{text('noChanges')}</p>}

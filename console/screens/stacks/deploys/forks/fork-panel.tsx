@@ -20,7 +20,7 @@ interface Props {
 
 /** Says what a fork was copied from and which limits it has, and lets the user change those. */
 export function ForkPanel({ name, fork }: Props) {
-  const { source, revision, dataAt, limits, withheldSecrets, emptyVolumes } = fork;
+  const { source, deploy, dataAt, limits, withheldSecrets, emptyVolumes } = fork;
   const change = (
     <DialogButton permission="fork.set-limits" label={forkText('changeLimits')}>
       <LimitsDialog name={name} fork={fork} />
@@ -36,7 +36,7 @@ export function ForkPanel({ name, fork }: Props) {
               {source}
             </a>,
           ],
-          [stackText('revision'), `#${revision}`],
+          [stackText('deployNumber'), `#${deploy}`],
           [forkText('dataAt'), <Age key="data" at={dataAt} />],
           [
             forkText('limits'),

@@ -12,6 +12,6 @@ export const DeployHeadButton = ({ name, push }: { readonly name: string; readon
     </DialogButton>
   ) : (
     <DialogButton permission="git-stack.put" label={sourceText('deployHead')} isPrimary>
-      <ReviewDialog title={sourceText('deployHeadTitle', { name })} load={() => reviewHead(name, {})} />
+      <ReviewDialog title={sourceText('deployHeadTitle', { name })} load={() => reviewHead(name, { head: true })} />
     </DialogButton>
   );

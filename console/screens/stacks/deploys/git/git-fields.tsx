@@ -1,27 +1,17 @@
-import { SETTING_EXAMPLES } from '../../../../../protocol/build-settings.ts';
 import type { GitStackPlan } from '../../../../../protocol/schemas/stacks/git-stack-requests.ts';
 import { buildText } from '../../../../text/build-text.ts';
 import { sourceText } from '../../../../text/source-text.ts';
-import { t } from '../../../../text/text.ts';
-import { CheckField } from '../../../../ui/check-field.tsx';
 import { Panel } from '../../../../ui/panel.tsx';
-import { TextField } from '../../../../ui/text-field.tsx';
-import { QuantityField } from '../../../workloads/fields/quantity-field.tsx';
 import { ListField } from '../../../workloads/fields/rows.tsx';
 import { CopyField } from '../../builds/copy-field.tsx';
+import { parseErrors } from '../../builds/definition-draft.ts';
 import { DockerfileEditor } from '../../builds/dockerfile-editor.tsx';
-import { GitLoginFields } from '../../builds/git-login-fields.tsx';
+import { FollowFields, GitLoginFields, LimitFields } from '../../builds/git-source-fields.tsx';
 import type { DraftProps } from '../stack-draft.ts';
-import { type GitDraft, tokenSecretName, unreadableFields } from './git-draft.ts';
+import { type GitDraft, tokenSecretName } from './git-draft.ts';
 
 const changeGit = ({ draft, onChange }: DraftProps, change: Partial<GitDraft>) =>
   onChange({ git: { ...draft.git, ...change } });
-
-const bind = (props: DraftProps, name: 'branch' | 'poll' | 'buildMemory' | 'buildCluster') => ({
-  value: props.draft.git[name],
-  error: unreadableFields(props.draft.git).includes(name) ? t('form.invalid') : undefined,
-  onText: (text: string) => changeGit(props, { [name]: text.trim() }),
-});
 
 /** Edits the login. */
 export function LoginFields(props: DraftProps) {
@@ -46,38 +36,25 @@ export function LoginFields(props: DraftProps) {
 /** Edits the settings of a repository that most stacks leave alone. */
 export function RepositoryFields(props: DraftProps) {
   const { git } = props.draft;
+  const form = {
+    draft: git,
+    errors: parseErrors(git),
+    onChange: (change: Partial<GitDraft>) => changeGit(props, change),
+  };
   return (
-    <div class="form-grid">
-      <TextField {...bind(props, 'branch')} label={buildText('branch')} placeholder={sourceText('defaultBranch')} />
-      <QuantityField
-        unit="duration"
-        {...bind(props, 'poll')}
-        label={buildText('poll')}
-        hint={sourceText('pollHint')}
-        placeholder={SETTING_EXAMPLES.poll}
-      />
-      <QuantityField
-        unit="size"
-        {...bind(props, 'buildMemory')}
-        label={sourceText('buildMemory')}
-        placeholder={SETTING_EXAMPLES.memory}
-      />
-      <TextField {...bind(props, 'buildCluster')} label={sourceText('buildCluster')} placeholder="default" />
-      <ListField
-        label={sourceText('composeFiles')}
-        hint={sourceText('composeFilesHint')}
-        placeholder="compose.yaml"
-        value={git.composeFiles}
-        onText={(composeFiles) => changeGit(props, { composeFiles })}
-      />
-      <div class="whole">
-        <CheckField
-          label={buildText('submodules')}
-          isChecked={git.submodules}
-          onCheck={(submodules) => changeGit(props, { submodules })}
+    <>
+      <div class="form-grid">
+        <FollowFields {...form} />
+        <ListField
+          label={sourceText('composeFiles')}
+          hint={sourceText('composeFilesHint')}
+          placeholder="compose.yaml"
+          value={git.composeFiles}
+          onText={(composeFiles) => changeGit(props, { composeFiles })}
         />
       </div>
-    </div>
+      <LimitFields {...form} />
+    </>
   );
 }
 

@@ -1,5 +1,6 @@
 import type { GitStack, Push } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import { linkTo } from '../../../../store/link.ts';
+import { useStack } from '../../../../store/lists.ts';
 import { useEach } from '../../../../store/resource.ts';
 import { sourceText } from '../../../../text/source-text.ts';
 import { t } from '../../../../text/text.ts';
@@ -15,11 +16,15 @@ import { pollingText, useGitStack } from './repository-panels.tsx';
 
 /** Follows one push: its builds with their logs, its rollout, and then the stack's URLs. */
 export function PushScreen({ name, id }: { readonly name: string; readonly id: string }) {
+  const [git, stack] = [useGitStack(name), useStack(name)];
+  const value = git.value && stack.value && { git: git.value, deploys: stack.value.deploys ?? [] };
   return (
-    <ResourceView of={useGitStack(name)}>
-      {(git) => {
-        const push = git.pushes.find((each) => each.id === id);
-        if (push !== undefined) return <PushView git={git} push={push} />;
+    <ResourceView of={{ value, problem: git.problem ?? stack.problem }}>
+      {(loaded) => {
+        const push = [loaded.git.push, ...loaded.deploys].find(
+          (each): each is Push => each?.id === id && !!each.trigger,
+        );
+        if (push !== undefined) return <PushView git={loaded.git} push={push} />;
         return (
           <Empty title={sourceText('pushGone')}>
             <a href={linkTo(['stacks', name, 'deploys'])}>{sourceText('pushes')}</a>
@@ -31,8 +36,7 @@ export function PushScreen({ name, id }: { readonly name: string; readonly id: s
 }
 
 function PushView({ git, push }: { readonly git: GitStack; readonly push: Push }) {
-  const { name, settings, pushes } = git;
-  const [latest = push] = pushes;
+  const { name, settings, push: latest = push } = git;
   const { state, operationId, confirmedBy } = push;
   const isBranch = push.ref.startsWith('refs/heads/');
   // This hook takes a list, so it makes no request while the push has no operation.
@@ -48,7 +52,8 @@ function PushView({ git, push }: { readonly git: GitStack; readonly push: Push }
         }
         title={
           <span class="row">
-            {sourceText('pushTitle', { commit: push.commit.slice(0, 7) })} <PushStatus push={push} isBadge />
+            {sourceText('pushTitle', { number: push.number, commit: push.commit.slice(0, 7) })}{' '}
+            <PushStatus push={push} isBadge />
           </span>
         }
         actions={
@@ -69,7 +74,7 @@ function PushView({ git, push }: { readonly git: GitStack; readonly push: Push }
           <Commit of={push} /> · {sourceText(`trigger.${push.trigger}`)} {push.createdBy && `(${push.createdBy})`} ·{' '}
           <Age at={push.createdAt} /> {confirmedBy && `· ${sourceText('confirmedBy', { user: confirmedBy })}`}
         </p>
-        {pushes.length === 1 && isBranch && state === 'succeeded' && (
+        {!git.webhook.isEnabled && push.previous === undefined && isBranch && state === 'succeeded' && (
           <p class="muted">
             {pollingText(settings)} <a href={linkTo(['stacks', name, 'settings'])}>{sourceText('addWebhook')}</a>
           </p>

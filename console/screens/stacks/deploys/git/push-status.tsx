@@ -14,7 +14,13 @@ const tones: Readonly<Record<Push['state'], Tone>> = {
   superseded: 'idle',
 };
 
-export function PushStatus({ push: { state }, isBadge }: { readonly push: Push; readonly isBadge?: boolean }) {
+export function PushStatus({
+  push: { state },
+  isBadge,
+}: {
+  readonly push: Pick<Push, 'state'>;
+  readonly isBadge?: boolean;
+}) {
   const View = isBadge ? Badge : Status;
   return <View tone={tones[state]}>{sourceText(`push.${state}`)}</View>;
 }

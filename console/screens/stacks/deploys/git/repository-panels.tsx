@@ -1,4 +1,5 @@
-import { refName, STACK_POLL_MS } from '../../../../../protocol/build-summary.ts';
+import { gitSettings } from '../../../../../protocol/build-settings.ts';
+import { DEFAULT_POLL_MS, refName } from '../../../../../protocol/build-summary.ts';
 import type { GitSettings, GitStack } from '../../../../../protocol/schemas/stacks/git-stack.ts';
 import { writeDuration } from '../../../../../protocol/units.ts';
 import { call } from '../../../../api/client.ts';
@@ -9,16 +10,16 @@ import { sourceText } from '../../../../text/source-text.ts';
 import { stackText } from '../../../../text/stack-text.ts';
 import { ConfirmDialog } from '../../../../ui/confirm-dialog.tsx';
 import { IfAllowed } from '../../../../ui/if-allowed.tsx';
-import { Facts, Panel } from '../../../../ui/panel.tsx';
+import { Panel } from '../../../../ui/panel.tsx';
 import { ResourceView } from '../../../../ui/resource-view.tsx';
-import { CopyField } from '../../builds/copy-field.tsx';
 import { DialogButton } from '../../builds/dialog-button.tsx';
+import { SourceFacts } from '../../builds/source-facts.tsx';
 import { WebhookPanel } from '../../builds/webhook-panel.tsx';
 import { ForgePanel } from '../previews/forge-panel.tsx';
 
 export const useGitStack = (stack: string) => useItem('getGitStack', { params: { stack }, topics: ['apps', 'builds'] });
 
-export const pollingText = ({ pollIntervalMs = STACK_POLL_MS }: GitSettings): string =>
+export const pollingText = ({ pollIntervalMs = DEFAULT_POLL_MS }: GitSettings): string =>
   pollIntervalMs === 0 ? sourceText('noPolling') : sourceText('polling', { interval: writeDuration(pollIntervalMs) });
 
 /** Shows the repository, the webhook and the forge of a git stack. */
@@ -29,11 +30,7 @@ export function RepositoryPanels({ name }: { readonly name: string }) {
         <div class="grid">
           <SettingsPanel git={git} />
           <div class="column">
-            <WebhookPanel
-              webhook={git.webhook}
-              permission="git-stack.set-webhook"
-              set={(body) => call('setStackWebhook', { params: { stack: name }, body })}
-            />
+            <WebhookPanel stack={name} webhook={git.webhook} />
             <ForgePanel stack={name} />
           </div>
         </div>
@@ -43,13 +40,9 @@ export function RepositoryPanels({ name }: { readonly name: string }) {
 }
 
 function SettingsPanel({ git: { name, settings, head } }: { readonly git: GitStack }) {
-  const { url, branch, auth, composeFiles = [] } = settings;
-  const facts = [
-    [buildText('git'), url],
-    [buildText('branch'), branch ?? (head ? refName(head.ref) : sourceText('defaultBranch'))],
-    [buildText('auth'), buildText(`auth.${auth?.type ?? 'none'}`)],
-    [buildText('authSecret'), auth?.secret],
-    [sourceText('composeFiles'), composeFiles.join(', ')],
+  const more = [
+    [buildText('latestRef'), settings.branch === undefined && head && refName(head.ref)],
+    [sourceText('composeFiles'), settings.composeFiles?.join(', ')],
     [buildText('trigger.poll'), pollingText(settings)],
   ] as const;
   const disconnect = (
@@ -74,12 +67,7 @@ function SettingsPanel({ git: { name, settings, head } }: { readonly git: GitSta
   );
   return (
     <Panel title={sourceText('repository')} actions={actions}>
-      <div class="column">
-        <Facts facts={facts.filter(([, value]) => value)} />
-        {auth?.type === 'deploy-key' && auth.publicKey && (
-          <CopyField label={buildText('keyHint')} value={auth.publicKey} />
-        )}
-      </div>
+      <SourceFacts source={settings} settings={{ ...gitSettings(settings), poll: '' }} more={more} />
     </Panel>
   );
 }

@@ -18,7 +18,7 @@ import { ReviewDialog } from '../review-dialog.tsx';
 import { MissingVariables } from './missing-variables.tsx';
 import { answersOf, type MissingValues, variableSettings } from './variable-edits.ts';
 
-const TEXTS = { to: '', revision: '', variables: '', routes: '', composeFiles: '' };
+const TEXTS = { to: '', deploy: '', variables: '', routes: '', composeFiles: '' };
 
 type Draft = typeof TEXTS & {
   readonly prune: boolean;
@@ -28,11 +28,8 @@ type Draft = typeof TEXTS & {
 
 const EMPTY: Draft = { ...TEXTS, prune: false, missing: [], values: new Map() };
 
-const requestOf = (
-  from: string,
-  { revision, values, variables, routes, composeFiles, prune }: Draft,
-): StackRequest => ({
-  promote: { from, ...(revision !== '' && { revision: Number(revision) }) },
+const requestOf = (from: string, { deploy, values, variables, routes, composeFiles, prune }: Draft): StackRequest => ({
+  promote: { from, ...(deploy !== '' && { deploy: Number(deploy) }) },
   compose: {
     ...variableSettings(answersOf(values), variables),
     routes: lines(routes),
@@ -43,9 +40,9 @@ const requestOf = (
 
 /** Asks where to deploy the files and images of a stack, and then shows the plan for that target. */
 export function PromoteDialog({ stack, initial = EMPTY }: { readonly stack: Stack; readonly initial?: Draft }) {
-  const { name: from, revisions } = stack;
+  const { name: from, deploys = [] } = stack;
   const [draft, setDraft] = useState(initial);
-  const { to, revision, variables, routes } = draft;
+  const { to, deploy, variables, routes } = draft;
   const set = (key: keyof typeof TEXTS) => (text: string) => setDraft((before) => ({ ...before, [key]: text }));
   const stacks = useStacks().value?.filter(isDeployedFromSource) ?? [];
   const targets = stacks.flatMap(({ name, git }) => (name === from || git ? [] : name));
@@ -85,15 +82,15 @@ export function PromoteDialog({ stack, initial = EMPTY }: { readonly stack: Stac
         onText={set('to')}
       />
       <ChoiceField
-        label={stackText('revision')}
-        value={revision}
+        label={stackText('deployNumber')}
+        value={deploy}
         choices={[
           { value: '', label: sourceText('runningNow') },
-          ...revisions
-            .toReversed()
+          ...deploys
+            .filter(({ isRetained, state }) => isRetained && state === 'succeeded')
             .map(({ number, commit = '' }) => ({ value: String(number), label: `#${number} ${commit.slice(0, 7)}` })),
         ]}
-        onChoice={set('revision')}
+        onChoice={set('deploy')}
       />
       <MissingVariables
         names={missing}

@@ -18,18 +18,18 @@ import { changeListOf, overwrittenFiles, requestOf, type StackEdits } from './st
 import { pageOf, stackChanges, useSource } from './use-stack-edits.ts';
 
 /** Keeps the deployed commit, unless the latest one failed for lack of these variables. New build arguments need a push, which builds. */
-async function planEdits(stack: Stack, compose: ComposeSource, { revision }: StackExport): Promise<Review> {
+async function planEdits(stack: Stack, compose: ComposeSource, { deploy }: StackExport): Promise<Review> {
   const { name, git } = stack;
-  if (headAwaitsVariables(stack, compose)) return reviewHead(name, compose);
-  const review = await reviewSource(name, { compose: { ...compose, ...(revision && { ifRevision: revision }) } });
-  return git !== undefined && review.plan.builds?.length ? reviewHead(name, { ...compose, keepCommit: true }) : review;
+  if (headAwaitsVariables(stack, compose)) return reviewHead(name, { ...compose, head: true });
+  const review = await reviewSource(name, { compose: { ...compose, ...(deploy && { ifDeploy: deploy }) } });
+  return git !== undefined && review.plan.builds?.length ? reviewHead(name, compose) : review;
 }
 
-function conflictOf({ revisions }: Stack, edits: StackEdits, source: StackExport): string | undefined {
-  if (source.revision === undefined || source.revision === edits.base.revision) return undefined;
-  const by = revisions.find(({ number }) => number === source.revision)?.createdBy ?? '–';
+function conflictOf({ deploys = [] }: Stack, edits: StackEdits, source: StackExport): string | undefined {
+  if (source.deploy === undefined || source.deploy === edits.base.deploy) return undefined;
+  const by = deploys.find(({ number }) => number === source.deploy)?.createdBy ?? '–';
   const names = overwrittenFiles(edits, source).join(', ');
-  return `${editText('newerRevision', { by, number: source.revision })} ${editText(names ? 'overwrites' : 'onTop', { names })}`;
+  return `${editText('newerDeploy', { by, number: source.deploy })} ${editText(names ? 'overwrites' : 'onTop', { names })}`;
 }
 
 /** Plans the edits against the source as it is now. The deploy fails if another one comes in between. */

@@ -75,7 +75,7 @@ function Variables({ stack, source }: { readonly stack: Stack; readonly source: 
         )}
         <VariablesTable
           // Revealed values are outdated after a deploy or a save.
-          key={JSON.stringify([source.revision, source.variables])}
+          key={JSON.stringify([source.deploy, source.variables])}
           listed={listed}
           edits={edits.variables}
           onChange={canEdit ? (next) => setEdits({ ...edits, variables: next }) : undefined}

@@ -39,8 +39,6 @@ describe.each([
   ['operations/a', { state: 'running' }, { state: 'failed' }],
   ['runs/a/b/c', { state: 'unknown' }, { state: 'cancelled' }],
   ['builds/a/b/c', { state: 'queued' }, { state: 'superseded' }],
-  ['drills/a/1', { phase: 'restoring' }, { phase: 'removing', result: 'cancelled' }],
-  ['backuptasks/a/b/c', { isDone: false }, { isDone: true }],
   ['machines/a/b', { phase: 'joined' }, { phase: 'deleting' }],
   ['tokens/a', { revoked: false }, { revoked: true }],
 ])('%s stays ended', (key, open, ended) => {

@@ -1,0 +1,175 @@
+import type { Command } from 'commander';
+import type { ApiBody } from '../../../../protocol/api-client.ts';
+import { exitCodes } from '../../../../protocol/errors.ts';
+import type { RestorePlan } from '../../../../protocol/schemas/data/backups/restore.ts';
+import { usageError } from '../../cli-error.ts';
+import type { CommandModule, Handle } from '../../command-module.ts';
+import { type BackupChoiceFlags, withBackupChoiceFlags } from '../../flags/backup.ts';
+import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
+import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
+import { type ForkFlags, forkOptionsOf, withForkFlags } from '../../flags/fork.ts';
+import { option, repeatable } from '../../flags/option.ts';
+import { healthyDeadlineOption } from '../../flags/stack.ts';
+import { parseName } from '../../parse/values.ts';
+import { parseVolumeName } from '../../parse/volume.ts';
+import type { Session } from '../../session.ts';
+import { type ShortHelp, withShortHelp } from '../../short-help.ts';
+import { printPlan, printPlanAside } from '../../stack/confirm-plan.ts';
+import { pastTimeText } from '../../view/backups.ts';
+import { limitsText } from '../../view/forks.ts';
+import { printable } from '../../view/format.ts';
+import { stackUrlLines } from '../../view/stacks.ts';
+import { volumeName } from '../../view/volumes.ts';
+
+type Request = ApiBody<'restoreStack'>;
+
+interface RunFlags extends DetachFlag {
+  readonly dryRun?: boolean;
+}
+
+interface RestoreFlags extends RunFlags, ConfirmFlags, BackupChoiceFlags, ForkFlags {
+  readonly as?: string;
+  readonly only?: string[];
+  readonly skip?: string[];
+  readonly into?: { readonly stack: string; readonly volume: string };
+  readonly host?: string;
+  readonly dataOnly?: boolean;
+  readonly allowShared?: boolean;
+  readonly allowMissing?: boolean;
+  readonly undo: boolean;
+  readonly healthyDeadline?: number;
+}
+
+const HELP: ShortHelp = {
+  examples: [
+    "shoal restore shop --at '2 hours ago'",
+    'shoal restore shop --only db --dry-run',
+    'shoal restore shop --at yesterday --as shop-old --ttl 1d',
+  ],
+  flags: {
+    at: 'Use the last backup before this time',
+    backup: "Use one of 'shoal backup ls STACK' (default: the latest)",
+    only: 'Restore only this volume, database or app',
+    as: 'Restore into a new fork, and leave the stack as it is',
+    'data-only': 'Keep the current apps, variables, secrets and routes',
+    'dry-run': 'Show what would be lost without restoring',
+  },
+};
+
+export const restoreCommands: CommandModule = { add: addRestore };
+
+function addRestore(program: Command, handle: Handle): void {
+  const command = withBackupChoiceFlags(withShortHelp(program.command('restore'), HELP))
+    .description('Return a stack to a backup, even if it was removed. The current data is backed up first')
+    .argument('<stack>')
+    .addOption(repeatable('--only <name>', 'Restore only the data of this volume, database or app'))
+    .addOption(repeatable('--skip <name>', 'Leave the data of this volume, database or app as it is'))
+    .addOption(option('--into <stack/volume>', 'Put the one volume of --only into this volume', parseVolumeName))
+    .option('--host <host>', 'Host for the data (default: the current host, if it is alive)')
+    .option('--data-only', 'Keep the current apps, variables, secrets and routes')
+    .option('--allow-shared', 'Also restore the databases that other stacks use')
+    .option('--allow-missing', 'Go on without the data that the backup lacks')
+    .option('--no-undo', 'Do not back up the current data first')
+    .addOption(healthyDeadlineOption())
+    .option('--dry-run', 'Show what would be lost without restoring');
+  withConfirmFlags(withDetachFlag(command))
+    .optionsGroup('Fork:')
+    .option('--as <name>', 'Restore into a new fork, and leave the stack as it is');
+  handle(withForkFlags(command), restore);
+}
+
+async function restore(session: Session, flags: RestoreFlags, [name = '']: readonly string[]): Promise<void> {
+  const [owner, part] = name.split('/');
+  if (part) throw usageError(`'${name}' is not a stack`, `shoal restore ${owner} --only ${part}`);
+  const [stack, request] = [parseName(name, 'stack'), requestOf(flags)];
+  const plan = await planRestore(session, flags, stack, request);
+  if (plan === undefined) return;
+  const consequence = consequenceOf(plan, request);
+  const needsConfirmation = flags.as === undefined || plan.risks?.some((risk) => risk.needsConfirmation);
+  if (!needsConfirmation || flags.yes || flags.confirm) session.info(consequence);
+  if (needsConfirmation) await confirm(session, flags, stack, consequence);
+  // A backup that has finished since the plan must not take the place of the confirmed one.
+  const confirmed = { backup: plan.backup, at: undefined, acceptedRisks: plan.risks?.map(({ id }) => id) };
+  await startRestore(session, flags, stack, { ...request, ...confirmed }, plan);
+}
+
+function requestOf(flags: RestoreFlags): Request {
+  const { backup, at, as, only, skip, into, host, allowShared, allowMissing } = flags;
+  if (as === undefined && (flags.secret ?? flags.lift ?? flags.ttl) !== undefined)
+    throw usageError('--secret, --lift and --ttl need --as');
+  return {
+    ...forkOptionsOf(flags),
+    backup,
+    at,
+    place: flags.from,
+    as: as === undefined ? undefined : parseName(as, 'stack'),
+    only,
+    skip,
+    into: into && { stack: into.stack, name: into.volume },
+    host,
+    isDataOnly: flags.dataOnly,
+    allowShared,
+    allowMissing,
+    skipBackup: flags.undo ? undefined : true,
+    healthyDeadlineMs: flags.healthyDeadline,
+  };
+}
+
+/** Says which backup a restore uses, and what is lost by it. */
+function consequenceOf(
+  { backup, takenAt, volumes, stoppedApps, risks = [] }: RestorePlan,
+  { skipBackup }: Request,
+): string {
+  const named = (isReplaced: boolean) =>
+    volumes
+      .filter((each) => each.isReplaced === isReplaced)
+      .map((each) => (each.database ? `database ${each.stack}/${each.database}` : `volume ${volumeName(each)}`))
+      .join(', ');
+  const [replaced, created] = [named(true), named(false)];
+  const sentences = [
+    `This restores backup ${backup} from ${pastTimeText(takenAt)}.`,
+    created && `It fills ${created}.`,
+    replaced && `Everything written since then is lost in ${replaced}.`,
+    ...risks.map(({ needsConfirmation, detail }) => needsConfirmation && detail),
+    stoppedApps.length > 0 && `It stops and starts ${stoppedApps.join(', ')}.`,
+    replaced && (skipBackup ? 'You cannot undo this.' : 'The current data is backed up first, so you can undo this.'),
+  ];
+  return printable(sentences.filter(Boolean).join('\n'));
+}
+
+/** Prints the plan of a restore or a fork. Returns it, unless it has errors or this is a dry run. */
+export async function planRestore(
+  session: Session,
+  { dryRun }: RunFlags,
+  stack: string,
+  body: Request,
+): Promise<RestorePlan | undefined> {
+  const api = await session.api();
+  const plan = await api.call('planRestore', { params: { stack }, body, isSafeToRetry: true, isTransfer: true });
+  const isRefused = plan.notices.some(({ level }) => level === 'error');
+  (dryRun || isRefused ? printPlan : printPlanAside)(session, plan);
+  if (!dryRun && !isRefused) return plan;
+  if (isRefused) session.exitCode = exitCodes.failed;
+  else if (plan.backup !== undefined) session.info(consequenceOf(plan, body));
+  session.info('nothing was changed');
+  return undefined;
+}
+
+/** Starts a restore or a fork, and follows it. */
+export async function startRestore(
+  session: Session,
+  flags: DetachFlag,
+  stack: string,
+  body: Request,
+  plan?: RestorePlan,
+): Promise<void> {
+  const api = await session.api();
+  const response = await api.send('restoreStack', { params: { stack }, body, isTransfer: true });
+  await followOperation(session, flags, response, `stack ${stack} restored`, { extra: { fork: plan?.fork } });
+  if (flags.detach || session.options.json || body.as === undefined) return;
+  const copy = await api.call('getStack', { params: { stack: body.as } });
+  session.lines(stackUrlLines(copy, session.paint));
+  if (copy.fork?.limits.length)
+    session.info(`${limitsText(copy.fork)}; to change that: shoal stack set ${copy.name} --lift LIMIT`);
+  if (copy.expiresAt !== undefined) session.info(`the fork will be removed at ${copy.expiresAt}`);
+}

@@ -1,0 +1,144 @@
+import type { HostId } from '../../../../protocol/ids.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import type { BackedUpVolume, BackupOrigin, BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { keysUnder, valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { lockHolderOf } from '../../../foundation/operations/core/locks.ts';
+import { currentDeployOf } from '../../../stacks/deploys/core/history.ts';
+import {
+  backupSettingOf,
+  keyOfVolume,
+  type StackVolume,
+  selectParts,
+  stackDataOf,
+  type VolumeRef,
+} from '../../../stacks/deploys/core/stack-data.ts';
+import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { linkedVolumes } from '../../../storage/volumes/core/mounts.ts';
+import { volumeLockOf } from '../../../storage/volumes/core/operations.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
+import { appRecords, stackRecords } from '../../../workloads/apps/records.ts';
+import { ownImagesOf } from './coverage.ts';
+import type { BackupInput } from './operations.ts';
+import { backupOriginOf } from './owners.ts';
+
+/** What a backup is asked for. With `isStopped`, the caller has stopped everything that writes to the volumes. */
+export type BackupOrder = BackupInput & {
+  readonly isOfMeshBackup?: boolean;
+  readonly isStopped?: boolean;
+  /** The volumes that a restore replaces. The backup has exactly these, also of a database that is no longer linked. */
+  readonly replaced?: readonly VolumeRef[];
+};
+
+export type PlannedVolume = StackVolume & VolumeRef & { readonly origin: BackupOrigin };
+
+/** Returns what a backup of a stack would have now. `unknown` lists the names in `only` that have no data. */
+export function planStackBackup(
+  view: CatalogView,
+  stack: string,
+  { only, cause, isOfMeshBackup, replaced }: BackupOrder,
+) {
+  const data = stackDataOf(view, stack);
+  const ofRestore = replaced?.flatMap((each) => {
+    const { volumes, retired } = each.stack === stack ? data : stackDataOf(view, each.stack);
+    return [...volumes, ...retired].filter(({ volume }) => keyOfVolume(volume) === keyOfVolume(each));
+  });
+  const all = (ofRestore ?? [...data.volumes, ...(only || isOfMeshBackup ? data.retired : [])]).map(
+    (each): PlannedVolume => {
+      const { stack, name } = each.volume;
+      return { ...each, stack, name, origin: backupOriginOf(view, stack) };
+    },
+  );
+  const wanted = all.filter(({ isOptedOut }) => !isOptedOut || cause === 'restore' || cause === 'fork');
+  const { selected, unknown } = only ? selectParts(view, stack, all, only) : { selected: wanted, unknown: [] };
+  const deploy = currentDeployOf(view, stack);
+  const state = [deploy?.operationId, selected.map(({ copy, database }) => [copy.id, database?.version])];
+  return {
+    volumes: selected.slice(0, limits.backupVolumes),
+    surplus: selected.slice(limits.backupVolumes),
+    unknown,
+    facts: {
+      ...backupOriginOf(view, stack),
+      ...(deploy && { deploy: { number: deploy.number, operationId: deploy.operationId } }),
+      images: ownImagesOf(view, stack),
+      fingerprint: hashHex(JSON.stringify(state)),
+    },
+  };
+}
+export type StackBackupPlan = ReturnType<typeof planStackBackup>;
+
+/** Lists the stacks that can be restored from a backup of the mesh. */
+export const stacksToBackUp = (view: CatalogView): string[] =>
+  [...valuesUnder(view, stackRecords.prefix())]
+    .flatMap(({ name, fork }) => (fork?.drill === undefined ? name : []))
+    .filter((stack) => [appRecords, volumeRecords].some((kind) => keysUnder(view, kind.prefix(stack)).length > 0));
+
+/** Returns the operation that is replacing the data of a volume. Until it ends, the definition may not match that data. */
+export function replacementOf(
+  view: CatalogView,
+  { stack, name, database }: PlannedVolume,
+): OperationRecord | undefined {
+  const holder = databaseOperationOf(view, database) ?? lockHolderOf(view, { stack, name: volumeLockOf(name) });
+  return holder?.kind === 'volume-move' ? undefined : holder;
+}
+
+/** Lists the volumes of a backup whose database has switched to other data since, or is doing so. */
+export const switchedDatabases = (view: CatalogView, { volumes }: BackupRecord): BackedUpVolume[] =>
+  volumes.filter(({ stack, name, database }) => {
+    const now = database && readDatabase(view, stack, database.name);
+    return (
+      now && (now.volume !== name || now.version !== database.version || databaseOperationOf(view, now)?.isCommitted)
+    );
+  });
+
+/** Splits items into sets. Two items are in one set if a chain of shared keys joins them. */
+export function joinedBy<T>(items: readonly T[], keysOf: (item: T) => readonly string[]): T[][] {
+  const sets = new Map<T, T[]>();
+  const holders = new Map<string, T>();
+  for (const item of items) {
+    const keys = keysOf(item);
+    const joined = new Set(keys.map((key) => sets.get(holders.get(key) ?? item) ?? []));
+    const merged = [...[...joined].flat(), item];
+    for (const each of merged) sets.set(each, merged);
+    for (const key of keys) holders.set(key, item);
+  }
+  return [...new Set(sets.values())];
+}
+
+/** Volumes of one host that are copied at one instant. */
+export interface VolumeSet {
+  readonly hostId: HostId;
+  readonly mode: NonNullable<BackupInput['mode']> | 'stopped';
+  readonly volumes: readonly PlannedVolume[];
+}
+
+/** Splits volumes into the smallest sets: those that a replica mounts together. */
+export function replicaSets(view: CatalogView, all: readonly PlannedVolume[], order: BackupOrder): VolumeSet[] {
+  const linksOf = ({ stack, name }: VolumeRef) =>
+    [name, ...linkedVolumes(view, stack, name)].map((each) => `${stack}/${each}`);
+  return [...Map.groupBy(all, ({ copy }) => copy.hostId)].flatMap(([hostId, ofHost]) =>
+    joinedBy(ofHost, linksOf).map((volumes): VolumeSet => {
+      const modes = volumes.map(({ volume }) => order.mode ?? backupSettingOf(view, volume, 'backupMode') ?? 'pause');
+      const mode = (['stop', 'pause'] as const).find((each) => modes.includes(each)) ?? 'live';
+      return { hostId, volumes, mode: order.isStopped ? 'stopped' : mode };
+    }),
+  );
+}
+
+/** Returns what the backup of a stack records about a volume, besides its data. */
+export function describePlanned(of: string, { stack, name, volume, copy, database, origin }: PlannedVolume) {
+  const { sharing, multiWriter, image, createdAt } = volume;
+  const settings = { sharing, createdAt, ...(multiWriter && { multiWriter }), ...(image && { image }) };
+  return {
+    ...(stack === of ? { stack } : origin),
+    name,
+    hostId: copy.hostId,
+    hostName: copy.hostName,
+    settings,
+    ...(database && {
+      database: { name: database.name, engine: database.engine, version: database.version, image: database.image },
+    }),
+  };
+}

@@ -1,0 +1,125 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { DrillInput, DrillResult } from '../../../../protocol/schemas/data/backups/schedule.ts';
+import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import type { Actor } from '../../../foundation/catalog/core/permission.ts';
+import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
+import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
+import type { Op } from '../../../foundation/operations/op.ts';
+import { defineOperation } from '../../../foundation/operations/operation-kind.ts';
+import type { StepScope } from '../../../foundation/operations/step-scope.ts';
+import { failureOf, NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { inventoryOf } from '../../../stacks/deploys/core/inventory.ts';
+import { DRILL_ACTOR_ID } from '../../../stacks/deploys/core/stack-actor.ts';
+import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
+import { deployStateOf, forkOf, readStack } from '../../../workloads/apps/core/stacks.ts';
+import { HEALTHY_DEADLINE_MS } from '../../../workloads/runtime/core/startup.ts';
+import { forkActorOf } from '../../forks/core/forks.ts';
+import { backupsOf } from '../core/backups.ts';
+import type { RestoresApi } from '../restore/api.ts';
+import { isOffSite, schedulesUsing } from '../schedules/core/schedules.ts';
+import type { SchedulesDeps } from '../schedules/deps.ts';
+import { drillOperation, drillsInTurn, runningDrillsOf } from './core/decisions.ts';
+import { canDrill, resultWrite } from './core/results.ts';
+import { DRILLS_STEWARD_KEY } from './records.ts';
+
+const HOUR_MS = 3_600_000;
+const DRILL_HOURS_MAX = 12;
+
+export type DrillsDeps = SchedulesDeps & { readonly platform: RestoresApi };
+type Input = DrillInput & { readonly copy: string };
+
+/** Removes copies, also after their stack has got another owner. */
+export const drillAdmin: Actor = { id: DRILL_ACTOR_ID, role: 'admin' };
+
+/** A drill has the rights of its stack's team, so that team's quotas and grants apply. */
+const drillActorOf = (view: CatalogView, stack: string): Actor => ({ ...forkActorOf(view, stack), id: DRILL_ACTOR_ID });
+
+/** Returns the backup that a drill proves. By default that is the latest one in the place where the schedule keeps them. @throws ShoalError not-found */
+export function backupToProve(view: CatalogView, stack: string, { backup, place }: DrillInput): BackupRecord {
+  const all = backupsOf(view, stack, drillActorOf(view, stack)).filter(
+    (each) =>
+      (place === undefined || each.places.includes(place)) &&
+      (backup === undefined ? !['restore', 'fork', 'upload'].includes(each.cause) && !each.only : each.id === backup),
+  );
+  // Default backups in the mesh are often newer, and must not keep the off-site ones from being proven.
+  const found =
+    all.find(({ places }) => places.some((name) => isOffSite(name) && schedulesUsing(view, name))) ?? all[0];
+  if (found === undefined) throw new ShoalError('not-found', msg('drills.no-backup', { stack }));
+  return found;
+}
+
+/** Defines the operation that restores a backup as a fork, records whether that becomes healthy, and removes it. */
+export const defineDrill = (deps: DrillsDeps) =>
+  defineOperation(drillOperation, {
+    stewardKey: () => DRILLS_STEWARD_KEY,
+    quorum: 'majority',
+    actor: ({ stack = '' }) => drillActorOf(deps.records, stack),
+    plan: ({ input }) => ['wait-for-drills', `prove-backup ${input.copy}`, `remove-copy ${input.copy}`],
+    async run(op) {
+      const { records, clock } = deps;
+      const { copy } = op.input;
+      const found: Pick<DrillResult, 'backup' | 'restoreMs' | 'notices'> = { notices: [] };
+      op.atEnd(({ id: operationId, problem }) => {
+        const finishedAt = timestamp({ nowMs: clock.nowMs() });
+        const failure = problem && { problem: toDetail(fromDetail(problem), 4_096) };
+        const result = problem?.code === 'cancelled' ? undefined : { ...found, ...failure, operationId, finishedAt };
+        return readStack(records, op.stack) ? [resultWrite(records, op.stack, finishedAt, result)] : [];
+      });
+      const turn = await op.step('wait-for-drills', (step) => awaitTurn(deps, op, step));
+      found.backup = turn.backup;
+      const remove = (step: StepScope) => removeCopy(deps, step, copy);
+      op.undo(`remove-copy ${copy}`, remove);
+      Object.assign(found, await op.step(`prove-backup ${copy}`, (step) => prove(deps, op, step, turn)));
+      await op.commit();
+      // The backup is proven all the same. A copy that stays is a problem of its own.
+      await failureOf(op.step(`remove-copy ${copy}`, remove));
+    },
+  });
+
+async function awaitTurn({ records, clock }: DrillsDeps, op: Op<Input>, step: StepScope) {
+  const inTurn = () => drillsInTurn(runningDrillsOf(records), ({ stack = '' }) => ownerOf(records, 'stack', stack));
+  await step.wait(msg('drills.waiting'), () => inTurn().some(({ id }) => id === op.record.id), NO_TIMEOUT);
+  return { backup: backupToProve(records, op.stack, op.input).id, startedMs: clock.nowMs() };
+}
+
+async function prove(deps: DrillsDeps, op: Op<Input>, step: StepScope, turn: { backup: string; startedMs: number }) {
+  const { records, platform, view, clock } = deps;
+  const { copy, ...options } = op.input;
+  const record = backupToProve(records, op.stack, turn);
+  const defaults = { place: record.places.find(isOffSite) ?? IN_MESH, healthyDeadlineMs: HEALTHY_DEADLINE_MS };
+  const request = { ...defaults, ...options, backup: record.id, as: copy, drill: op.record.id };
+  // An earlier steward may have started the restore.
+  const id =
+    forkOf(records, copy)?.drill === op.record.id
+      ? deployStateOf(records, copy)?.operationId
+      : await step.send(await platform.restores.command(op.stack, request, { actor: step.actor, signal: step.signal }));
+  await step.join(id, () => {
+    if (outsidePauseOf(records) || !canDrill(records, op.stack))
+      throw new ShoalError('cancelled', msg('apps.cancelled'));
+    if (elapsedMs(clock, turn.startedMs) > DRILL_HOURS_MAX * HOUR_MS)
+      throw new ShoalError('timeout', msg('drills.too-slow', { hours: DRILL_HOURS_MAX }));
+  });
+  const unchecked = inventoryOf(records, copy).apps.filter(
+    (name) => !view.containersOf(copy, name).some(({ health }) => health === 'healthy'),
+  );
+  const empty = [...record.leftOut, ...record.volumes.filter(({ isEmpty }) => isEmpty)].map(({ name }) => name);
+  const notices = [
+    ...(empty.length > 0 ? [msg('drills.empty', { names: empty })] : []),
+    ...(unchecked.length > 0 ? [msg('drills.unchecked', { names: unchecked })] : []),
+  ];
+  for (const notice of notices) op.note(notice);
+  const restoreMs = Math.max(0, Math.round(elapsedMs(clock, turn.startedMs)));
+  return { restoreMs, notices: notices.map((notice) => toDetail(notice, 512)) };
+}
+
+/** Only a stack that a drill has created is removed, never a user's with the same name. */
+async function removeCopy({ records }: DrillsDeps, step: StepScope, stack: string): Promise<void> {
+  const isGone = () => forkOf(records, stack)?.drill === undefined;
+  if (!isGone()) await step.send({ kind: 'stack.delete', stack, volumes: true }, { actor: drillAdmin });
+  const hasEnded = () => isGone() || runningOperationOf(records, stack) === undefined;
+  await step.wait(() => undefined, hasEnded, { timeoutMs: HOUR_MS });
+}

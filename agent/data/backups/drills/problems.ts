@@ -1,0 +1,39 @@
+import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import type { CheckedState, Finding } from '../../../foundation/hosts/extension-points.ts';
+import { findStep } from '../../../foundation/operations/core/steps.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
+import { msOf } from '../schedules/core/schedules.ts';
+import { scheduleKeyOf, scheduleRecords, stackIn } from '../schedules/records.ts';
+import { runningDrillsOf, sourceOfLeftover } from './core/decisions.ts';
+import { canDrill, drillResultsOf, nextDrillMs } from './core/results.ts';
+import { drillRecords } from './records.ts';
+
+/** Leaves time for the other drills that are due at the same tick. */
+const MISSED_MS = 6 * 3_600_000;
+
+/** Finds failed drills, and copies that they have left. A failure lasts until a drill passes, or a user turns drills off. */
+export function* findFailedDrills({ records }: CheckedState): Generator<Finding> {
+  for (const { stack } of records.list(drillRecords.prefix()).map(({ value }) => value)) {
+    const [last] = drillResultsOf(records, stack);
+    const { drillsOffAt = '' } = records.get(scheduleKeyOf(stack)) ?? {};
+    if (last?.problem && last.finishedAt > drillsOffAt && canDrill(records, stack))
+      yield { kind: 'drill.failed', stack, message: msg('drills.failed', { stack, reason: fromDetail(last.problem) }) };
+  }
+  for (const { name: copy, fork } of records.list(stackRecords.prefix()).map(({ value }) => value)) {
+    const stack = fork && sourceOfLeftover(records, copy);
+    if (stack) yield { kind: 'drill.leftover', stack, message: msg('drills.leftover', { stack, copy }) };
+  }
+}
+
+export function* findMissedDrills({ records, nowMs }: Pick<CheckedState, 'records' | 'nowMs'>): Generator<Finding> {
+  for (const stack of records.list(scheduleRecords.prefix()).map(({ key }) => stackIn(key))) {
+    const dueMs = nextDrillMs(records, stack);
+    const turn = findStep(
+      runningDrillsOf(records).find((each) => each.stack === stack)?.steps ?? [],
+      'wait-for-drills',
+    );
+    if ((turn?.state === 'done' ? msOf(turn.since) : nowMs) - dueMs > MISSED_MS)
+      yield { kind: 'drill.missed', stack, message: msg('drills.missed', { stack, at: timestamp({ nowMs: dueMs }) }) };
+  }
+}

@@ -1,7 +1,0 @@
-import { OffsiteRestoreRecord } from '../../../../protocol/schemas/data/offsite-restore.ts';
-import { defineRecordKind } from '../../../foundation/catalog/core/record-kind.ts';
-
-export const offsiteRestoreRecord = defineRecordKind({
-  name: 'settings/offsite-restore',
-  schema: OffsiteRestoreRecord,
-});

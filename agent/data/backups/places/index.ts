@@ -1,0 +1,68 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { formatBytes } from '../../../../protocol/units.ts';
+import { archivesOf } from '../../../storage/archives/core/archives-of.ts';
+import type { PlacesDeps } from './deps.ts';
+import { checkMeshRoom, meshPlace } from './mesh/mesh-place.ts';
+import type { Place, Places } from './place.ts';
+import { targetRecords } from './records.ts';
+import { ResticPlace } from './restic/restic-place.ts';
+import { repositoryOf } from './restic/target-keys.ts';
+
+export type { PlacesAdapters } from './deps.ts';
+
+export interface PlacesServices {
+  readonly places: Places;
+}
+
+export const placesModule = {};
+
+/** Creates the places that keep backups: the mesh, and each backup target. */
+export function createPlacesModule(deps: PlacesDeps): { services: PlacesServices } {
+  const { catalog, cipher, restic } = deps;
+  const { peers } = deps.meshBlobs;
+  const mesh = meshPlace(deps);
+  deps.diskShortage.whileShort('agent', async () => {
+    const bytes = await restic.clearCache();
+    if (bytes > 0) deps.recordCleanup([msg('runtime.removed-backup-cache', { size: formatBytes(bytes) })]);
+  });
+  const get = (name: string): Place => {
+    if (name === IN_MESH) return mesh;
+    const target = catalog.get(targetRecords.key({ name }))?.value;
+    if (target === undefined) throw new ShoalError('not-found', msg('offsite.no-target', { name }));
+    return new ResticPlace(deps, name, repositoryOf(cipher, target));
+  };
+  const places: Places = {
+    get,
+    checkRoom: (owner, sizeBytes) => checkMeshRoom(deps, owner, sizeBytes),
+    holdersOf(record) {
+      const hostIds = new Set(archivesOf(record).flatMap(({ digest }) => peers.holdersOf(digest)));
+      return [...hostIds].map((hostId) => peers.nameOf(hostId)).sort();
+    },
+    async firstOf({ refs }, use) {
+      const failures = new Map<string, ShoalError>();
+      for (const ref of refs.toSorted((a, b) => Number(b.place === IN_MESH) - Number(a.place === IN_MESH))) {
+        try {
+          return await use(get(ref.place), ref);
+        } catch (error) {
+          if (!(error instanceof ShoalError) || isFinal(error)) throw error;
+          failures.set(ref.place, error);
+        }
+      }
+      throw combine(failures);
+    },
+  };
+  return { services: { places } };
+}
+
+/** Checks whether every other place would fail in the same way. */
+const isFinal = ({ code, codedMessage }: ShoalError): boolean =>
+  code === 'cancelled' || code === 'disk-full' || /^archives\.(no-file|not-a-file|bad-name)$/.test(codedMessage.code);
+
+function combine(failures: ReadonlyMap<string, ShoalError>): ShoalError {
+  const [first = new ShoalError('not-found', msg('archives.not-in-place'))] = failures.values();
+  if (failures.size <= 1) return first;
+  const sentences = [...failures].map(([label, error]) => msg('common.labelled', { label, text: error.codedMessage }));
+  return new ShoalError(first.code, msg('common.sentences', { sentences }));
+}

@@ -1,0 +1,97 @@
+import { posix } from 'node:path';
+import { ShoalError } from '../../../../../protocol/errors.ts';
+import { msg } from '../../../../../protocol/messages/message.ts';
+import type { BackupFile } from '../../../../../protocol/schemas/data/backups/backup.ts';
+import type { Archive } from '../../../../foundation/lib/archive-file.ts';
+import { packTar, type TarItem } from '../../../../foundation/lib/tar.ts';
+import { INDEX_FRAME } from '../../../../storage/archives/encryption.ts';
+import { noFile, notAFile, pathWithin, requireExactName } from '../file-paths.ts';
+import type { Place } from '../place.ts';
+import { type OpenAt, TarCursor } from './tar-cursor.ts';
+import { type IndexEntry, readEntries, readFrameSizes } from './tar-index.ts';
+
+/** The total length of the paths that the hard links of one request may point to. */
+const TARGETS_LENGTH_MAX = 4 * 1024 ** 2;
+const types: Partial<Record<string, BackupFile['type']>> = { file: 'file', directory: 'directory', symlink: 'link' };
+
+const unreadable = () => new ShoalError('conflict', msg('archives.no-index'));
+
+/** Lists and reads the files of a stored tar archive through its index. Paths are only compared, so no link can be followed. */
+export class IndexedTar {
+  readonly #openAt: OpenAt;
+  readonly #openIndex: () => Archive;
+
+  /** @throws ShoalError conflict if there is no index */
+  constructor(openAt: OpenAt, indexAt: number | undefined) {
+    if (indexAt === undefined) throw unreadable();
+    this.#openAt = openAt;
+    this.#openIndex = () => openAt({ frame: INDEX_FRAME, start: indexAt });
+  }
+
+  async *list(path: string): AsyncGenerator<BackupFile> {
+    let [isFound, previous] = [path === '', ''];
+    for await (const entry of this.#entriesIn(path, (link) => !pathWithin(path, link.path)?.includes('/'))) {
+      isFound = true;
+      const [name = '', deeper] = pathWithin(path, entry.path)?.split('/', 2) ?? [];
+      // An uploaded archive may have no entries for its folders.
+      const type = deeper === undefined ? (types[entry.type ?? ''] ?? 'other') : 'directory';
+      if (type === 'directory' && (name === '' || name === previous)) continue;
+      previous = name;
+      const modifiedAt = new Date(entry.mtimeMs).toISOString();
+      yield { name: name || posix.basename(path), type, sizeBytes: type === 'file' ? entry.size : 0, modifiedAt };
+    }
+    if (!isFound) throw noFile(path);
+  }
+
+  async read(path: string): ReturnType<Place['read']> {
+    let last: IndexEntry | undefined;
+    for await (const entry of this.#entriesIn(path, (link) => link.path === path)) {
+      requireExactName(entry.path);
+      requireExactName(entry.linkname ?? '');
+      if (entry.type === null) throw unreadable();
+      last = entry;
+    }
+    if (last === undefined) throw noFile(path);
+    if (last.path !== path || last.type === 'directory') return { isFolder: true, chunks: packTar(this.#folder(path)) };
+    if (last.type !== 'file') throw notAFile(path);
+    return { isFolder: false, chunks: this.#file(last) };
+  }
+
+  async *#file(entry: IndexEntry): Archive {
+    await using cursor = new TarCursor(this.#openAt, await readFrameSizes(this.#openIndex()));
+    yield* cursor.contentOf(entry);
+  }
+
+  async *#folder(folder: string): AsyncGenerator<TarItem> {
+    await using cursor = new TarCursor(this.#openAt, await readFrameSizes(this.#openIndex()));
+    const nameOf = (path: string) => `./${pathWithin(folder, path) ?? ''}`;
+    for await (const entry of this.#entriesIn(folder, ({ linkname = '' }) => !pathWithin(folder, linkname))) {
+      const { path, type, mode, uid, gid, mtimeMs, size, linkname = '' } = entry;
+      const header = { name: nameOf(path), mode, uid, gid, mtime: new Date(mtimeMs) };
+      if (type === 'file') yield { header: { ...header, type, size }, body: cursor.contentOf(entry) };
+      // Devices and pipes hold no data, and are left out.
+      else if (type === 'directory' || type === 'symlink' || type === 'link')
+        yield { header: { ...header, type, linkname: type === 'link' ? nameOf(linkname) : linkname }, body: [] };
+    }
+  }
+
+  /** Yields the entries at and below a path. The hard links that `isResolved` selects get the content of their targets. */
+  async *#entriesIn(root: string, isResolved: (link: IndexEntry) => boolean): AsyncGenerator<IndexEntry> {
+    const isInside = (path: string) => pathWithin(root, path) !== undefined;
+    const targetOf = (entry: IndexEntry) => (entry.type === 'link' && isResolved(entry) ? entry.linkname : undefined);
+    const targets = new Map<string, IndexEntry | undefined>();
+    let length = 0;
+    for await (const entry of readEntries(this.#openIndex(), isInside)) {
+      const target = targetOf(entry);
+      if (target === undefined || targets.has(target)) continue;
+      length += target.length;
+      if (length > TARGETS_LENGTH_MAX) throw unreadable();
+      targets.set(target, undefined);
+    }
+    // A target always comes before its links.
+    for await (const entry of readEntries(this.#openIndex(), (path) => isInside(path) || targets.has(path))) {
+      if (targets.has(entry.path)) targets.set(entry.path, entry);
+      if (isInside(entry.path)) yield { ...entry, ...targets.get(targetOf(entry) ?? ''), path: entry.path };
+    }
+  }
+}

@@ -1,0 +1,64 @@
+import type { BackupFile, BackupRecord, MeshBackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { DataRef, StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import type { DataHost } from '../../../storage/volumes/data-host.ts';
+import type { FrozenVolume } from '../../../storage/volumes/point-in-time.ts';
+
+type Bytes = AsyncIterable<Uint8Array>;
+
+/** What a place stores. */
+export type Content =
+  /** With `isLive`, apps write to it while it is read. */
+  | { readonly volume: FrozenVolume; readonly host: DataHost; readonly isLive?: boolean }
+  /** The files of a volume as an untrusted tar archive. Only the mesh takes it. */
+  | { readonly tar: Bytes }
+  /** A path of this host. Only a target takes it. */
+  | { readonly hostPath: string }
+  /** One file of the backup itself, such as its definition. */
+  | { readonly path: string; readonly chunks: Bytes };
+
+export interface Transfer {
+  readonly signal: AbortSignal;
+  readonly onProgress?: (bytes: number) => void;
+}
+
+export interface PutOptions extends Transfer {
+  readonly backupId: string;
+  /** Its quota applies, and the copies stay on the hosts that it may use. */
+  readonly stack?: string;
+  /** The disk budget of default backups applies. */
+  readonly isDefault?: boolean;
+  /** The team's quota does not apply. */
+  readonly isOfMeshBackup?: boolean;
+}
+
+export type PutOwner = Pick<PutOptions, 'stack' | 'isDefault' | 'isOfMeshBackup'>;
+
+/** Where backups are kept: the mesh's blob store, or a restic repository. All errors are ShoalErrors. */
+export interface Place {
+  /** Stores content durably. It stays while the operation of its backup runs, and then while a record refers to it. */
+  put(content: Content, options: PutOptions): Promise<StoredData>;
+  /** Writes a stored volume to an empty Docker volume, and syncs it to disk. */
+  fill(ref: DataRef, to: { readonly host: DataHost; readonly dockerName: string }, transfer: Transfer): Promise<void>;
+  /** Streams a stored file, or a stored volume as a tar archive. It throws unless it is complete. */
+  open(ref: DataRef, signal: AbortSignal): Bytes;
+  /** Lists a folder of a stored volume, or one file. It follows no link, and may repeat a name. `path` is a result of `plainPath`. */
+  list(ref: DataRef, path: string, signal: AbortSignal): AsyncIterable<BackupFile>;
+  /** Streams a file of a stored volume, or a folder other than the root as a tar archive. It follows no link. */
+  read(
+    ref: DataRef,
+    path: string,
+    signal: AbortSignal,
+  ): Promise<{ readonly isFolder: boolean; readonly chunks: Bytes }>;
+}
+
+/** The service `places`. */
+export interface Places {
+  /** @throws ShoalError not-found */
+  get(name: string): Place;
+  /** Returns the names of the hosts that are assigned to keep a backup in the mesh. */
+  holdersOf(record: BackupRecord | MeshBackupRecord): string[];
+  /** Estimates whether volumes of this size fit in the mesh, before apps are paused. @throws ShoalError disk-full, quota-exceeded */
+  checkRoom(owner: PutOwner, sizeBytes: number): Promise<void>;
+  /** Calls `use` for each place that has the data, the mesh first, until it succeeds. @throws the errors of all places */
+  firstOf<T>(data: Pick<StoredData, 'refs'>, use: (place: Place, ref: DataRef) => Promise<T>): Promise<T>;
+}

@@ -1,0 +1,17 @@
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { RestorePlan, RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
+import type { ForkOrigin } from '../../../../protocol/schemas/data/fork-origin.ts';
+import type { PlanContext } from '../../../workloads/apps/api.ts';
+
+/** A request, with the mark that the fork of a drill gets. */
+export type RestoreOptions = RestoreRequest & Pick<ForkOrigin, 'drill'>;
+
+/** The caller must have checked the actor's rights in the stack. A backup of another owner looks like a missing one. */
+export interface RestoresApi {
+  readonly restores: {
+    /** Says what a restore would do, and changes nothing. @throws ShoalError not-found, invalid-request, and the errors of places */
+    plan(stack: string, request: RestoreOptions, context: PlanContext): Promise<RestorePlan>;
+    /** Returns the command that starts the restore. @throws ShoalError conflict with all errors of the plan */
+    command(stack: string, request: RestoreOptions, context: PlanContext): Promise<Command>;
+  };
+}

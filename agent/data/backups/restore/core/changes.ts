@@ -1,0 +1,81 @@
+import { ShoalError } from '../../../../../protocol/errors.ts';
+import type { OperationId } from '../../../../../protocol/ids.ts';
+import type { Command, CommandOf } from '../../../../../protocol/schemas/commands.ts';
+import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
+import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
+import type { CatalogView, DecideContext, Write } from '../../../../foundation/catalog/core/verdict.ts';
+import { leaveBin, takenRouteWrites } from '../../../../stacks/deploys/core/bin.ts';
+import { currentSecret } from '../../../../stacks/deploys/core/plan-objects.ts';
+import { activation, currentCopy, expiry, KEEP_REPLACED_MS } from '../../../../storage/volumes/core/copies.ts';
+import { readApp } from '../../../../workloads/apps/core/apps.ts';
+import { isInBin } from '../../../../workloads/apps/core/stopped-stacks.ts';
+import { appRecords } from '../../../../workloads/apps/records.ts';
+import { setSecret } from '../../../../workloads/secrets/core/secrets.ts';
+import { databaseWrite } from '../../../databases/core/databases.ts';
+
+/** A database as its restored data needs it. */
+export interface RestoredDatabase {
+  readonly record: DatabaseRecord;
+  /** Present if it differs from the current one. */
+  readonly encryptedPassword?: string;
+}
+
+/** What a restore in place does besides replacing data, in this order. Any steward can perform it without planning again. */
+export interface RestoreChanges {
+  /** The stack's latest deploy or removal when the restore was planned. */
+  readonly basedOn?: OperationId | undefined;
+  /** They run before anything is stopped. */
+  readonly images: readonly Command[];
+  readonly databases: readonly RestoredDatabase[];
+  /** The switch undeploys these apps. A rollout would start their current version on the restored data. */
+  readonly undeployed: readonly Pick<App, 'stack' | 'name'>[];
+  /** Secrets, networks and the settings of volumes. */
+  readonly objects: readonly Command[];
+  readonly servers: readonly CommandOf<'app.deploy'>[];
+  readonly links: readonly Command[];
+  readonly source?: CommandOf<'stack.deploy'>;
+  /** The apps that no source has created. They start together with those of the source. */
+  readonly apps: readonly CommandOf<'app.deploy'>[];
+  /** Routes, schedules and other settings that need the apps. */
+  readonly settings: readonly Command[];
+}
+
+export const NO_CHANGES: RestoreChanges = {
+  images: [],
+  databases: [],
+  undeployed: [],
+  objects: [],
+  servers: [],
+  links: [],
+  apps: [],
+  settings: [],
+};
+
+/** Returns the writes that make filled copies current. The replaced ones are kept for a day. */
+export const activationWrites = (view: CatalogView, copies: readonly VolumeCopy[], nowMs: number): Write[] =>
+  copies.flatMap((copy) => {
+    const replaced = currentCopy(view, copy.stack, copy.volume);
+    if (replaced?.id === copy.id) return [];
+    return [activation(view, copy), ...(replaced ? [expiry(replaced, nowMs + KEEP_REPLACED_MS)] : [])];
+  });
+
+/** Returns the writes that go with the new copies, so that nothing can start on data that it does not fit. They can be repeated. */
+export function switchWrites(
+  view: CatalogView,
+  stack: string,
+  { databases, undeployed }: Pick<RestoreChanges, 'databases' | 'undeployed'>,
+  context: DecideContext,
+): Write[] {
+  const passwords = databases.flatMap(({ record: { stack, passwordSecret: secret }, encryptedPassword: encrypted }) => {
+    if (encrypted === undefined || encrypted === currentSecret(view, stack, secret)) return [];
+    const verdict = setSecret({ kind: 'secret.set', stack, secret, encrypted }, view, context);
+    if (!verdict.ok) throw new ShoalError(verdict.code, verdict.codedDetail);
+    return verdict.writes;
+  });
+  const apps = undeployed
+    .flatMap(({ stack, name }) => readApp(view, stack, name) ?? [])
+    .map((app) => ({ key: appRecords.key(app.stack, app.name), value: { ...app, deployments: [] } }));
+  const bin = isInBin(view, stack) ? [...leaveBin(view, stack, context.nowMs), ...takenRouteWrites(view, stack)] : [];
+  return [...databases.map(({ record }) => databaseWrite(record)), ...passwords, ...apps, ...bin];
+}

@@ -1,0 +1,100 @@
+import { msg } from '../../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../../protocol/schemas/commands.ts';
+import type { RestoreTarget } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
+import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
+import { withoutUndefined } from '../../../../../protocol/setting-reader.ts';
+import { isRemote } from '../../../../../protocol/volume-mounts.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { compareText } from '../../../../foundation/lib/core/order.ts';
+import type { Draft } from '../../../../stacks/deploys/core/draft.ts';
+import { restorationOf } from '../../../../stacks/deploys/core/route-changes.ts';
+import { seedRecords } from '../../../../storage/archives/records.ts';
+import { readVolume } from '../../../../storage/volumes/core/copies.ts';
+import { canFailOverAutomatically } from '../../../../storage/volumes/core/standby-copies.ts';
+import { routeRecords } from '../../../../traffic/ingress/records.ts';
+import { linksOf } from '../../../../traffic/network/core/database-links.ts';
+import { networkRecords } from '../../../../traffic/network/records.ts';
+import { readApp } from '../../../../workloads/apps/core/apps.ts';
+
+/** Returns the commands that put the routes of an app back as they were. */
+export const savedRoutesOf = (old: CatalogView, view: CatalogView, stack: string, app: string) =>
+  old.list(routeRecords.prefix(stack, app)).map(({ key, value }) => restorationOf(value, view.get(key)));
+
+/** Returns the commands that link the stack as it was, to the databases that run by now. */
+export const savedLinksOf = (old: CatalogView, view: CatalogView, stack: string): Command[] =>
+  linksOf(old, stack)
+    .filter(({ database }) => readApp(view, database.stack, database.name))
+    .map(({ app, env, database }) => ({
+      kind: 'database.link',
+      stack,
+      ...(app && { app }),
+      env,
+      database,
+      replace: true,
+    }));
+
+/** Returns the commands that create the missing networks of some specs. */
+export function savedNetworksOf(saved: CatalogView, view: CatalogView, specs: readonly VersionSpec[]): Command[] {
+  const names = new Set(specs.flatMap(({ networks = [] }) => networks.map(({ name }) => name)));
+  return [...names].flatMap((network) => {
+    const record = saved.get(networkRecords.key(network));
+    if (record === undefined || view.get(networkRecords.key(network)) !== undefined) return [];
+    return {
+      kind: 'network.create',
+      network,
+      ...withoutUndefined({ internal: record.internal, macvlan: record.macvlan }),
+    };
+  });
+}
+
+/** Returns the commands that give deleted volumes their settings again, which their data does not carry. */
+export function savedVolumesOf(draft: Draft, volumes: readonly VolumeRecord[]): Command[] {
+  // `data@1` inherits from `data`, which therefore comes first.
+  return volumes
+    .toSorted((a, b) => compareText(a.name, b.name))
+    .flatMap((record): Command[] => {
+      const {
+        stack,
+        name: volume,
+        backup,
+        backupMode,
+        backupCommand,
+        standbyIntervalMs,
+        nfs,
+        plugin,
+        failover,
+        multiWriter,
+      } = record;
+      const isFilled = readVolume(draft.view, stack, volume) !== undefined;
+      if (readVolume(draft.before, stack, volume) || (!isFilled && record.image)) return [];
+      const autoFailover = record.autoFailover && canFailOverAutomatically(draft.view);
+      if (autoFailover !== record.autoFailover)
+        draft.report('warning', msg('restores.manual-failover', { names: [`${stack}/${volume}`] }));
+      const settings = withoutUndefined({
+        backup,
+        backupMode,
+        backupCommand,
+        standbyIntervalMs,
+        autoFailover,
+        failover,
+        multiWriter,
+      });
+      if (Object.keys(settings).length === 0 && !isRemote(record)) return [];
+      if (isFilled) return [{ kind: 'volume.update', stack, volume, ...settings }];
+      return [{ kind: 'volume.create', stack, volume, ...settings, ...withoutUndefined({ nfs, plugin }) }];
+    });
+}
+
+/** Forgets the mounted directories that were copied after a backup. The next deploy would otherwise think that the volumes have them. */
+export const newerSeedDeletionsOf = (
+  view: CatalogView,
+  targets: readonly RestoreTarget[],
+  takenAt: string,
+): Command[] =>
+  targets.flatMap(({ stack, volume }) =>
+    view
+      .list(seedRecords.prefix(stack))
+      .filter(({ value }) => value.volume === volume && value.copied !== undefined && value.createdAt > takenAt)
+      .map(({ value }): Command => ({ kind: 'seed.delete', stack, seed: value.id })),
+  );

@@ -1,0 +1,71 @@
+import type { Message } from '../../../../../protocol/messages/template.ts';
+import type { BackedUpVolume } from '../../../../../protocol/schemas/data/backups/backup.ts';
+import type { RestoreRequest } from '../../../../../protocol/schemas/data/backups/restore.ts';
+import type { RestoreTarget } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
+import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
+import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { inventoryOf } from '../../../../stacks/deploys/core/inventory.ts';
+import { activation, currentCopy } from '../../../../storage/volumes/core/copies.ts';
+import { readDatabase } from '../../../../storage/volumes/core/database-owners.ts';
+import type { HostStates } from '../../../../storage/volumes/core/locations.ts';
+import { whyStranded } from '../../../../storage/volumes/core/locations.ts';
+import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
+import { hostNameOf } from '../../../../storage/volumes/core/start-operation.ts';
+import { brokenRuleOf, targetOf } from '../../../../traffic/network/core/database-links.ts';
+import { linksTo } from '../../../links/core/links.ts';
+
+type AppId = Pick<App, 'stack' | 'name'>;
+
+export const includesApp = (apps: readonly AppId[], { stack, name }: AppId): boolean =>
+  apps.some((each) => each.stack === stack && each.name === name);
+
+export const distinctApps = (apps: readonly AppId[]): AppId[] => [
+  ...new Map(apps.map(({ stack, name }) => [`${stack}/${name}`, { stack, name }])).values(),
+];
+
+/** Lists the apps that mount any of these volumes. */
+export const usersOf = (view: CatalogView, volumes: readonly Pick<RestoreTarget, 'stack' | 'volume'>[]): App[] =>
+  volumes.flatMap(({ stack, volume }) => usesOfAll(view, stack, [volume])).map(({ app }) => app);
+
+/** Returns the copy that a target will get, for a draft of the catalog. */
+export const draftCopyOf = (view: CatalogView, { stack, volume, hostId }: RestoreTarget): VolumeCopy => ({
+  stack,
+  volume,
+  id: 'draft',
+  hostId,
+  hostName: hostNameOf(view, hostId),
+  dockerName: '',
+  generation: 0,
+});
+
+/** Returns why the replicas of a target could not mount it on its host, once the other targets are on theirs. */
+export function whyTargetStranded(
+  view: CatalogView,
+  target: RestoreTarget,
+  all: readonly RestoreTarget[],
+  stateOf: HostStates,
+): Message | undefined {
+  const { stack, volume: name, hostId } = target;
+  if (currentCopy(view, stack, name)?.hostId === hostId) return undefined;
+  const others = all.flatMap((each) => (each === target ? [] : activation(view, draftCopyOf(view, each))));
+  return whyStranded(overlay(view, others), { stack, name }, draftCopyOf(view, target), stateOf);
+}
+
+/** Returns the volume that gets stored data. That of a database goes to its current volume, which an upgrade or an import has changed. */
+export function targetFor(view: CatalogView, stored: BackedUpVolume, into?: RestoreRequest['into']): RestoreTarget {
+  const { hostId, refs, sizeBytes, addedBytes, database, dataSince } = stored;
+  const { createdAt: _, ...settings } = stored.settings;
+  const data = { refs, sizeBytes, addedBytes };
+  if (into) return { stack: into.stack, volume: into.name, hostId, data };
+  const volume = (database && readDatabase(view, stored.stack, database.name)?.volume) ?? stored.name;
+  return { stack: stored.stack, volume, hostId, data, settings, ...(dataSince && { dataSince }) };
+}
+
+/** Lists the stacks and apps outside a stack that may use a database. Apps in the database's own stack need no link. */
+export function otherClientsOf(view: CatalogView, stack: string, { stack: owner, name }: AppId): string[] {
+  const linked = linksTo(view, owner, name).filter((link) => link.stack !== stack && !brokenRuleOf(view, link));
+  const hasNeighbor = owner !== stack && inventoryOf(view, owner).apps.length > 0;
+  return [...new Set([...linked.map(targetOf), ...(hasNeighbor ? [owner] : [])])];
+}

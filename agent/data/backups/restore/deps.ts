@@ -1,0 +1,14 @@
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import type { Blobs } from '../../../images/blobs/blobs.ts';
+import type { BlobsServices } from '../../../images/blobs/index.ts';
+import type { DeploysModuleDeps } from '../../../stacks/deploys/deps.ts';
+import type { VolumesApi } from '../../../storage/volumes/api.ts';
+import type { ForksApi } from '../../forks/api.ts';
+import type { BackupsModuleDeps } from '../deps.ts';
+import type { Backups } from '../index.ts';
+
+export type RestoreModuleDeps = DeploysModuleDeps &
+  BackupsModuleDeps &
+  BlobsServices & { readonly backups: Backups; readonly blobs: Blobs; readonly platform: ForksApi & VolumesApi };
+
+export type RestoreDeps = RestoreModuleDeps & { readonly records: CatalogView };

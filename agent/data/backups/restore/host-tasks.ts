@@ -1,0 +1,131 @@
+import Type from 'typebox';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { RestoreRecord } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import { HostIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
+import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { formatBytes } from '../../../../protocol/units.ts';
+import { CatalogRecords } from '../../../foundation/catalog/record-body.ts';
+import { operationRecords } from '../../../foundation/catalog/records.ts';
+import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
+import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import { defineHostTask, type TaskContext } from '../../../foundation/operations/host-tasks.ts';
+import type { StepScope } from '../../../foundation/operations/step-scope.ts';
+import { copiesOf, copyKey, expiry, isCurrent } from '../../../storage/volumes/core/copies.ts';
+import { isUnfinished } from '../../../storage/volumes/core/expired-copies.ts';
+import type { DataHost } from '../../../storage/volumes/data-host.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
+import type { RestoreDeps } from './deps.ts';
+
+const input = Type.Object({ hostId: HostIdSchema, known: CatalogRecords });
+const result = Type.Object({ copyIds: Type.Array(Type.String()), known: CatalogRecords });
+
+const fillTask = defineHostTask('restores.fill', { input, result });
+const confirmStopTask = defineHostTask('restores.confirm-stop', { input, result });
+const discardTask = defineHostTask('restores.discard', { input, result });
+
+/** One host's share of a restore. A member does it for a worker. */
+interface Share extends Omit<TaskContext, 'operationId'> {
+  readonly restore: RestoreRecord;
+  readonly host: DataHost;
+}
+
+const targetsOn = ({ input }: RestoreRecord, hostId: HostId) => input.volumes.filter((each) => each.hostId === hostId);
+
+const copiesOfTargets = ({ records }: RestoreDeps, { input }: RestoreRecord): VolumeCopy[] =>
+  input.volumes.flatMap(({ stack, volume }) => copiesOf(records, stack, volume));
+
+/** The request and the result of a task carry these, so that neither side has to wait for gossip. */
+function recordsOfRestore(deps: RestoreDeps, restore: RestoreRecord): CatalogRecord[] {
+  const volumes = restore.input.volumes.map(({ stack, volume }) => volumeRecords.key(stack, volume));
+  const keys = [operationRecords.key(restore.id), ...volumes, ...copiesOfTargets(deps, restore).map(copyKey)];
+  return keys.flatMap((key) => deps.catalog.record(key) ?? []);
+}
+
+/** Deletes the copies that the restore has filled on a host, unless they may become current. */
+async function discard(deps: RestoreDeps, { restore, host }: Share): Promise<undefined> {
+  const unfinished = copiesOfTargets(deps, restore).filter(
+    (copy) => copy.operationId === restore.id && copy.hostId === host.hostId && isUnfinished(copy),
+  );
+  if (unfinished.length > 0 && !restore.isCommitted)
+    await deps.volumeHost.write(unfinished.map((copy) => expiry(copy, deps.clock.nowMs())));
+}
+
+/** Fills new copies, and returns their ids. @throws ShoalError disk-full, and the errors of places */
+async function fill(deps: RestoreDeps, share: Share): Promise<string[]> {
+  const { restore, host, signal, progress } = share;
+  const targets = targetsOn(restore, host.hostId);
+  const totalBytes = targets.reduce((sum, { data }) => sum + data.sizeBytes, 0);
+  // An earlier agent process may have begun.
+  await discard(deps, share);
+  progress({ bytes: 0, totalBytes });
+  using _slot = await deps.volumeTasks.takeSlot(restore.stack, signal);
+  if (host.hostId === deps.hostId) await checkDisk(deps, host.name, totalBytes + (restore.input.spareBytes ?? 0));
+  const copyIds: string[] = [];
+  let doneBytes = 0;
+  for (const { stack, volume, data } of targets) {
+    const onProgress = (bytes: number) => progress({ bytes: doneBytes + Math.min(bytes, data.sizeBytes) });
+    await deps.places.firstOf(data, async (place, ref) => {
+      const copy = await host.localCopies.stage(stack, volume, restore.id, signal);
+      try {
+        await place.fill(ref, { host, dockerName: copy.dockerName }, { signal, onProgress });
+      } catch (error) {
+        // The next place needs an empty copy.
+        await deps.volumeHost.write([expiry(copy, deps.clock.nowMs())]);
+        throw error;
+      }
+      copyIds.push(copy.id);
+    });
+    signal.throwIfAborted();
+    doneBytes += data.sizeBytes;
+  }
+  return copyIds;
+}
+
+async function checkDisk(deps: RestoreDeps, host: string, neededBytes: number): Promise<void> {
+  const freeBytes = (await deps.freeDiskBytes()) ?? Number.POSITIVE_INFINITY;
+  if (freeBytes >= neededBytes) return;
+  const sizes = { free: formatBytes(freeBytes), needed: formatBytes(neededBytes) };
+  throw new ShoalError('disk-full', msg('restores.disk-too-small', { host, ...sizes }));
+}
+
+/** Asks Docker that nothing uses the current copies. The host's start guard keeps it so, because it now has the operation's record. */
+async function confirmStop(deps: RestoreDeps, { restore, host, signal }: Share): Promise<undefined> {
+  const current = copiesOfTargets(deps, restore).filter(
+    (copy) => copy.hostId === host.hostId && isCurrent(deps.records, copy),
+  );
+  for (const copy of current) await host.localCopies.whileStopped([copy], signal, async () => {});
+}
+
+/** Serves the work of restores on this host, and returns the functions with which a step has it done on any host. */
+export function serveRestoreTasks(deps: RestoreDeps) {
+  const { hostTasks, steward, records, dataHosts } = deps;
+  const read = (id: string): RestoreRecord => {
+    const operation = readOperation(records, id);
+    if (!isRestore(operation)) throw new ShoalError('not-found', msg('operations.not-found', { id }));
+    return operation;
+  };
+  const serve = (task: typeof fillTask, work: (deps: RestoreDeps, share: Share) => Promise<string[] | undefined>) => {
+    hostTasks.serve(task, async ({ hostId, known }, { operationId, ...context }) => {
+      await steward.merge(known);
+      const restore = read(operationId);
+      const copyIds = (await work(deps, { ...context, restore, host: dataHosts.of(hostId) })) ?? [];
+      return { copyIds, known: recordsOfRestore(deps, restore) };
+    });
+    return async (step: StepScope, hostId: HostId): Promise<string[]> => {
+      const request = { hostId, known: recordsOfRestore(deps, read(step.record.id)) };
+      const { copyIds, known } = await step.onHost(dataHosts.performerOf(hostId), task, request);
+      await steward.merge(known);
+      return copyIds;
+    };
+  };
+  return {
+    fill: serve(fillTask, fill),
+    confirmStop: serve(confirmStopTask, confirmStop),
+    discard: serve(discardTask, discard),
+  };
+}
+
+export type RestoreTasks = ReturnType<typeof serveRestoreTasks>;

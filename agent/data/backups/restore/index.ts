@@ -1,0 +1,96 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { operationName } from '../../../../protocol/operation-messages.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { RestoreRecord } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { defineCommand } from '../../../foundation/catalog/core/command.ts';
+import { commandCheck, commandHandler } from '../../../foundation/catalog/extension-points.ts';
+import type { Implementations } from '../../../foundation/lib/extensions.ts';
+import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
+import { operationKind } from '../../../foundation/operations/extension-points.ts';
+import { repositoryResource } from '../../../images/registry/core/image-access.ts';
+import { pushImage } from '../../../images/registry/core/images.ts';
+import { repositoryRecords } from '../../../images/registry/records.ts';
+import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
+import { restoreHolding, runningRestoreOf } from '../../../workloads/apps/core/restore-holds.ts';
+import { stackRecords } from '../../../workloads/apps/records.ts';
+import type { RestoresApi } from './api.ts';
+import { startRestore } from './core/start-restore.ts';
+import type { RestoreModuleDeps } from './deps.ts';
+import { restoreChunkRecords } from './records.ts';
+import { restoreImage } from './restore-image.ts';
+import { restoreRoutes } from './routes.ts';
+import { defineRestore } from './run-restore.ts';
+
+/** Each plan reads an archive, and may run restic. */
+const PLANS_MAX = 4;
+
+/** Both trust their content. Whatever builds them must check that the caller may read that backup. */
+const commands = [
+  defineCommand('backup.restore', {
+    resource: ({ stack }) => ({ type: 'stack', stack }),
+    stewardKey: ({ stack }) => stewardKeyOf(stack),
+    references: ({ stack, volumes }) => [
+      stackRecords.key(stack),
+      ...volumes.flatMap(({ stack, volume }) => [stackRecords.key(stack), volumeRecords.key(stack, volume)]),
+    ],
+    decide: startRestore,
+    event: ({ stack, volumes }) => ({
+      kind: 'backup.restore',
+      message: msg('restores.event-restore', { stack, count: volumes.length }),
+      stack,
+    }),
+  }),
+  defineCommand('image.restore', {
+    action: 'image.push',
+    resource: ({ repository }) => repositoryResource(repository),
+    stewardKey: ({ repository }) => repositoryRecords.key(repository),
+    references: () => [],
+    // Only plans decide it. Its handler sends `image.push` instead.
+    decide: (command, view, context) => pushImage({ ...command, kind: 'image.push' }, view, context),
+    event: ({ repository }) => ({ kind: 'image.restored', message: msg('restores.event-image', { repository }) }),
+  }),
+];
+
+export const restoreModule = {
+  records: [restoreChunkRecords],
+  commands,
+  routes: [restoreRoutes],
+  adds: {
+    restore: operationKind('restore'),
+    restoreImage: commandHandler('image.restore'),
+    stackNotRestoring: commandCheck('stack.deploy', 'stack.delete', 'stack.undelete', 'stack.rename'),
+    appNotRestoring: commandCheck('app.deploy', 'app.rollback', 'app.restart', 'app.scale', 'app.undeploy'),
+  },
+};
+
+/** Creates the services that restore a stack from a backup, in place or as a fork. */
+export function createRestoreModule(base: RestoreModuleDeps) {
+  const deps = { ...base, records: catalogViewOf(base.catalog) };
+  const { records, access } = deps;
+  const plans = new SharedLimit('backup-lookups', PLANS_MAX, { adminSlots: 1 });
+  // The planner needs the Compose loader, which most agents never load.
+  const planner = () => import('./plan-restore.ts');
+  const restores: RestoresApi['restores'] = {
+    async plan(stack, request, context) {
+      using _slot = plans.take(access.tenantOf(context.actor, stack));
+      return await (await planner()).planRestore(deps, stack, request, context);
+    },
+    async command(stack, request, context) {
+      using _slot = plans.take(access.tenantOf(context.actor, stack));
+      return await (await planner()).restoreCommand(deps, stack, request, context);
+    },
+  };
+  const checkIsOwn = (command: Command, restore: RestoreRecord | undefined) => {
+    if (restore === undefined || deps.senderOf(command)?.id === restore.id) return;
+    throw new ShoalError('in-progress', msg('operations.locked', { id: restore.id, title: operationName(restore) }));
+  };
+  const adds: Implementations<typeof restoreModule.adds> = {
+    restore: defineRestore(deps),
+    restoreImage: (command, context) => restoreImage(deps, command, context),
+    stackNotRestoring: (command) => checkIsOwn(command, runningRestoreOf(records, command.stack)),
+    appNotRestoring: (command) => checkIsOwn(command, restoreHolding(records, command.stack, command.app)),
+  };
+  return { api: { restores }, adds };
+}

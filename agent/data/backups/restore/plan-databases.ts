@@ -1,0 +1,105 @@
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { BackedUpVolume } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import type { Draft } from '../../../stacks/deploys/core/draft.ts';
+import type { Recreation } from '../../../stacks/deploys/core/plan-apps.ts';
+import { recreationIn } from '../../../stacks/deploys/running-stack.ts';
+import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { databaseRecords } from '../../../storage/volumes/records.ts';
+import type { ImageUser } from '../../../workloads/apps/api.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { resolveSpec } from '../../../workloads/apps/routes/resolve-image.ts';
+import { serverFor } from '../../databases/core/saved-server.ts';
+import { readSecret } from '../../forks/copy-definition.ts';
+import { linksTo } from '../../links/core/links.ts';
+import type { RestoredDatabase } from './core/changes.ts';
+import type { SavedStack } from './core/saved-stack.ts';
+import { otherClientsOf, targetFor } from './core/targets.ts';
+import type { RestoreDeps } from './deps.ts';
+
+/** A database whose data is replaced. */
+export interface PlannedDatabase extends RestoredDatabase {
+  /** Present if its server is deployed again. */
+  readonly server?: Recreation;
+  /** True if the digest of the server was that of another version. */
+  readonly hasLostPin?: boolean;
+}
+
+/** Returns the saved value of a secret, encrypted for a current one, unless that has the same value. */
+export function changedSecret(
+  deps: RestoreDeps,
+  old: CatalogView,
+  from: { readonly stack: string; readonly name: string },
+  to = from,
+): string | undefined {
+  const value = readSecret({ ...deps, records: old }, from.stack, from.name);
+  if (value === undefined || value === readSecret(deps, to.stack, to.name)) return undefined;
+  return deps.secretValues.encrypt(to.stack, to.name, Buffer.from(value, 'base64'));
+}
+
+/** Gives the database on a target the version and the login of its restored data. Errors are reported to the draft. */
+export function planDatabase(
+  deps: RestoreDeps,
+  draft: Draft,
+  { records: old }: SavedStack,
+  stored: BackedUpVolume,
+  { into, isDataOnly }: RestoreRequest,
+): PlannedDatabase[] {
+  const { records } = deps;
+  const { stack, volume } = targetFor(records, stored, into);
+  const current = records.list(databaseRecords.prefix(stack)).find(({ value }) => value.volume === volume)?.value;
+  const saved = stored.database && old && readDatabase(old, stored.stack, stored.database.name);
+  const base = into ? current : (saved ?? current);
+  if (base === undefined) return [];
+  const { name, passwordSecret } = base;
+  const database = `${stack}/${name}`;
+  const { engine, version, image } = stored.database ?? base;
+  if (engine !== base.engine) draft.report('error', msg('restores.other-engine', { database, engine }));
+  if (current === undefined && readApp(records, stack, name))
+    draft.report('error', msg('databases.app-exists', { database }));
+  const keptVolumes = current?.engine === engine ? current.keptVolumes : [];
+  const record = { ...base, volume, version, image, keptVolumes, createdAt: (current ?? base).createdAt };
+  const encryptedPassword =
+    saved &&
+    changedSecret(deps, old, { stack: saved.stack, name: saved.passwordSecret }, { stack, name: passwordSecret });
+  const isSameServer = current?.engine === engine && current.version === version;
+  if (current && !isSameServer) draft.report('warning', msg('restores.database-version', { database, image }));
+  if (current && encryptedPassword) draft.report('warning', msg('restores.database-password', { database }));
+  const [running] = current?.engine === engine ? recreationIn(records, stack, name) : [];
+  const [deploy = running] = saved && !into ? recreationIn(old, stack, name) : [];
+  const server = deploy && !(isDataOnly && isSameServer && running) && serverFor(deploy, base, record);
+  const hasLostPin = Boolean(server && deploy?.resolvedImage && !server.resolvedImage);
+  return [{ record, hasLostPin, ...(encryptedPassword && { encryptedPassword }), ...(server && { server }) }];
+}
+
+/** Reports a database that others use, or that the stack no longer does. */
+export function reportShared(
+  draft: Draft,
+  stack: string,
+  { record }: PlannedDatabase,
+  { allowShared, isDataOnly }: RestoreRequest,
+): void {
+  const { before: view } = draft;
+  if (readDatabase(view, record.stack, record.name) === undefined) return;
+  const database = `${record.stack}/${record.name}`;
+  const names = otherClientsOf(view, stack, record);
+  const isUsed =
+    record.stack === stack || linksTo(view, record.stack, record.name).some((link) => link.stack === stack);
+  if (names.length > 0 && allowShared) draft.report('warning', msg('restores.database-included', { database, names }));
+  else if (names.length > 0) draft.report('error', msg('restores.database-shared', { database, names }));
+  else if (!isUsed && isDataOnly && !allowShared)
+    draft.report('error', msg('restores.database-unlinked', { database, stack }));
+}
+
+/** Resolves the image of a server that did not run in its version during the backup. A missing one then fails before anything stops. */
+export async function withPinnedImage(
+  { platform }: RestoreDeps,
+  { hasLostPin, ...database }: PlannedDatabase,
+  { actor, signal }: Omit<Required<ImageUser>, 'stack'>,
+): Promise<PlannedDatabase> {
+  const { server } = database;
+  if (server === undefined || !hasLostPin) return database;
+  const pin = await resolveSpec(platform, { image: server.spec.image }, { actor, signal, stack: server.stack });
+  return { ...database, server: { ...server, ...pin } };
+}

@@ -1,0 +1,154 @@
+import { EMPTY_SOURCE } from '../../../../protocol/compose/source/stack-source.ts';
+import { msg, toDetail } from '../../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
+import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackRisk } from '../../../../protocol/schemas/stacks/stack-review.ts';
+import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import type { PinnedDocument } from '../../../stacks/deploys/core/change-set.ts';
+import { currentDeployOf } from '../../../stacks/deploys/core/history.ts';
+import { inventoryOf, union } from '../../../stacks/deploys/core/inventory.ts';
+import type { CopyInput } from '../../../stacks/deploys/core/plan-apps.ts';
+import { asPinnedApp } from '../../../stacks/deploys/core/plan-apps.ts';
+import { currentSecret } from '../../../stacks/deploys/core/plan-objects.ts';
+import { withPins } from '../../../stacks/deploys/core/plan-stack.ts';
+import { stackNeeds } from '../../../stacks/deploys/extension-points.ts';
+import { keyedHash } from '../../../stacks/deploys/resolve-document.ts';
+import { ordinaryAppsOf, readRunningStack, recreationIn } from '../../../stacks/deploys/running-stack.ts';
+import { summaryOf } from '../../../stacks/deploys/source/stored-source.ts';
+import { StackPlanner } from '../../../stacks/deploys/stack-planner.ts';
+import { encodeChanges } from '../../../stacks/deploys/stored-changes.ts';
+import { versionVolumes } from '../../../storage/volumes/core/locations.ts';
+import type { PlanContext } from '../../../workloads/apps/api.ts';
+import type { VolumePlacement } from '../../../workloads/apps/core/deploy/version-volumes.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
+import { savedRoutesOf } from './core/saved-objects.ts';
+import type { SavedStack } from './core/saved-stack.ts';
+import type { RestoreDeps } from './deps.ts';
+
+/** Reads the apps of a saved stack as they ran: with their overrides, their routes and the hosts of their paths. */
+export function savedAppsOf(deps: RestoreDeps, old: CatalogView, stack: string) {
+  const running = currentDeployOf(old, stack) && readRunningStack({ ...deps, records: old }, stack);
+  const { apps: declared = [], volumes = [], inactive = [] } = running?.document ?? {};
+  const inventory = inventoryOf(old, stack);
+  const apps = declared.map(({ canary: _, traffic: __, ...app }) => running?.withImages(app) ?? app);
+  const overridden = declared.map(({ canary: _, traffic: __, ...app }) => {
+    const { ports: _ports, ...merged } = running?.withImages(running.withOverrides(app)) ?? app;
+    const routes = savedRoutesOf(old, deps.records, stack, app.name).map(
+      ({ kind: _kind, stack: _stack, app: _app, ...route }) => route,
+    );
+    return withPins({ ...merged, routes }, inventory.pins);
+  });
+  /** The deployments that the source has not created. */
+  const others = ordinaryAppsOf(old, stack)
+    .flatMap(({ name }) => recreationIn(old, stack, name))
+    .filter(
+      (each) => !overridden.some(({ name, cluster = 'default' }) => name === each.app && cluster === each.cluster),
+    );
+  const kept = others.flatMap(({ app }) => (apps.some(({ name }) => name === app) ? [] : app));
+  const document: PinnedDocument = {
+    ...running?.document,
+    apps,
+    // The deploy must not prune them.
+    inactive: union(
+      inactive,
+      kept.filter((name) => inventoryOf(deps.records, stack).apps.includes(name)),
+    ),
+    // The data has the files of mounted directories.
+    volumes: volumes.map(({ seed: _, source, ...volume }) => ({
+      ...volume,
+      ...(source && { source: { path: source.path } }),
+    })),
+  };
+  return { running, document, overridden, others, inventory };
+}
+
+export type SavedApps = ReturnType<typeof savedAppsOf>;
+
+/** Plans the deploy of a saved source, and the hosts of all restored apps. */
+export async function planSource(
+  deps: RestoreDeps,
+  { backup: { stack, id }, records: old }: SavedStack,
+  { running, document, overridden, inventory }: SavedApps,
+  options: Pick<RestoreRequest, 'healthyDeadlineMs'> & Pick<CopyInput, 'companions'>,
+  context: PlanContext,
+) {
+  const { source = EMPTY_SOURCE, acceptedNeeds: inheritedNeeds } = running ?? {};
+  // The apps have run on this data, so no release command runs. After a failure, the newer code must not return.
+  const request = {
+    ...options,
+    overridden,
+    isRollback: true,
+    rollback: false,
+    prune: running !== undefined,
+    autoPorts: true,
+    reset: {},
+  };
+  // The volumes are where the restore puts them.
+  const volumePlacement = (): VolumePlacement => ({
+    ...deps.volumePlacement(),
+    ofVersion: (app, cluster, version) => versionVolumes(deps.records, app, cluster, version, deps.volumeHost.stateOf),
+  });
+  const planned = await new StackPlanner({ ...deps, volumePlacement }).draft(
+    { stack, options: request, source, inheritedNeeds },
+    document,
+    context,
+  );
+  const command = (): CommandOf<'stack.deploy'> => {
+    // The deploy starts on a state that the restore has yet to make.
+    const { plannedOn: _, ...changes } = planned.changes;
+    // A secret that a user had set by hand must not get the value of the files again.
+    const setup = changes.setup.filter(
+      (each) => each.kind !== 'secret.set' || !(old && currentSecret(old, stack, each.secret)),
+    );
+    return {
+      kind: 'stack.deploy',
+      cause: 'restore',
+      stack,
+      digest: keyedHash(deps, [stack, id]),
+      content: encodeChanges(deps, stack, { ...changes, setup, source }),
+      apps: planned.steps,
+      // What a user had added by hand is not the stack's to delete.
+      inventory: { ...planned.inventory, routes: inventory.routes, pins: inventory.pins },
+      ...withoutUndefined({
+        basedOn: deployStateOf(deps.records, stack)?.operationId,
+        source: summaryOf(deps, source, undefined),
+      }),
+    };
+  };
+  return { ...planned, command: running && command };
+}
+
+/** Returns what users review of a source. The risks of changing apps without their data do not apply, nor do their warnings. */
+export function reviewOf({ review, draft }: Awaited<ReturnType<typeof planSource>>) {
+  const isMoot = ({ detail, codedDetail }: StackNotice) =>
+    codedDetail?.code === 'stacks.stops-first' || review.risks.some((risk) => risk.detail === detail);
+  return {
+    ...review,
+    risks: review.risks.filter(({ kind }) => kind === 'access-loosened'),
+    notices: draft.notices.filter((each) => each.level === 'warning' && !isMoot(each)),
+  };
+}
+
+/** Returns a risk for each thing that an uploaded stack uses outside itself. Nothing that its file says was accepted counts. */
+export function needsOfUpload(deps: RestoreDeps, old: CatalogView, stack: string, { actor }: PlanContext): StackRisk[] {
+  const { document, overridden } = savedAppsOf(deps, old, stack);
+  const deployed = old.list(appRecords.prefix()).flatMap(({ value }) => recreationIn(old, value.stack, value.name));
+  // Only the routes that come from a file are checked.
+  const at = { file: 'backup', line: 1, column: 1, key: 'routes' };
+  const apps = [...overridden, ...deployed.map(asPinnedApp)].map((app) => ({
+    ...app,
+    routes: savedRoutesOf(old, old, stack, app.name).map((route) => ({ ...route, at })),
+  }));
+  const all = { ...document, apps: [...document.apps, ...apps] };
+  const needs = union(...[old, deps.records].map((view) => deps.extensions.one(stackNeeds)(view, stack, all, actor)));
+  return needs.map((need) => ({
+    id: keyedHash(deps, [stack, need]).slice(0, 16),
+    kind: 'access-needed',
+    needsConfirmation: true,
+    blocksPush: true,
+    ...toDetail(msg('restores.upload-need', { need }), 1_024),
+  }));
+}

@@ -1,0 +1,77 @@
+import { noticeOf } from '../../../../protocol/compose/notices.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../protocol/messages/template.ts';
+import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
+import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import type { Draft } from '../../../stacks/deploys/core/draft.ts';
+import { currentDeployOf } from '../../../stacks/deploys/core/history.ts';
+import { releaseCommandJobOf } from '../../../stacks/deploys/core/release-command-jobs.ts';
+import { fullNameOf, stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
+import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
+import { ordinaryAppsOf } from '../../../stacks/deploys/running-stack.ts';
+import { takenRoutesOf } from '../../../traffic/ingress/core/route-decisions.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
+import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
+import type { RestoreChanges } from './core/changes.ts';
+import { includesApp, whyTargetStranded } from './core/targets.ts';
+import type { RestoreDeps } from './deps.ts';
+import type { SavedApps } from './plan-definition.ts';
+
+const warn = (draft: Draft, names: string[], describe: (names: string[]) => Message) =>
+  draft.notices.push(...noticeOf('warning', names, describe));
+
+/** Reports the volumes that cannot go to their hosts or keep their data, and what leaving the bin means. */
+export function reportData(
+  { records, volumeHost }: RestoreDeps,
+  draft: Draft,
+  stack: string,
+  targets: readonly RestoreTarget[],
+  { into }: RestoreRequest,
+): void {
+  for (const reason of targets.flatMap((each) => whyTargetStranded(records, each, targets, volumeHost.stateOf) ?? []))
+    draft.report('error', reason);
+  if (isInBin(records, stack)) {
+    const taken = takenRoutesOf(records, stack).map(({ text }) => text);
+    draft.report('note', msg('restores.leaves-bin', { stack }));
+    warn(draft, taken, (routes) => msg('stopped-stacks.routes-taken', { routes }));
+  }
+  const restored = targets.map(fullNameOf);
+  const all = into ? [] : stackDataOf(records, stack).volumes.map(({ copy }) => fullNameOf(copy));
+  const kept = all.filter((name) => !restored.includes(name));
+  warn(draft, kept, (names) => msg('restores.not-restored', { names }));
+}
+
+/** Warns if the stack runs other code than that of its restored data. */
+export function reportOtherDeploy(draft: Draft, { stack, deploy }: BackupRecord): void {
+  if (deploy && deploy.operationId !== currentDeployOf(draft.before, stack)?.operationId)
+    draft.report('warning', msg('restores.other-deploy', { number: deploy.number }));
+}
+
+/** Reports how the restored stack will differ from the saved one. */
+export function reportDefinition(
+  draft: Draft,
+  stack: string,
+  old: CatalogView,
+  { document }: SavedApps,
+  { undeployed }: RestoreChanges,
+): void {
+  const { before: view } = draft;
+  const newer = ordinaryAppsOf(view, stack)
+    .filter((app) => app.mode !== 'job' && !includesApp(undeployed, app) && !readApp(old, stack, app.name))
+    .map(({ name }) => name);
+  warn(draft, newer, (names) => msg('restores.newer-apps', { names }));
+  const declared = document.apps.flatMap(({ name }) => [name, releaseCommandJobOf(name)]);
+  const jobs = ordinaryAppsOf(old, stack)
+    .filter(({ name, mode }) => mode === 'job' && !declared.includes(name) && !readApp(view, stack, name))
+    .map(({ name }) => name);
+  warn(draft, jobs, (names) => msg('restores.jobs-left-out', { names }));
+  const [was, is] = [readStack(old, stack), readStack(view, stack)];
+  // Its limits were in its record.
+  if ((was?.fork?.limits.length || was?.preview) && !(is?.fork ?? is?.preview))
+    draft.report('error', msg('restores.was-copy', { stack }));
+  if (old.get(gitStackRecords.key(stack)) && !view.get(gitStackRecords.key(stack)))
+    draft.report('warning', msg('restores.git-left-out'));
+}

@@ -1,0 +1,231 @@
+import assert from 'node:assert/strict';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { backupIdOf, type HostId } from '../../../../protocol/ids.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { isJob } from '../../../../protocol/run-state.ts';
+import type { RestoreInput } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import type { SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
+import type { Write } from '../../../foundation/catalog/core/verdict.ts';
+import { sendToAllHosts } from '../../../foundation/hosts/send-to-all-hosts.ts';
+import { findStep } from '../../../foundation/operations/core/steps.ts';
+import type { Op } from '../../../foundation/operations/op.ts';
+import type { OperationKind } from '../../../foundation/operations/operation-kind.ts';
+import { defineOperation } from '../../../foundation/operations/operation-kind.ts';
+import type { StepScope } from '../../../foundation/operations/step-scope.ts';
+import type { StepOptions } from '../../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { fullNameOf, keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
+import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
+import { containersOf } from '../../../stacks/deploys/stop-stack.ts';
+import { copiesOf, copyKey, currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
+import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
+import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
+import { localContext } from '../../../workloads/apps/local-decisions.ts';
+import type { RestoreChanges } from './core/changes.ts';
+import { activationWrites, switchWrites } from './core/changes.ts';
+import { refuseTarget, restoreOperation } from './core/start-restore.ts';
+import { includesApp, usersOf, whyTargetStranded } from './core/targets.ts';
+import type { RestoreDeps } from './deps.ts';
+import type { RestoreTasks } from './host-tasks.ts';
+import { serveRestoreTasks } from './host-tasks.ts';
+import { restoreChunkRecords } from './records.ts';
+import { runCommands, startRestored } from './start-restored.ts';
+import { readRestore } from './stored-changes.ts';
+
+const RETRY_MS = 1_000;
+/** How many members may be lost while they fill the volumes of a worker. */
+const PERFORMERS_MAX = 3;
+
+type InPlace = NonNullable<RestoreInput['inPlace']>;
+
+/** Defines the operation that fills new copies of volumes, and switches to all of them in one write. */
+export function defineRestore(deps: RestoreDeps): OperationKind {
+  const tasks = serveRestoreTasks(deps);
+  return defineOperation(restoreOperation, {
+    stewardKey: ({ stack = '' }) => stewardKeyOf(stack),
+    isReady: (record) => readRestore(deps, record) !== undefined,
+    plan: ({ input: { inPlace } }) =>
+      inPlace
+        ? [
+            'fill-volumes',
+            'stop-stack',
+            ...(inPlace.undo ? (['keep-data'] as const) : []),
+            'switch-volumes',
+            'start-stack',
+          ]
+        : ['fill-volumes', 'switch-volumes'],
+    run: (op) => new Restore(deps, tasks, op).run(),
+  });
+}
+
+class Restore {
+  readonly #deps: RestoreDeps;
+  readonly #tasks: RestoreTasks;
+  readonly #op: Op<RestoreInput>;
+  readonly #changes: RestoreChanges;
+
+  constructor(deps: RestoreDeps, tasks: RestoreTasks, op: Op<RestoreInput>) {
+    const changes = readRestore(deps, { ...op.record, input: op.input });
+    assert(changes !== undefined);
+    this.#deps = deps;
+    this.#tasks = tasks;
+    this.#op = op;
+    this.#changes = changes;
+  }
+
+  async run(): Promise<void> {
+    const [deps, op, changes] = [this.#deps, this.#op, this.#changes];
+    const { inPlace } = op.input;
+    const undo = inPlace?.undo;
+    op.atEnd((record) => this.#finish(record));
+    op.undo('discard-copies', (step) => this.#discard(step));
+    await runCommands(deps, op, 'restore-images', changes.images);
+    const copyIds = await op.step('fill-volumes', (step) => this.#fill(step));
+    if (inPlace) await op.step('stop-stack', (step) => this.#stop(step, inPlace));
+    if (undo) await op.step('keep-data', (step) => this.#backUp(step, undo));
+    if (!op.record.isCommitted) this.#check();
+    await op.commit();
+    await op.step('switch-volumes', (step) => this.#switch(step, copyIds));
+    if (inPlace) await startRestored(deps, op, changes);
+  }
+
+  /** Runs an inner step on each of some hosts. */
+  #onHosts(
+    step: StepScope,
+    hosts: readonly { readonly hostId: HostId }[],
+    work: RestoreTasks['fill'],
+    options: StepOptions = {},
+  ) {
+    const hostIds = [...new Set(hosts.map(({ hostId }) => hostId))];
+    return step.all(
+      hostIds.map((hostId) => [`on-host ${this.#deps.view.nameOf(hostId)}`, (inner) => work(inner, hostId), options]),
+    );
+  }
+
+  /** Checks that the plan still holds. @throws ShoalError conflict */
+  #check(): void {
+    const { records, volumeHost } = this.#deps;
+    const { stack, input } = this.#op;
+    const changed = (name: string) => new ShoalError('conflict', msg('restores.changed', { name }));
+    const { apps } = input.inPlace ?? {};
+    if (
+      apps &&
+      (runningOperationOf(records, stack) || deployStateOf(records, stack)?.operationId !== this.#changes.basedOn)
+    )
+      throw changed(stack);
+    for (const target of input.volumes) {
+      const refused = refuseTarget(records, stack, target);
+      if (refused !== undefined) throw new ShoalError(refused.code, refused.codedDetail);
+      const stranded = whyTargetStranded(records, target, input.volumes, volumeHost.stateOf);
+      if (stranded !== undefined) throw new ShoalError('conflict', stranded);
+      if (apps && !usersOf(records, [target]).every((app) => includesApp(apps, app))) throw changed(fullNameOf(target));
+    }
+  }
+
+  async #fill(step: StepScope): Promise<string[]> {
+    const { records, view } = this.#deps;
+    const { volumes } = this.#op.input;
+    this.#check();
+    const hasWorker = volumes.some(({ hostId }) => view.isWorker(hostId));
+    await this.#onHosts(step, volumes, this.#tasks.fill, {
+      // A host may wait long for a slot. The places limit their own waits.
+      ...NO_TIMEOUT,
+      retry: ({ code }, attempt) =>
+        hasWorker && code === 'host-unreachable' && attempt < PERFORMERS_MAX ? RETRY_MS : undefined,
+    });
+    const totalBytes = volumes.reduce((sum, { data }) => sum + data.sizeBytes, 0);
+    step.progress({ bytes: totalBytes, totalBytes });
+    const jobs = () => usersOf(records, volumes).filter((app) => isJob(app) && this.#isRunning(app));
+    await step.wait(
+      () => msg('restores.waiting-for-jobs', { apps: jobs().map(({ name }) => name) }),
+      () => jobs().length === 0,
+    );
+    this.#check();
+    return step.record.steps.flatMap(({ path, result }): string[] =>
+      path[0] === 'fill-volumes' && result ? JSON.parse(result) : [],
+    );
+  }
+
+  #isRunning({ stack, name }: Pick<App, 'stack' | 'name'>): boolean {
+    return containersOf(this.#deps, stack, name).some(({ phase }) => phase !== 'completed' && phase !== 'failed');
+  }
+
+  /** The start of this step tells the controllers of the apps to remove their containers. See `restoreHolding`. */
+  async #stop(step: StepScope, { apps }: InPlace): Promise<void> {
+    const { records, view, volumeHost } = this.#deps;
+    const { volumes } = this.#op.input;
+    const isChanging = ({ stack, name }: InPlace['apps'][number]) =>
+      readApp(records, stack, name)?.deployments.some((each) => runningOperation(records, each) ?? each.probation);
+    const left = () => apps.flatMap((app) => (this.#isRunning(app) || isChanging(app) ? app.name : []));
+    await step.wait(
+      () => msg('stopped-stacks.waiting-for-stop', { apps: left() }),
+      () => left().length === 0,
+    );
+    const replaced = volumes
+      .flatMap(({ stack, volume }) => currentCopy(records, stack, volume) ?? [])
+      .filter((copy) => problemOfCopy(copy, volumeHost.stateOf) === undefined);
+    await this.#onHosts(step, [...volumes, ...replaced], this.#tasks.confirmStop, {
+      // Switching needs half of the members and giving up needs more, so the two sides of a partition cannot do one each.
+      retry: ({ code }) => (code === 'host-unreachable' && !view.conditions().majority ? RETRY_MS : undefined),
+    });
+  }
+
+  async #backUp(step: StepScope, { volumes: replaced, isDataOnly }: NonNullable<InPlace['undo']>): Promise<void> {
+    const { stack, record } = this.#op;
+    const order = { stack, id: backupIdOf(record.id), places: [IN_MESH], replaced, isStopped: true };
+    const only = isDataOnly && { only: replaced.map(keyOfVolume) };
+    const failure = await failureOf(this.#deps.backups.take(step, { ...order, ...only, cause: 'restore' }));
+    step.signal.throwIfAborted();
+    if (failure) throw new ShoalError(failure.code, msg('restores.not-kept', { reason: failure.codedMessage }));
+  }
+
+  async #switch(step: StepScope, copyIds: readonly string[]): Promise<void> {
+    const [deps, { stack, input }] = [this.#deps, this.#op];
+    const { records, clock } = deps;
+    const filled = () =>
+      input.volumes.flatMap(({ stack, volume, dataSince, data }) => {
+        const copy = copiesOf(records, stack, volume).find(({ id }) => copyIds.includes(id));
+        return copy ? { ...copy, sizeBytes: data.sizeBytes, ...(dataSince && { dataSince }) } : [];
+      });
+    await step.wait(msg('catalog.not-synced'), () => filled().length === input.volumes.length);
+    const keys = new Set<string>(filled().map(copyKey));
+    await step.write(() => {
+      const writes = switchWrites(records, stack, this.#changes, localContext(deps, step.actor));
+      for (const { key } of writes) keys.add(key);
+      return [...writes, ...activationWrites(records, filled(), clock.nowMs())];
+    });
+    // Records arrive in any order, and the next step lets the apps start.
+    await sendToAllHosts(deps, [...keys], step);
+  }
+
+  /** A member that is cut off may have switched to the new copies. Then they are left to expire after a day. */
+  async #discard(step: StepScope): Promise<void> {
+    const { view, volumeHost } = this.#deps;
+    const wasFilling = findStep(step.record.steps, 'fill-volumes')?.state !== 'done';
+    if (view.aliveIds().length < view.memberIds().length && !(wasFilling && view.conditions().majority)) return;
+    const reachable = this.#op.input.volumes.filter(({ hostId }) => volumeHost.stateOf(hostId) === 'up');
+    await this.#onHosts(step, reachable, this.#tasks.discard);
+  }
+
+  /** Says which data the volumes have now, and how to undo that. */
+  #finish({ id, problem, steps, createdAt }: SequentialRecord): Write[] {
+    const [op, { records }] = [this.#op, this.#deps];
+    const { volumes, inPlace } = op.input;
+    const hasSwitched = findStep(steps, 'switch-volumes')?.state === 'done';
+    if (problem !== undefined) op.note(hasSwitched ? msg('restores.switched') : msg('restores.unchanged'));
+    if (hasSwitched && inPlace?.undo)
+      op.note(msg('restores.undo', { stack: op.stack, backup: backupIdOf(id), flags: inPlace.undo.flags }));
+    const unused = volumes
+      .filter(
+        ({ stack, volume }) =>
+          readVolume(records, stack, volume)?.createdAt === createdAt && !currentCopy(records, stack, volume),
+      )
+      .map(({ stack, volume }) => ({ key: volumeRecords.key(stack, volume) }));
+    return [...unused, ...records.list(restoreChunkRecords.prefix(id))].map(({ key }) => ({ key, value: undefined }));
+  }
+}

@@ -1,0 +1,35 @@
+import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import type { CheckedState, Finding } from '../../../foundation/hosts/extension-points.ts';
+import { causeAmong } from '../../../foundation/hosts/problems.ts';
+import { stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
+import { currentCopy } from '../../../storage/volumes/core/copies.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
+import { stateOf } from './core/due.ts';
+import { stackIn, stateRecords } from './records.ts';
+
+/** Returns a host that is down and has volumes of a stack, or of any stack. */
+export function downHostOf({ records, view }: Pick<CheckedState, 'records' | 'view'>, stack: string | undefined) {
+  const copies = stack
+    ? stackDataOf(records, stack).volumes.map(({ copy }) => copy)
+    : records.list(volumeRecords.prefix()).map(({ value }) => currentCopy(records, value.stack, value.name));
+  return causeAmong(
+    view,
+    copies.map((copy) => copy?.hostId),
+  );
+}
+
+/** Finds the schedules whose due backup is missing. Their controller records that, so an idle mesh need not repeat this check. */
+export function* findOverdueBackups({ records, view }: CheckedState): Generator<Finding> {
+  for (const stack of [undefined, ...records.list(stateRecords.prefix()).map(({ key }) => stackIn(key))]) {
+    const { failure } = stateOf(records, stack);
+    if (failure === undefined) continue;
+    yield {
+      kind: 'backup.overdue',
+      stack,
+      message: stack ? msg('schedules.overdue', { stack }) : msg('schedules.mesh-overdue'),
+      evidence: fromDetail(failure),
+      ...(stack === undefined && { next: 'shoal backup create' }),
+      ...downHostOf({ records, view }, stack),
+    };
+  }
+}

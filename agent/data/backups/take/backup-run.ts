@@ -1,0 +1,71 @@
+import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { BackupFailure } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { ownerOf } from '../../../foundation/access/core/access.ts';
+import type { StepScope } from '../../../foundation/operations/step-scope.ts';
+import { backupFailure, joinData } from '../core/places.ts';
+import type { BackupOrder } from '../core/plan-backup.ts';
+import type { BackupsDeps } from '../deps.ts';
+
+/** One steward's work on a backup. */
+export interface BackupRun extends BackupOrder {
+  readonly deps: BackupsDeps;
+  readonly step: StepScope;
+  readonly id: string;
+  /** What has failed in earlier steps, such as a place that is no longer among `places`. */
+  readonly failed: readonly BackupFailure[];
+}
+
+/** Returns the fields that the records of a stack and of the mesh share. */
+export const recordFieldsOf = ({ deps, step, id, cause, places }: BackupRun) => ({
+  id,
+  cause,
+  places,
+  meshId: deps.meshId,
+  takenAt: step.record.createdAt,
+  createdBy: step.record.actor,
+  failed: [],
+});
+
+/** restic's errors name the address of a target, which only mesh admins may see. Teams can read the operations of their stacks. */
+export function withoutAddresses(
+  { records }: BackupsDeps,
+  stack: string | undefined,
+  place: string,
+  error: unknown,
+): unknown {
+  const isOfTeam = stack !== undefined && ownerOf(records, 'stack', stack) !== undefined;
+  if (!isOfTeam || !(error instanceof ShoalError) || !error.codedMessage.code.startsWith('restic.')) return error;
+  return new ShoalError(error.code, msg('backing-up.target-failed', { name: place, code: error.code }), {
+    cause: error,
+  });
+}
+
+/** Stores something in each place, and goes on after a failure. @throws the first error if no place has stored it */
+export async function inEachPlace(
+  deps: BackupsDeps,
+  {
+    places,
+    stack,
+    signal,
+  }: { readonly places: readonly string[]; readonly stack?: string | undefined; readonly signal: AbortSignal },
+  put: (place: string) => Promise<StoredData>,
+): Promise<{ data: StoredData; failed: BackupFailure[] }> {
+  const stored: StoredData[] = [];
+  const errors = new Map<string, unknown>();
+  for (const place of places) {
+    try {
+      stored.push(await put(place));
+    } catch (error) {
+      signal.throwIfAborted();
+      deps.log.warn({ error, place }, 'cannot store the data of a backup');
+      errors.set(place, withoutAddresses(deps, stack, place, error));
+    }
+  }
+  if (stored.length === 0) throw [...errors.values()][0];
+  return {
+    data: joinData(stored),
+    failed: [...errors].map(([name, error]) => backupFailure('place', { name }, messageOfError(error))),
+  };
+}

@@ -1,0 +1,195 @@
+import Type from 'typebox';
+import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { BackedUpVolume, BackupFailure, HostPath } from '../../../../protocol/schemas/data/backups/backup.ts';
+import { BackupId, PlaceNames, StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { Bytes, HostIdSchema, Name, Timestamp, VolumeName } from '../../../../protocol/schemas/foundation/common.ts';
+import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import { NoFields } from '../../../foundation/mesh/define-call.ts';
+import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import { defineHostTask } from '../../../foundation/operations/host-tasks.ts';
+import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
+import { currentCopy } from '../../../storage/volumes/core/copies.ts';
+import type { FrozenVolume, VolumeRef } from '../../../storage/volumes/point-in-time.ts';
+import { backupFailure, sumOf } from '../core/places.ts';
+import type { BackupsDeps } from '../deps.ts';
+import type { PutOptions } from '../places/place.ts';
+import { inEachPlace } from './backup-run.ts';
+
+/** A worker must not hold up the backup of the whole mesh for as long as it likes. */
+const WORKER_TASK_HOURS = 6;
+export const BACKUP_MAX_MS = 24 * 3_600_000;
+/** How long a host waits for the records that its steward has. */
+const CATCH_UP_MS = 15_000;
+
+const destination = { backupId: BackupId, places: PlaceNames };
+
+const CopyInput = Type.Object({
+  ...destination,
+  /** The stack of the backup. Absent for the mesh. */
+  stack: Type.Optional(Name),
+  isDefault: Type.Boolean(),
+  hostId: HostIdSchema,
+  mode: Type.Enum(['pause', 'stop', 'live', 'stopped']),
+  volumes: Type.Array(
+    Type.Object({ stack: Name, name: VolumeName, copyId: Type.String(), command: Type.Array(Type.String()) }),
+  ),
+  /** True if the user has asked for the command, which then needs a running container. */
+  needsCommand: Type.Boolean(),
+  together: Type.Object({ id: Type.String(), hostIds: Type.Array(HostIdSchema) }),
+});
+type CopyInput = Type.Static<typeof CopyInput>;
+
+const CopiedVolumes = Type.Object({
+  takenAt: Timestamp,
+  pausedMs: Type.Integer(),
+  volumes: Type.Array(Type.Omit(BackedUpVolume, ['hostId', 'hostName', 'settings'])),
+  /** By the volume that each concerns, as `STACK/NAME`. */
+  failed: Type.Array(Type.Object({ key: Type.String(), code: Type.String(), failure: BackupFailure })),
+});
+export type CopiedVolumes = Type.Static<typeof CopiedVolumes>;
+
+/** It fails if it gets no point-in-time copy. It runs once, because a second run would miss the pause of the other hosts. */
+export const copyVolumesTask = defineHostTask('backups.copy-volumes', {
+  input: CopyInput,
+  result: CopiedVolumes,
+  isOnce: true,
+});
+
+/** It fails if the mesh has no room for volumes, so that no app is paused in vain. */
+export const checkRoomTask = defineHostTask('backups.check-room', {
+  input: Type.Object({ stack: Name, isDefault: Type.Boolean(), sizeBytes: Bytes }),
+  result: NoFields,
+});
+
+export const copyPathTask = defineHostTask('backups.copy-path', {
+  input: Type.Object({ ...destination, path: HostPath }),
+  result: Type.Object({ data: StoredData, failed: Type.Array(BackupFailure) }),
+  hostLostMs: 60_000,
+});
+
+export const failedCopy = (volume: VolumeRef, error: unknown): CopiedVolumes['failed'][number] => ({
+  key: keyOfVolume(volume),
+  code: error instanceof ShoalError ? error.code : 'internal',
+  failure: backupFailure('volume', volume, messageOfError(error)),
+});
+
+/** Copies the volumes and paths of this host when a backup asks, and the volumes of the workers that it acts for. */
+export function serveCopyTasks(deps: BackupsDeps): void {
+  const { hostTasks, records, view, clock, volumeHost } = deps;
+  const running = new Map<string, AbortController>();
+
+  hostTasks.serve(copyVolumesTask, async (input, { operationId, signal, progress }) => {
+    const [key, abort] = [`${operationId} ${input.hostId}`, new AbortController()];
+    // A steward gives a host one task at a time. An earlier one is that of a former steward, and its result is unused.
+    running.get(key)?.abort(new ShoalError('cancelled', msg('apps.cancelled')));
+    running.set(key, abort);
+    using cleanup = new DisposableStack();
+    cleanup.defer(() => void (running.get(key) === abort && running.delete(key)));
+    const [limitMs, tooSlow] = view.isWorker(input.hostId)
+      ? [WORKER_TASK_HOURS * 3_600_000, msg('worker-data.too-slow', { hours: WORKER_TASK_HOURS })]
+      : [BACKUP_MAX_MS, msg('offsite.too-slow')];
+    cleanup.defer(clock.after(limitMs, () => abort.abort(new ShoalError('timeout', tooSlow))));
+    const isKnown = () =>
+      readOperation(records, operationId) !== undefined && input.volumes.every((each) => isCurrent(records, each));
+    await volumeHost.waitUntil(isKnown, CATCH_UP_MS, signal);
+    const transfer = {
+      signal: AbortSignal.any([signal, abort.signal]),
+      onProgress: (bytes: number) => progress({ bytes }),
+    };
+    return await copyAndStore(deps, input, transfer).catch((error: unknown) =>
+      Promise.reject(abort.signal.reason ?? error),
+    );
+  });
+
+  hostTasks.serve(checkRoomTask, ({ sizeBytes, ...owner }) => deps.places.checkRoom(owner, sizeBytes).then(() => ({})));
+
+  hostTasks.serve(copyPathTask, ({ backupId, places, path }, { signal, progress }) =>
+    inEachPlace(deps, { places, signal }, (place) =>
+      deps.places.get(place).put({ hostPath: path }, { backupId, signal, onProgress: (bytes) => progress({ bytes }) }),
+    ),
+  );
+}
+
+const isCurrent = (view: CatalogView, { stack, name, copyId }: VolumeRef & { readonly copyId: string }): boolean =>
+  currentCopy(view, stack, name)?.id === copyId;
+
+type Reading = Required<Pick<PutOptions, 'signal' | 'onProgress'>>;
+
+async function copyAndStore(
+  deps: BackupsDeps,
+  input: CopyInput,
+  { signal, onProgress }: Reading,
+): Promise<CopiedVolumes> {
+  const host = deps.dataHosts.of(input.hostId);
+  const { mode, together } = input;
+  const refs = input.volumes.map(({ stack, name }) => ({ stack, name }));
+  const failed = await runCommands(deps, input, signal);
+  const result: CopiedVolumes = { takenAt: timestamp({ nowMs: deps.clock.nowMs() }), pausedMs: 0, volumes: [], failed };
+  const stop = mode === 'stop';
+  const orInPlace = (cause: unknown) => {
+    const isTooLarge =
+      cause instanceof ShoalError &&
+      (cause.code === 'disk-full' || cause.codedMessage.code === 'volumes.pause-too-short');
+    if (!isTooLarge) throw cause;
+    if (stop && together.hostIds.length === 1) return undefined;
+    throw new ShoalError(cause.code, msg('backing-up.use-stop-or-live', { reason: cause.codedMessage }), { cause });
+  };
+  // It waits for other hosts, so it must not hold a slot: two backups could each hold what the other needs.
+  await using copy =
+    stop || mode === 'pause'
+      ? await host.pointInTime.take(refs, { stop, together, onProgress }, signal).catch(orInPlace)
+      : undefined;
+  // Stopped apps must not wait for the backups of other stacks.
+  using _slot = mode === 'stopped' ? undefined : await deps.volumeTasks.takeSlot(refs[0]?.stack ?? '', signal);
+
+  async function store(volumes: readonly FrozenVolume[]): Promise<void> {
+    for (const volume of volumes) {
+      const { stack, name, copyId, isEmpty, dataSince } = volume;
+      const doneBytes = sumOf(result.volumes, ({ sizeBytes }) => sizeBytes);
+      const options = {
+        backupId: input.backupId,
+        stack,
+        isDefault: input.isDefault,
+        isOfMeshBackup: input.stack === undefined,
+        signal,
+        onProgress: (bytes: number) => onProgress(doneBytes + bytes),
+      };
+      try {
+        const stored = await inEachPlace(deps, { ...input, signal }, (place) =>
+          deps.places.get(place).put({ volume, host, isLive: mode === 'live' }, options),
+        );
+        // A copy that was replaced and deleted while it was read would look like a complete one.
+        if (!input.volumes.some((each) => each.copyId === copyId) || !(copy || isCurrent(deps.records, volume)))
+          throw new ShoalError('conflict', msg('volumes.not-here', { volume: keyOfVolume(volume) }));
+        result.volumes.push({ stack, name, isEmpty, ...(dataSince && { dataSince }), ...stored.data });
+        failed.push(...stored.failed.map((failure) => ({ key: keyOfVolume(volume), code: 'backup-partial', failure })));
+      } catch (error) {
+        signal.throwIfAborted();
+        failed.push(failedCopy(volume, error));
+      }
+    }
+  }
+
+  const startMs = deps.clock.monotonicMs();
+  await (copy ? store(copy.volumes) : host.pointInTime.readInPlace(refs, { stop }, store, signal));
+  if (copy) return { ...result, takenAt: copy.takenAt, pausedMs: copy.pausedMs };
+  return { ...result, pausedMs: stop ? Math.round(deps.clock.monotonicMs() - startMs) : 0 };
+}
+
+/** A volume whose command fails is backed up anyway, and its backup is partial. */
+async function runCommands({ records, dataHosts }: BackupsDeps, input: CopyInput, signal: AbortSignal) {
+  const failed: CopiedVolumes['failed'] = [];
+  for (const volume of input.volumes) {
+    const copy = currentCopy(records, volume.stack, volume.name);
+    if (volume.command.length === 0 || copy === undefined) continue;
+    try {
+      const hasRun = await dataHosts.of(input.hostId).runCommand(copy.dockerName, volume.command, signal);
+      if (!hasRun && input.needsCommand) throw new ShoalError('conflict', msg('backing-up.no-container'));
+    } catch (error) {
+      signal.throwIfAborted();
+      failed.push(failedCopy(volume, new ShoalError('conflict', messageOfError(error))));
+    }
+  }
+  return failed;
+}

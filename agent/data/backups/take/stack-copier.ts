@@ -1,0 +1,309 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
+import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
+import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
+import { errorOf } from '../../../foundation/operations/core/lifecycle.ts';
+import { failureOf } from '../../../foundation/operations/steps.ts';
+import { backupSettingOf, keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
+import { dropWrites } from '../../../storage/archives/core/drop-writes.ts';
+import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
+import type { VolumeRef } from '../../../storage/volumes/point-in-time.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
+import { leftOutOf } from '../core/coverage.ts';
+import { isAllOrNothing } from '../core/operations.ts';
+import { backupFailure, sumOf, withFailures } from '../core/places.ts';
+import {
+  describePlanned,
+  type PlannedVolume,
+  planStackBackup,
+  replacementOf,
+  replicaSets,
+  type StackBackupPlan,
+  type VolumeSet,
+} from '../core/plan-backup.ts';
+import { scheduleOf } from '../schedules/core/schedules.ts';
+import { type BackupRun, recordFieldsOf } from './backup-run.ts';
+import { BACKUP_MAX_MS, type CopiedVolumes, checkRoomTask, copyVolumesTask, failedCopy } from './copy-tasks.ts';
+
+/** A backup waits this long for a host that is down, which covers a restart of its agent. */
+const HOST_WAIT_MS = 60_000;
+const BUSY_WAIT_MS = 30 * 60_000;
+const ATTEMPTS_MAX = 3;
+/** Leaves room for the definition and the manifest. */
+const RECORD_MAX_BYTES = limits.recordBytes - 32 * 1024;
+
+/** What was copied of a stack. The record lacks its definition. `error` is the first failure. */
+interface CopiedStack {
+  readonly record: BackupRecord;
+  readonly error: ShoalError | undefined;
+}
+
+/** Has the hosts copy and store the volumes of stacks. It adds no steps, so that any number of stacks fit in the operation's record. */
+export class StackCopier {
+  readonly #run: BackupRun;
+  /** When it began to wait for each host that is down, and for each operation that replaces data. */
+  readonly #waitingSince = new Map<string, number>();
+  readonly #bytesByTask = new Map<string, number>();
+
+  constructor(run: BackupRun) {
+    this.#run = run;
+  }
+
+  /** Plans the stacks that still exist. */
+  plan(stacks: readonly string[]): StackBackupPlan[] {
+    const { records } = this.#run.deps;
+    return stacks
+      .filter((stack) => readStack(records, stack))
+      .map((stack) => planStackBackup(records, stack, this.#run));
+  }
+
+  /**
+   * Copies stacks within one pause. It starts again if that has failed because they have changed, as by the move of a volume.
+   *
+   * @param onPlan is called at the instant whose databases and volumes the result has
+   */
+  async copy(stacks: readonly string[], onPlan?: () => void): Promise<CopiedStack[]> {
+    const { deps, step } = this.#run;
+    const stateOf = (plans: readonly StackBackupPlan[]) => plans.map(({ facts }) => facts.fingerprint).join();
+    for (let attempt = 1; ; attempt++) {
+      await this.#waitFor(() => this.plan(stacks).flatMap(({ volumes }) => volumes));
+      const plans = this.plan(stacks);
+      onPlan?.();
+      const volumes = [
+        ...new Map(plans.flatMap((plan) => plan.volumes).map((each) => [keyOfVolume(each), each])).values(),
+      ];
+      const stackIds = () =>
+        [...stacks, ...volumes.map(({ stack }) => stack)].map((name) => stackIdOf(deps.records, name)).join();
+      const idsBefore = stackIds();
+      const results = await this.#copyVolumes(volumes);
+      const isRenamed = stackIds() !== idsBefore;
+      const mayRecover =
+        results.some(({ failed }) => failed.length > 0) && stateOf(this.plan(stacks)) !== stateOf(plans);
+      if (!isRenamed && (!mayRecover || attempt >= ATTEMPTS_MAX))
+        return plans.map((plan) => withinLimit(this.#recordOf(plan, results)));
+      await step.write(() => dropWrites(results.flatMap((result) => result.volumes)));
+    }
+  }
+
+  /** Returns why a volume cannot be copied now, and how long a backup waits for that to pass. */
+  obstacleOf(volume: PlannedVolume): { error: ShoalError; key: string; waitMs: number } | undefined {
+    const { deps, step, isStopped } = this.#run;
+    const { hostId, hostName: host } = volume.copy;
+    const state = deps.volumeHost.stateOf(hostId);
+    const problem = problemOfCopy(volume.copy, deps.volumeHost.stateOf);
+    const id = isStopped ? undefined : replacementOf(deps.records, volume)?.id;
+    if (elapsedMs(deps.clock, step.record.createdAt) > BACKUP_MAX_MS)
+      return { error: new ShoalError('timeout', msg('offsite.too-slow')), key: '', waitMs: 0 };
+    if (id !== undefined && id !== step.record.id)
+      return {
+        error: new ShoalError('in-progress', msg('volumes.busy', { volume: keyOfVolume(volume), id })),
+        key: id,
+        waitMs: BUSY_WAIT_MS,
+      };
+    if (problem?.status === 'missing') return { error: new ShoalError('conflict', problem.reason), key: '', waitMs: 0 };
+    if (state !== 'down' && state !== 'gone') return undefined;
+    return {
+      error: new ShoalError('host-unreachable', msg('offsite.host-lost', { host })),
+      key: hostId,
+      waitMs: HOST_WAIT_MS,
+    };
+  }
+
+  async #waitFor(listVolumesNow: () => readonly PlannedVolume[]): Promise<void> {
+    const { deps, step } = this.#run;
+    const isOver = () => {
+      const nowMs = deps.clock.monotonicMs();
+      const obstacles = listVolumesNow().flatMap((volume) => this.obstacleOf(volume) ?? []);
+      for (const { key } of obstacles) this.#waitingSince.set(key, this.#waitingSince.get(key) ?? nowMs);
+      const awaited = obstacles.find(({ key, waitMs }) => nowMs - (this.#waitingSince.get(key) ?? 0) < waitMs);
+      if (awaited) step.progress({ status: msg('operations.retrying', { reason: awaited.error.codedMessage }) });
+      return awaited === undefined;
+    };
+    await deps.volumeHost.waitUntil(isOver, BUSY_WAIT_MS, step.signal);
+  }
+
+  async #copyVolumes(volumes: readonly PlannedVolume[]): Promise<CopiedVolumes[]> {
+    const { deps, step, cause, isStopped, mode: wanted = 'pause' } = this.#run;
+    const { ready = [], blocked = [] } = Object.groupBy(volumes, (each) =>
+      this.obstacleOf(each) ? 'blocked' : 'ready',
+    );
+    const results = blocked.map((volume) => failedSet([volume], this.obstacleOf(volume)?.error));
+    if (blocked.length > 0 && isAllOrNothing(cause)) return results;
+    await this.#checkRoom(ready);
+    const mode = isStopped ? 'stopped' : wanted;
+    const all = replicaSets(deps.records, ready, this.#run);
+    // A replica with another mode is copied alone, so that nothing else is stopped with it.
+    const { shared = [], alone = [] } = Object.groupBy(all, (set) =>
+      set.mode === mode && all.length > 1 ? 'shared' : 'alone',
+    );
+    const byHost = Map.groupBy(shared, ({ hostId }) => hostId);
+    const together = this.#pauseOf([...byHost.keys()]);
+    await Promise.all(
+      [...byHost].map(async ([hostId, sets]) => {
+        const ofHost = sets.flatMap((set) => set.volumes);
+        const result = await this.#runTask({ hostId, mode, volumes: ofHost }, together);
+        if (!(result instanceof ShoalError)) results.push(result);
+        else if (isAllOrNothing(cause) || result.codedMessage.code.endsWith('too-slow'))
+          results.push(failedSet(ofHost, result));
+        else {
+          // A volume that cannot be copied must not keep the rest of its stack out of the backup.
+          alone.push(...sets);
+          step.note(msg('backing-up.missed-pause', { names: ofHost.map(keyOfVolume), reason: result.codedMessage }));
+        }
+      }),
+    );
+    for (const set of alone) {
+      const result = await this.#copyAlone(set);
+      const isSeparate = all.length > 1;
+      results.push({
+        ...result,
+        volumes: result.volumes.map((each) => ({ ...each, ...(isSeparate && { isSeparate }) })),
+      });
+    }
+    return results;
+  }
+
+  /** @throws ShoalError if a stack's only place is the mesh, and that has no room */
+  async #checkRoom(volumes: readonly PlannedVolume[]): Promise<void> {
+    const { deps, step, places, isDefault = false } = this.#run;
+    const { stack } = step.record;
+    if (stack === undefined || places.some((place) => place !== IN_MESH)) return;
+    for (const [hostId, own] of Map.groupBy(volumes, ({ copy }) => copy.hostId)) {
+      const input = { stack, isDefault, sizeBytes: sumOf(own, ({ copy }) => copy.sizeBytes ?? 0) };
+      const error = await failureOf(
+        step.onHost(deps.dataHosts.performerOf(hostId), checkRoomTask, input, { key: hostId, onProgress() {} }),
+      );
+      if (error !== undefined && error.code !== 'host-unreachable') throw error;
+    }
+  }
+
+  async #copyAlone(set: VolumeSet): Promise<CopiedVolumes> {
+    for (let attempt = 1; ; attempt++) {
+      await this.#waitFor(() => set.volumes);
+      const [obstacle] = set.volumes.flatMap((volume) => this.obstacleOf(volume) ?? []);
+      const result = obstacle?.error ?? (await this.#runTask(set, this.#pauseOf([set.hostId])));
+      if (!(result instanceof ShoalError)) return result;
+      if (result.code !== 'host-unreachable' || attempt >= ATTEMPTS_MAX) return failedSet(set.volumes, result);
+    }
+  }
+
+  /** Its id is new for each attempt and each steward, so that the copies of two pauses are never mixed. */
+  #pauseOf(hostIds: HostId[]) {
+    return { id: `${this.#run.step.record.id}/${this.#run.deps.clock.random()}`, hostIds };
+  }
+
+  async #runTask(
+    { hostId, mode, volumes }: VolumeSet,
+    together: { id: string; hostIds: HostId[] },
+  ): Promise<CopiedVolumes | ShoalError> {
+    const { deps, step, id: backupId, places, command, isDefault = false, isStopped } = this.#run;
+    const { stack } = step.record;
+    const wanted = volumes.map(({ stack, name, copy, volume }) => ({
+      stack,
+      name,
+      copyId: copy.id,
+      command: isStopped ? [] : (command ?? backupSettingOf(deps.records, volume, 'backupCommand') ?? []),
+    }));
+    const input = {
+      backupId,
+      places,
+      ...(stack && { stack }),
+      isDefault,
+      hostId,
+      mode,
+      together,
+      volumes: wanted,
+      needsCommand: command !== undefined,
+    };
+    const key = `${together.id} ${hostId}`;
+    const onProgress = ({ bytes = 0 }) =>
+      step.progress({ bytes: sumOf([...this.#bytesByTask.set(key, bytes).values()], Number) });
+    step.progress({
+      status: msg(mode === 'stop' ? 'backing-up.copying-stopped' : 'backing-up.copying', {
+        names: volumes.slice(0, 3).map(keyOfVolume),
+        host: deps.view.nameOf(hostId),
+      }),
+    });
+    try {
+      const result = await step.onHost(deps.dataHosts.performerOf(hostId), copyVolumesTask, input, { key, onProgress });
+      onProgress({ bytes: sumOf(result.volumes, ({ sizeBytes }) => sizeBytes) });
+      return result;
+    } catch (error) {
+      step.signal.throwIfAborted();
+      if (error instanceof ShoalError) return error;
+      throw error;
+    }
+  }
+
+  #recordOf({ facts, unknown, surplus, ...plan }: StackBackupPlan, results: readonly CopiedVolumes[]): CopiedStack {
+    const { deps, only, isDefault, isOfMeshBackup, cause } = this.#run;
+    const { records, view } = deps;
+    const { stack } = facts;
+    const planned = new Map(plan.volumes.map((each) => [keyOfVolume(each), describePlanned(stack, each)]));
+    const own = results.filter(({ volumes }) => volumes.some((each) => planned.has(keyOfVolume(each))));
+    const copied = new Map(own.flatMap(({ volumes }) => volumes).map((each) => [keyOfVolume(each), each]));
+    const failed = [
+      ...results.flatMap((result) => result.failed).filter(({ key }) => planned.has(key)),
+      ...surplus.map((each) =>
+        failedCopy(
+          each,
+          new ShoalError('too-large', msg('backing-up.too-many-volumes', { max: limits.backupVolumes })),
+        ),
+      ),
+      ...(isAllOrNothing(cause) ? [] : unknown).map((name) =>
+        failedCopy({ stack, name }, new ShoalError('not-found', msg('backing-up.no-such-part', { stack, name }))),
+      ),
+    ];
+    const hostsOf = (_stack: string, app: string) =>
+      view.containersOf(stack, app).map(({ hostId }) => view.nameOf(hostId));
+    const leftOut = only
+      ? []
+      : leftOutOf(records, stack, (isOfMeshBackup && scheduleOf(records).hostPaths) || [], hostsOf);
+    const record: BackupRecord = {
+      ...recordFieldsOf(this.#run),
+      ...facts,
+      ...(only && { only }),
+      ...(isOfMeshBackup ? { isOfMeshBackup } : isDefault && { isDefault }),
+      takenAt: own.map(({ takenAt }) => takenAt).sort()[0] ?? timestamp({ nowMs: deps.clock.nowMs() }),
+      pausedMs: Math.max(0, ...own.map(({ pausedMs }) => pausedMs)),
+      volumes: [...planned].flatMap(([key, volume]) => {
+        const data = copied.get(key);
+        return data ? { ...data, ...volume } : [];
+      }),
+      leftOut: leftOut.filter((each) => !planned.has(keyOfVolume(each))).slice(0, limits.backupVolumes),
+    };
+    // The other hosts of a pause only know that one has failed.
+    const first = failed.find(({ failure }) => failure.codedDetail?.code !== 'volumes.other-copy-failed') ?? failed[0];
+    return {
+      record: withFailures(
+        record,
+        failed.map(({ failure }) => failure),
+      ),
+      error: first && errorOf({ ...first.failure, code: first.code }),
+    };
+  }
+}
+
+/** One stack whose record cannot be stored must not fail the backup of the whole mesh. */
+function withinLimit(copied: CopiedStack): CopiedStack {
+  const { record } = copied;
+  if (Buffer.byteLength(JSON.stringify(record)) <= RECORD_MAX_BYTES) return copied;
+  const reason = msg('backing-up.too-large', { stack: record.stack });
+  const failed = [backupFailure('stack', { name: record.stack }, reason)];
+  return {
+    record: { ...record, volumes: [], leftOut: [], images: [], failed },
+    error: new ShoalError('too-large', reason),
+  };
+}
+
+const failedSet = (volumes: readonly VolumeRef[], error: unknown): CopiedVolumes => ({
+  takenAt: '',
+  pausedMs: 0,
+  volumes: [],
+  failed: volumes.map((volume) => failedCopy(volume, error)),
+});

@@ -1,0 +1,135 @@
+import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import Type from 'typebox';
+import { Compile } from 'typebox/compile';
+import { type BackupSummary, SUMMARY_BYTES } from '../../../../protocol/backup-file.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { limits } from '../../../../protocol/limits.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { DigestSchema } from '../../../../protocol/schemas/images/image.ts';
+import { formatBytes } from '../../../../protocol/units.ts';
+import { DATA_FORMAT } from '../../../../protocol/version.ts';
+import { type Archive, counted } from '../../../foundation/lib/archive-file.ts';
+import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
+import { checkFormat, damaged } from '../archive.ts';
+
+/*
+ * A download is a sequence of frames: a 32-bit big-endian length, then that many bytes. A part is one frame of JSON, the frames of
+ * its content, each compressed with zstd, and an empty frame.
+ * The first part describes the backup, and the last frame is the summary.
+ */
+
+/** Small enough that one frame blocks the event loop for only a few milliseconds. */
+const FRAME_BYTES = 256 * 1024;
+const DESCRIPTION_BYTES = 32 * 1024 ** 2;
+const count = Type.Integer({ minimum: 0 });
+
+const Part = Type.Union([
+  Type.Object({ type: Type.Literal('shoal-backup'), version: count, isOfMesh: Type.Optional(Type.Boolean()) }),
+  /** The archive of all records and mesh keys. */
+  Type.Object({ type: Type.Literal('catalog') }),
+  /** A tar archive. `index` counts the volumes of the description. */
+  Type.Object({ type: Type.Literal('volume'), index: count }),
+  Type.Object({
+    type: Type.Literal('blob'),
+    digest: DigestSchema,
+    sizeBytes: Type.Integer({ minimum: 0, maximum: limits.blobBytes }),
+  }),
+  Type.Object({ type: Type.Literal('end') }),
+]);
+type Part = Type.Static<typeof Part>;
+type ReadPart = Part & { readonly content: Archive };
+
+function frameOf(bytes: Uint8Array): Buffer {
+  const length = Buffer.alloc(4);
+  length.writeUInt32BE(bytes.length);
+  return Buffer.concat([length, bytes]);
+}
+
+export async function* writePart(part: Part, content: Archive): Archive {
+  yield frameOf(Buffer.from(JSON.stringify(part)));
+  await using reader = new ByteReader(content);
+  for (let chunk = await reader.read(FRAME_BYTES); chunk.length > 0; chunk = await reader.read(FRAME_BYTES))
+    yield frameOf(zstdCompressSync(chunk));
+  yield frameOf(new Uint8Array());
+}
+
+/** Writes the first part. @throws ShoalError too-large if it could not be read again */
+export function writeDescription(description: object, isOfMesh: boolean): Archive {
+  const json = Buffer.from(JSON.stringify(description));
+  checkDescriptionSize(json.length);
+  return writePart({ type: 'shoal-backup', version: DATA_FORMAT, isOfMesh }, ReadableStream.from([json]));
+}
+
+export const writeSummary = (summary: BackupSummary): Buffer =>
+  frameOf(Buffer.from(JSON.stringify({ type: 'end', ...summary }).padEnd(SUMMARY_BYTES)));
+
+function checkDescriptionSize(sizeBytes: number): void {
+  if (sizeBytes > DESCRIPTION_BYTES)
+    throw new ShoalError('too-large', msg('backups.too-large', { max: formatBytes(DESCRIPTION_BYTES) }));
+}
+
+function parseJson(bytes: Buffer): unknown {
+  try {
+    return JSON.parse(bytes.toString());
+  } catch {
+    // The parser's message may quote a secret.
+    throw damaged();
+  }
+}
+
+async function readFrame(reader: ByteReader): Promise<Buffer> {
+  const length = await reader.read(4);
+  if (length.length < 4 || length.readUInt32BE() > 2 * FRAME_BYTES) throw damaged();
+  const frame = await reader.read(length.readUInt32BE());
+  if (frame.length < length.readUInt32BE()) throw damaged();
+  return frame;
+}
+
+/** It never closes `frames`, so that the rest can be skipped. */
+async function* decompressed(frames: AsyncIterator<Buffer>): Archive {
+  for (let next = await frames.next(); !next.done; next = await frames.next()) yield decompress(next.value);
+}
+
+function decompress(frame: Buffer): Buffer {
+  try {
+    return zstdDecompressSync(frame, { maxOutputLength: FRAME_BYTES });
+  } catch {
+    throw damaged();
+  }
+}
+
+async function* readParts(reader: ByteReader): AsyncGenerator<ReadPart, undefined> {
+  const validator = Compile(Part);
+  async function* readContent() {
+    for (let frame = await readFrame(reader); frame.length > 0; frame = await readFrame(reader)) yield frame;
+  }
+  for (;;) {
+    const part = parseJson(await readFrame(reader));
+    if (!validator.Check(part)) throw damaged();
+    if (part.type === 'end') break;
+    const frames = readContent();
+    yield { ...part, content: decompressed(frames) };
+    for await (const _skipped of frames);
+  }
+  if ((await reader.read(1)).length > 0) throw damaged();
+}
+
+/**
+ * Reads the description of a download, without validating it. `parts` yields the rest, and throws unless the download is complete.
+ *
+ * @throws ShoalError invalid-request, too-large, unsupported-format
+ */
+export async function readDownload(reader: ByteReader, scope: 'mesh' | 'stack') {
+  const parts = readParts(reader);
+  const { value: first } = await parts.next();
+  if (first?.type !== 'shoal-backup') throw damaged();
+  checkFormat(first.version);
+  if ((first.isOfMesh ? 'mesh' : 'stack') !== scope)
+    throw new ShoalError('invalid-request', msg(first.isOfMesh ? 'backups.is-of-mesh' : 'backups.is-of-stack'));
+  const pieces: Buffer[] = [];
+  // Millions of tiny frames would take far more memory than their content.
+  const content = new ByteReader(counted(first.content, checkDescriptionSize));
+  do pieces.push(await content.read(FRAME_BYTES));
+  while (pieces.at(-1)?.length === FRAME_BYTES);
+  return { description: parseJson(Buffer.concat(pieces)), parts };
+}

@@ -1,0 +1,82 @@
+import type { ProblemKind, Severity } from '../../../../protocol/problem-kinds.ts';
+
+/** What decides whether one problem causes another. */
+interface Related {
+  readonly kind: ProblemKind;
+  readonly severity: Severity;
+  readonly key?: string;
+  readonly stack?: string | undefined;
+  readonly app?: string | undefined;
+  readonly hostId?: string | undefined;
+  readonly affects?: readonly string[] | undefined;
+  readonly at?: string;
+}
+
+/** Among the problems of one app or disk, each of these explains the later ones. */
+const APP_CHAIN: readonly ProblemKind[] = [
+  'app.missing-reference',
+  'app.out-of-memory',
+  'app.crash-loop',
+  'app.down',
+  'app.degraded',
+  'role.vacant',
+  'route.failing',
+  'route.errors',
+];
+const CHAINS: readonly (readonly ProblemKind[])[] = [
+  APP_CHAIN,
+  ['app.out-of-memory', 'app.memory'],
+  ['disk.full', 'disk.filling'],
+];
+
+export const isHostDown = ({ kind }: { readonly kind: string }): boolean =>
+  ['host.lost', 'host.shut-down', 'host.agent-down', 'host.docker-down'].includes(kind);
+
+const placeOf = ({ stack, app, hostId, key }: Related): string => (app ? `${stack}/${app}` : `${hostId} ${key}`);
+
+/** Returns a function that lists the problems of the same app or disk that explain a problem, the deepest first. */
+export function earlierInChain<T extends Related>(all: readonly T[]): (problem: T) => T[] {
+  const byPlace = Map.groupBy(all, placeOf);
+  return (problem) =>
+    CHAINS.flatMap((chain) => chain.slice(0, Math.max(0, chain.indexOf(problem.kind)))).flatMap(
+      (kind) => byPlace.get(placeOf(problem))?.filter((each) => each.kind === kind) ?? [],
+    );
+}
+
+/**
+ * Groups problems by their root cause: a host that is down, a volume, a deploy, an app that others depend on, or a crash.
+ * Each problem is in exactly one group, and each key is in its own.
+ *
+ * @param dependenciesOf returns `STACK/APP` of what an app needs
+ */
+export function groupByCause<T extends Related>(
+  all: readonly T[],
+  dependenciesOf: (stack: string, app: string) => readonly string[],
+): Map<T, T[]> {
+  const earlierOf = earlierInChain(all);
+  const downHosts = new Map(all.filter(isHostDown).map((each) => [each.hostId, each]));
+  const downApps = new Map(all.filter(({ kind }) => kind === 'app.down').map((each) => [placeOf(each), each]));
+  const affecting = new Map<string, T>(
+    all.flatMap((each) => (each.affects ?? []).map((app) => [`${each.stack}/${app}`, each])),
+  );
+
+  function causeOf(problem: T): T | undefined {
+    const { kind, stack, app, hostId, at } = problem;
+    // A failure outlasts its cause, and may have lost data.
+    if (at !== undefined || isHostDown(problem)) return undefined;
+    // A full disk is no effect of a host that is down. It may be the reason.
+    const direct = (kind.startsWith('disk.') ? undefined : downHosts.get(hostId)) ?? earlierOf(problem)[0];
+    if (direct || !stack || !app || !APP_CHAIN.includes(kind)) return direct;
+    return affecting.get(placeOf(problem)) ?? dependenciesOf(stack, app).flatMap((each) => downApps.get(each) ?? [])[0];
+  }
+
+  return Map.groupBy(all, (problem) => {
+    const path = [problem];
+    for (let cause = causeOf(problem); cause !== undefined; cause = causeOf(cause)) {
+      // Apps that need each other have no root.
+      if (path.includes(cause)) return problem;
+      path.push(cause);
+    }
+    return path.at(-1) ?? problem;
+  });
+}

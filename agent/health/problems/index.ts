@@ -1,0 +1,51 @@
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { gauge } from '../../foundation/lib/module.ts';
+import { laterMetric } from '../../inspection/metrics/extension-points.ts';
+import { hostReport } from '../../workloads/runtime/extension-points.ts';
+import type { ProblemsApi } from './api.ts';
+import { createEventCheck } from './event-check.ts';
+import { findRaised } from './monitor/find-raised.ts';
+import type { HostMonitorDeps } from './monitor/host-monitor.ts';
+import { HostMonitor } from './monitor/host-monitor.ts';
+import type { PresenterDeps } from './presenter.ts';
+import { createPresenter } from './presenter.ts';
+import type { ProblemListDeps } from './problem-list.ts';
+import { ProblemList } from './problem-list.ts';
+import { startsRecord } from './records.ts';
+import { problemRoutes } from './routes.ts';
+import type { SilencesApi } from './silences/api.ts';
+import { silenceCommands } from './silences/commands.ts';
+import { activeSilences } from './silences/core/silences.ts';
+import { silenceRecords } from './silences/records.ts';
+import { silenceRoutes } from './silences/routes.ts';
+
+export const problemsModule = {
+  records: [startsRecord, silenceRecords],
+  commands: silenceCommands,
+  routes: [problemRoutes, silenceRoutes],
+  adds: { alertReport: hostReport('alerts'), measured: problemCheck, events: problemCheck, problemGauge: laterMetric },
+};
+
+/** Creates the list of problems that every view shows, and the monitor of this host. */
+export function createProblemsModule(deps: ProblemListDeps & HostMonitorDeps & Omit<PresenterDeps, 'teamOf'>) {
+  const monitor = new HostMonitor(deps);
+  const list = new ProblemList(deps);
+  const { withEvidence, present, samplesOf } = createPresenter({ ...deps, teamOf: list.teamOf });
+  const api: ProblemsApi & SilencesApi = {
+    problems: { find: () => list.current(), present },
+    silences: { list: () => activeSilences(catalogViewOf(deps.catalog), deps.clock.nowMs()) },
+  };
+  const samples = () => samplesOf(list.current());
+  const labels = ['kind', 'severity', 'stack', 'app', 'host'];
+  const adds: Implementations<typeof problemsModule.adds> = {
+    alertReport: () => monitor.report,
+    measured: findRaised,
+    events: createEventCheck(deps.catalog),
+    problemGauge: gauge('shoal_problems', 'The problems of the whole mesh, with their effects', samples, labels),
+  };
+  return { services: { problemList: list, withEvidence }, api, adds, init: () => monitor.load() };
+}
+
+export type ProblemsServices = ReturnType<typeof createProblemsModule>['services'];

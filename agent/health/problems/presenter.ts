@@ -1,0 +1,128 @@
+import { stripVTControlCharacters } from 'node:util';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { textMaskOf } from '../../../protocol/mask-text.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
+import { msg, toDetail } from '../../../protocol/messages/message.ts';
+import { bySeverity } from '../../../protocol/problem-kinds.ts';
+import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
+import { withoutUndefined } from '../../../protocol/setting-reader.ts';
+import { HIDDEN, mapFreeText } from '../../foundation/access/core/hide-config.ts';
+import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { fairShare } from '../../foundation/lib/core/fair-share.ts';
+import { compareText } from '../../foundation/lib/core/order.ts';
+import type { MetricSample } from '../../foundation/lib/module.ts';
+import type { StacksApi } from '../../stacks/deploys/api.ts';
+import { linksOf } from '../../traffic/network/core/database-links.ts';
+import { maskCredentials } from '../diagnostics/core/mask-secrets.ts';
+import { groupByCause } from './core/causes.ts';
+import type { OutputDeps } from './output-cache.ts';
+import { OutputCache } from './output-cache.ts';
+import type { FoundProblem, ProblemList } from './problem-list.ts';
+import { activeSilences, covers } from './silences/core/silences.ts';
+
+/** How many problems of one list get their output, which takes a call to another host. */
+const OUTPUTS_READ = 20;
+
+export interface PresenterDeps extends OutputDeps {
+  readonly platform: OutputDeps['platform'] & StacksApi;
+  readonly catalog: Catalog;
+  readonly dependenciesOfApp: (stack: string, app: string) => readonly string[];
+  readonly teamOf: ProblemList['teamOf'];
+}
+
+const hasOutput = ({ evidence }: FoundProblem): boolean => JSON.stringify(evidence ?? '').includes('last-output');
+
+/** Views show only the evidence of a cause, so a failed deploy without output gets that of an app that it has broken. */
+function evidenceOf(cause: FoundProblem, all: readonly FoundProblem[]): Message | undefined {
+  const ofEffect = cause.kind === 'deploy.failed' && !hasOutput(cause) ? all.find(hasOutput)?.evidence : undefined;
+  return cause.evidence && ofEffect
+    ? msg('common.lines', { lines: [cause.evidence, ofEffect] })
+    : (cause.evidence ?? ofEffect);
+}
+
+/** Turns problems into what users and channels get. */
+export function createPresenter(deps: PresenterDeps) {
+  const { platform, clock, teamOf } = deps;
+  const records = catalogViewOf(deps.catalog);
+  const outputs = new OutputCache(deps);
+  const masks = new Map<string, (text: string) => string>();
+  deps.catalog.onChange(() => masks.clear());
+
+  function maskText(text: string, stack: string | undefined): string {
+    const plain = stripVTControlCharacters(text);
+    if (stack === undefined) return maskCredentials(plain);
+    try {
+      const mask = masks.get(stack) ?? textMaskOf(platform.stacks.knownValues(stack));
+      masks.set(stack, mask);
+      return maskCredentials(mask(plain));
+    } catch (error) {
+      // This member cannot decrypt the stack's values yet.
+      if (error instanceof ShoalError) return HIDDEN;
+      throw error;
+    }
+  }
+
+  /** Adds the last output to the evidence of problems, and masks the secrets in their messages. */
+  function withEvidence(problems: readonly FoundProblem[]): Promise<FoundProblem[]> {
+    const lacking = problems.filter((problem) => problem.output && !hasOutput(problem));
+    const read = new Set(fairShare(lacking.sort(bySeverity), teamOf, OUTPUTS_READ));
+    const completed = problems.map(async (problem) => {
+      const mask = (message: Message) => mapFreeText(message, (text) => maskText(text, problem.stack));
+      const output = read.has(problem) ? await outputs.of(problem) : '';
+      const lines = [problem.evidence ?? [], output ? msg('stacks.last-output', { output }) : []].flat().map(mask);
+      return {
+        ...problem,
+        message: mask(problem.message),
+        evidence: lines.length > 1 ? msg('common.lines', { lines }) : lines[0],
+      };
+    });
+    return Promise.all(completed);
+  }
+
+  const dependenciesOf = (stack: string, app: string): string[] => [
+    ...deps.dependenciesOfApp(stack, app).map((name) => `${stack}/${name}`),
+    ...linksOf(records, stack)
+      .filter((link) => (link.app ?? app) === app)
+      .map(({ database }) => `${database.stack}/${database.name}`)
+      .filter((name) => name !== `${stack}/${app}`),
+  ];
+
+  async function present(problems: readonly FoundProblem[]): Promise<HealthProblem[]> {
+    const silences = activeSilences(records, clock.nowMs()).toSorted((a, b) => compareText(a.expiresAt, b.expiresAt));
+    const silenceOf = (problem: FoundProblem) =>
+      silences.findLast((silence) => covers(silence, problem, teamOf(problem)));
+    /** `all` has the problem and its effects. */
+    const describe = (problem: FoundProblem, all = [problem]) => {
+      const { id, kind, subject, stack, app, hostId, hostName, operationId, since, next, message } = problem;
+      const evidence = evidenceOf(problem, all);
+      const { severity } = all.toSorted(bySeverity)[0] ?? problem;
+      const silencedUntil = all.every(silenceOf) ? silenceOf(problem)?.expiresAt : undefined;
+      const optional = {
+        stack,
+        app,
+        hostId,
+        hostName,
+        operationId,
+        silencedUntil,
+        evidence: evidence && toDetail(evidence),
+      };
+      return { id, kind, severity, subject, since, ...toDetail(message), ...withoutUndefined(optional), next };
+    };
+    return [...groupByCause(await withEvidence(problems), dependenciesOf)].map(([cause, all]) => ({
+      ...describe(cause, all),
+      effects: all.flatMap((each) => (each === cause ? [] : describe(each))).sort(bySeverity),
+    }));
+  }
+
+  /** Returns one sample for each cause and effect. As in the list, a cause has the severity of its worst effect. */
+  const samplesOf = (problems: readonly FoundProblem[]): MetricSample[] =>
+    [...groupByCause(problems, dependenciesOf)].flatMap(([cause, all]) =>
+      all.toSorted(bySeverity).map((problem, _, [worst = problem]): MetricSample => {
+        const { kind, stack = '', app = '', hostName: host = '' } = problem;
+        return [{ kind, severity: (problem === cause ? worst : problem).severity, stack, app, host }, 1];
+      }),
+    );
+
+  return { withEvidence, present, samplesOf };
+}

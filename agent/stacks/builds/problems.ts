@@ -1,0 +1,141 @@
+import { queueName } from '../../../protocol/build-summary.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
+import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
+import { operationName } from '../../../protocol/operation-messages.ts';
+import { isSequential } from '../../../protocol/schemas/foundation/operation.ts';
+import type { Build } from '../../../protocol/schemas/stacks/build.ts';
+import type { DeployRecord } from '../../../protocol/schemas/stacks/deploy.ts';
+import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import { RecordIndex } from '../../foundation/catalog/record-index.ts';
+import { operationRecords } from '../../foundation/catalog/records.ts';
+import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
+import { FAILURE_LISTED_MS } from '../../foundation/hosts/problems.ts';
+import { readOperation } from '../../foundation/operations/core/lifecycle.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
+import { isOfHead } from '../deploys/core/history.ts';
+import { deploysOf } from '../deploys/core/push-states.ts';
+import { gitStackRecords } from '../deploys/git-records.ts';
+import { triggerRecords } from '../deploys/trigger-records.ts';
+import { shortCommit } from './git-stacks/core/pushes.ts';
+import { buildRecords, definitionRecords } from './records.ts';
+
+/** The alert waits this long for an automatic rollback, so that it can say what runs now. */
+const ROLLBACK_WAIT_MS = 30_000;
+
+/** Checks whether a later deploy ends the problem of a failed one. After a failed push, a change of settings leaves the stack behind. */
+function ends(later: DeployRecord, failed: DeployRecord): boolean {
+  if (later.number <= failed.number || later.cause === 'automatic-rollback') return false;
+  if (later.state !== 'succeeded' && later.state !== 'failed') return false;
+  return !isOfHead(failed) || later.commit === failed.commit || !['settings', 'base-change'].includes(later.cause);
+}
+
+function describeFailed(stack: string, { number, commit, undoneBy }: DeployRecord): Message {
+  const failure = commit
+    ? msg('problems.push-failed', { number, stack, commit: shortCommit({ commit }) })
+    : msg('problems.deploy-failed', { number, stack });
+  return undoneBy === undefined ? failure : msg('problems.rolled-back', { failure });
+}
+
+/** Finds the deploys of stacks that have failed, or wait for a member. */
+export function* findDeployProblems({ records, ageMs }: CheckedState): Generator<Finding> {
+  for (const { value: record } of records.list(stackRecords.prefix())) {
+    const { name: stack, deploys: current } = record;
+    const deploys = deploysOf(records, stack);
+    const isRollingBack = deploys.some(
+      ({ cause, state, createdAt }) =>
+        cause === 'automatic-rollback' && state === 'deploying' && ageMs(createdAt) < ROLLBACK_WAIT_MS,
+    );
+    for (const deploy of deploys.filter(({ state }) => state === 'failed' || state === 'waiting')) {
+      const { id, commit = '', operationId, builds } = deploy;
+      const common = { key: id, stack, evidence: optionalMessage(deploy), at: deploy.finishedAt ?? deploy.createdAt };
+      if (deploy.state === 'waiting') {
+        yield {
+          kind: 'deploy.waiting',
+          ...common,
+          message: msg('problems.deploy-waiting', { stack, commit: shortCommit({ commit }) }),
+        };
+        continue;
+      }
+      const isRunning =
+        operationId !== undefined && (current?.isIncomplete || operationId === current?.retained.at(-1));
+      const isRemoved = current?.isRemoved === true && current.operationId > id;
+      yield {
+        kind: 'deploy.failed',
+        ...common,
+        message: describeFailed(stack, deploy),
+        output: builds.find(({ buildId }) => records.get(buildRecords.key({ stack, id: buildId }))?.state === 'failed'),
+        affects: isRunning ? deploy.apps?.map(({ name }) => name) : [],
+        isIncluded: isRollingBack,
+        isPlanned: readOperation(records, id)?.state === 'cancelled',
+        isOver: isRemoved || deploys.some((later) => ends(later, deploy)),
+      };
+    }
+  }
+}
+
+/** Returns the check that finds failed first deploys. They remove their stack, and with it their history. */
+export function createFirstDeployCheck(catalog: Catalog) {
+  const byStack = new RecordIndex(catalog, operationRecords.prefix(), (operation) =>
+    isSequential(operation) && operation.stack ? [operation.stack] : [],
+  );
+  return function* ({ records }: CheckedState): Generator<Finding> {
+    for (const stack of byStack.terms().filter((name) => records.get(stackRecords.key(name)) === undefined)) {
+      const latest = byStack.get(stack).at(-1)?.value;
+      if (latest?.kind !== 'stack-deploy' || latest.state !== 'failed') continue;
+      const { id, problem, finishedAt: at = latest.createdAt } = latest;
+      yield {
+        kind: 'deploy.failed',
+        key: id,
+        stack,
+        operationId: id,
+        message: msg('problems.operation-failed', { operation: operationName(latest) }),
+        evidence: optionalMessage(problem),
+        next: `shoal op show ${id}`,
+        at,
+      };
+    }
+  };
+}
+
+/** Finds the repositories that cannot be read, and the builds that have failed. Those of a push are part of its deploy. */
+export function* findBuildProblems({ records, ageMs }: CheckedState): Generator<Finding> {
+  for (const { value: trigger } of records.list(triggerRecords.prefix())) {
+    const { stack, definition, problem, uid } = trigger;
+    const owner = definition
+      ? records.get(definitionRecords.key(stack, definition))
+      : records.get(gitStackRecords.key(stack));
+    if (problem === undefined || owner?.uid !== uid) continue;
+    const subject = queueName(trigger);
+    const message = msg('problems.git-unreadable', { name: subject });
+    yield {
+      kind: 'git.unreadable',
+      subject,
+      stack,
+      message,
+      evidence: fromDetail(problem),
+      ...(definition && { next: `shoal build show ${subject}` }),
+    };
+  }
+  const results = records
+    .list(buildRecords.prefix())
+    .flatMap(({ value }) => (value.state === 'failed' || value.state === 'succeeded' ? value : []));
+  const goalOf = (build: Build) => [queueName(build), build.definition ?? build.repository, build.isTrial].join();
+  const latest = new Map(results.map((build) => [goalOf(build), build]));
+  for (const build of results.filter(({ definition, source }) => definition || source.type === 'upload')) {
+    const { id, stack, number, deploy, additionalDeploys = [], finishedAt: at = build.createdAt } = build;
+    const name = queueName(build);
+    const isRepeated = build.definition !== undefined && !build.isTrial;
+    const isOver = build !== latest.get(goalOf(build)) || (!isRepeated && ageMs(at) > FAILURE_LISTED_MS);
+    const common = { key: id, subject: name, stack, at, isOver, next: `shoal build logs ${name} ${id}` };
+    if (build.state === 'failed') {
+      const message = msg('problems.build-failed', { number, name });
+      yield { kind: 'build.failed', ...common, message, evidence: optionalMessage(build), output: { buildId: id } };
+    }
+    // An operation reports its own failure.
+    const refused = [deploy, ...additionalDeploys].find((each) => each?.state === 'failed' && !each.operationId);
+    if (refused) {
+      const message = msg('problems.build-not-deployed', { number, name, app: refused.app });
+      yield { kind: 'deploy.failed', ...common, message, evidence: optionalMessage(refused) };
+    }
+  }
+}

@@ -1,0 +1,144 @@
+import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
+import { type Message, msg } from '../../../../protocol/messages/message.ts';
+import type { LeftOut } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
+import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
+import { isSystemPath } from '../../../../protocol/system-paths.ts';
+import { valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
+import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
+import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
+import { nextDataOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { baseName, normalPath, workloadsOf } from '../../../storage/volumes/core/mounts.ts';
+import { databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { databaseKeyOf, linksOf } from '../../../traffic/network/core/database-links.ts';
+import { readVersion } from '../../../workloads/apps/core/versions.ts';
+import { appRecords } from '../../../workloads/apps/records.ts';
+
+export type VolumeRef = Pick<VolumeRecord, 'stack' | 'name'>;
+
+/** A local volume that has a copy. */
+export interface StackVolume {
+  readonly volume: VolumeRecord;
+  readonly copy: VolumeCopy;
+  /** Present if a database runs on it. A linked one may be in another stack. */
+  readonly database?: DatabaseRecord;
+  /** Backups have it only on request. */
+  readonly isOptedOut: boolean;
+}
+
+export const fullNameOf = ({ stack, volume }: { readonly stack: string; readonly volume: string }): string =>
+  `${stack}/${volume}`;
+
+export const keyOfVolume = ({ stack, name }: VolumeRef): string => `${stack}/${name}`;
+
+/** Lists the databases that are linked to a stack or to one of its apps. */
+export const linkedDatabasesOf = (view: CatalogView, stack: string): DatabaseRecord[] =>
+  [...new Map(linksOf(view, stack).map((link) => [databaseKeyOf(link), link.database])).values()].flatMap(
+    ({ stack, name }) => readDatabase(view, stack, name) ?? [],
+  );
+
+/** Returns a backup setting of a volume. That of `data` also applies to each `data@N` that has none of its own. */
+export const backupSettingOf = <Key extends 'backup' | 'backupMode' | 'backupCommand'>(
+  view: CatalogView,
+  volume: VolumeRecord,
+  key: Key,
+) => volume[key] ?? readVolume(view, volume.stack, baseName(volume.name))?.[key];
+
+/**
+ * Returns the data that belongs together with a stack: all its volumes, and the current volumes of its linked databases.
+ * `retired` has those that an upgrade or an import of a database has replaced, and `leftOut` what Shoal cannot copy.
+ * A volume that has never held anything is in no list.
+ */
+export function stackDataOf(view: CatalogView, stack: string) {
+  const own = [...valuesUnder(view, databaseRecords.prefix(stack))];
+  const linked = linkedDatabasesOf(view, stack).filter((database) => database.stack !== stack);
+  const databases = new Map([...own, ...linked].map((database) => [fullNameOf(database), database]));
+  const unused = own
+    .flatMap((each) => [each.keptVolumes, nextDataOf(view, each) ?? []].flat())
+    .map(({ volume }) => volume);
+  const mounts = workloadsOf(view, stack).flatMap((workload) => workload.mounts);
+  const volumes: StackVolume[] = [];
+  const retired: StackVolume[] = [];
+  const leftOut: LeftOut[] = [];
+  for (const volume of [
+    ...valuesUnder(view, volumeRecords.prefix(stack)),
+    ...linked.flatMap((each) => readVolume(view, each.stack, each.volume) ?? []),
+  ]) {
+    const { name, nfs, plugin, image } = volume;
+    const copy = currentCopy(view, volume.stack, name);
+    if (nfs ?? plugin) leftOut.push({ reason: nfs ? 'nfs' : 'plugin', stack: volume.stack, name });
+    // A copy for an image's empty `VOLUME` does not tie its replica to a host, but a restored one would.
+    if (nfs || plugin || copy === undefined || (copy.isDisposable && image)) continue;
+    const database = databases.get(keyOfVolume(volume));
+    const hasNoBackup =
+      volume.stack === stack && mounts.some((mount) => mount.name === baseName(name) && mount.noBackup);
+    const isOptedOut = !(backupSettingOf(view, volume, 'backup') ?? !hasNoBackup);
+    const isRetired = database === undefined && unused.includes(name);
+    (isRetired ? retired : volumes).push({ volume, copy, isOptedOut, ...(database && { database }) });
+  }
+  for (const name of new Set(writablePathsOf(view, stack).map(({ path }) => path)))
+    leftOut.push({ reason: 'host-path', stack, name });
+  return { volumes, retired, leftOut };
+}
+
+/** Lists the versions that run in a stack, or in all stacks. */
+export const deployedVersions = (view: CatalogView, stack?: string): Version[] =>
+  view
+    .list(stack === undefined ? appRecords.prefix() : appRecords.prefix(stack))
+    .flatMap(({ value: app }) =>
+      app.deployments
+        .flatMap(({ version, rollout }) => (rollout === undefined ? version : [version, rollout.from.version]))
+        .flatMap((number) => readVersion(view, app, number) ?? []),
+    );
+
+/** Lists the host paths in which the apps of a stack can keep data. */
+export const writablePathsOf = (view: CatalogView, stack: string): { app: string; path: string }[] =>
+  deployedVersions(view, stack).flatMap(({ app, spec }) =>
+    fromAllContainers(spec, ({ binds }) => binds).flatMap((bind) => {
+      const [source = '', , options = ''] = bind.split(':');
+      const path = normalPath(source);
+      return options.split(',').includes('ro') || isSystemPath(path) ? [] : { app, path };
+    }),
+  );
+
+/**
+ * Selects volumes by the names that users give: a volume, a database or an app, each also as `STACK/NAME`.
+ * `unknown` has the names that select nothing.
+ */
+export function selectParts<T extends VolumeRef & { readonly database?: { readonly name: string } }>(
+  view: CatalogView,
+  stack: string,
+  volumes: readonly T[],
+  names: readonly string[],
+): { selected: T[]; unknown: string[] } {
+  const workloads = workloadsOf(view, stack);
+  const matches = names.map((given) => {
+    const [name = '', owner = stack] = given.split('/').reverse();
+    const ofStack = volumes.filter((volume) => volume.stack === owner);
+    const named = ofStack.filter((each) => [each.name, baseName(each.name), each.database?.name].includes(name));
+    if (named.length > 0 || owner !== stack) return named;
+    const mounts = workloads.flatMap((workload) => (workload.app.name === name ? workload.mounts : []));
+    return ofStack.filter((each) => mounts.some((mount) => mount.name === baseName(each.name)));
+  });
+  const selected = new Set(matches.flat());
+  return {
+    selected: volumes.filter((volume) => selected.has(volume)),
+    unknown: names.filter((_, index) => matches[index]?.length === 0),
+  };
+}
+
+const leftOutCodes = {
+  'opted-out': 'backing-up.left-out-opted-out',
+  nfs: 'backing-up.left-out-nfs',
+  plugin: 'backing-up.left-out-plugin',
+  'host-path': 'backing-up.left-out-host-path',
+} as const;
+
+/** Returns one sentence for each type of data that is left out. */
+export const describeLeftOut = (leftOut: readonly LeftOut[]): Message[] =>
+  [...Map.groupBy(leftOut, ({ reason }) => reason)].map(([reason, all]) =>
+    msg(leftOutCodes[reason], {
+      names: all.map((each) => (reason === 'host-path' ? each.name : keyOfVolume(each))),
+    }),
+  );

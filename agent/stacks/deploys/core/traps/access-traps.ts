@@ -1,0 +1,30 @@
+import { msg } from '../../../../../protocol/messages/message.ts';
+import { networkRecords } from '../../../../traffic/network/records.ts';
+import { serverOf } from '../database-servers.ts';
+import type { Subject, Trap } from './trap.ts';
+
+const DATABASE_PORTS = [1433, 3306, 5432, 5984, 6379, 7687, 8123, 9042, 9200, 27017];
+
+/** Lists the container ports that are published on all addresses. Port 80 of a Compose file is the default route. */
+const openPortsOf = ({ spec, routes }: Subject): number[] => [
+  ...(spec.ports ?? []).flatMap(({ address = '0.0.0.0', container }) => (address === '0.0.0.0' ? container : [])),
+  ...routes.flatMap((route) => (['tcp', 'udp'].includes(route.protocol) || route.default ? route.targetPort : [])),
+];
+
+export const privatePortOpened: Trap = (app, old) => {
+  const opened = openPortsOf(app).filter((port) => !openPortsOf(old).includes(port));
+  const ports = [...new Set(opened)].filter((port) => old.spec.ports?.some(({ container }) => container === port));
+  return ports.length > 0 && msg('traps.port-opened', { name: app.name, ports: ports.map(String) });
+};
+
+export const databasePublished: Trap = (app, old) => {
+  const port = serverOf(app.spec) && openPortsOf(app).find((each) => DATABASE_PORTS.includes(each));
+  if (port === undefined || privatePortOpened(app, old)) return undefined;
+  return msg('traps.database-published', { name: app.name, port: String(port) });
+};
+
+const isIsolated = ({ spec, view }: Subject) =>
+  spec.networkMode === 'none' || spec.networks?.every(({ name }) => view.get(networkRecords.key(name))?.internal);
+
+export const isolationEnded: Trap = (app, old) =>
+  isIsolated(old) && !isIsolated(app) && msg('traps.isolation-ended', { name: app.name });

@@ -1,0 +1,42 @@
+import { msg } from '../../../../../protocol/messages/message.ts';
+import { isSystemPath } from '../../../../../protocol/system-paths.ts';
+import { readVolume } from '../../../../storage/volumes/core/copies.ts';
+import { linksOf } from '../../../../traffic/network/core/database-links.ts';
+import { volumesWithData } from '../review/mount-risks.ts';
+import { keptMountsOf, lastingMountsOf, type Subject, settingsOf, type Trap } from './trap.ts';
+
+/** `APP_KEY` is Laravel's name for it. */
+const ENCRYPTION_KEY = /^APP_KEY$|ENCRYPTION_(PRIMARY_)?(KEY|SECRET)$/;
+
+export const encryptionKeyChanged: Trap = (app, old) => {
+  const now = settingsOf(app, ENCRYPTION_KEY);
+  const variables = [...settingsOf(old, ENCRYPTION_KEY)].flatMap(([name, value]) =>
+    value && now.has(name) && now.get(name) !== value ? name : [],
+  );
+  if (variables.length === 0) return undefined;
+  const { stack } = old.app;
+  const data = [...volumesWithData(old.view, stack), ...linksOf(old.view, stack), ...keptMountsOf(app, old)];
+  return data.length > 0 && msg('traps.encryption-key', { variables });
+};
+
+/** The plan of a stack adds the constraint itself. A cluster or a volume may also tie the app to its host. */
+export const hostPathNotPinned: Trap = (subject) => {
+  const { name, spec, app, hostCount } = subject;
+  const isTied = spec.constraints?.length || app.deployments.some(({ cluster }) => cluster !== 'default');
+  if (!spec.binds || spec.compose || spec.volumes || isTied || hostCount < 2 || app.mode !== undefined)
+    return undefined;
+  const paths = lastingMountsOf(subject).flatMap(({ source = '', volume }) =>
+    volume || isSystemPath(source) ? [] : source,
+  );
+  return paths.length > 0 && msg('traps.host-path', { name, paths });
+};
+
+export const copiesEnded: Trap = (app, old) => {
+  const hasStandby = ({ view }: Subject, name: string) => readVolume(view, app.app.stack, name)?.standbyIntervalMs;
+  const hasBackup = ({ spec }: Subject, name: string) =>
+    spec.volumes?.some((each) => each.name === name && !each.noBackup);
+  const volumes = (app.spec.volumes ?? []).flatMap(({ name }) =>
+    [hasStandby, hasBackup].some((has) => has(old, name) && !has(app, name)) ? name : [],
+  );
+  return volumes.length > 0 && msg('traps.copies-ended', { volumes });
+};

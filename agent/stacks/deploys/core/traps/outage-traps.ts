@@ -1,0 +1,88 @@
+import { appNamesOf } from '../../../../../protocol/app-names.ts';
+import { msg } from '../../../../../protocol/messages/message.ts';
+import { formatRoute } from '../../../../../protocol/route-syntax.ts';
+import { ownerOf } from '../../../../foundation/access/core/access.ts';
+import { routeRecords } from '../../../../traffic/ingress/records.ts';
+import { covers, databaseKeyOf, linksOf } from '../../../../traffic/network/core/database-links.ts';
+import { attachmentsOf } from '../../../../traffic/network/core/desired-state.ts';
+import { lastingMountsOf, type Subject, type Trap } from './trap.ts';
+
+const namesOf = ({ app: { stack }, name, spec }: Subject): string[] => [
+  ...Object.values(appNamesOf({ stack, app: name })),
+  ...attachmentsOf(spec).flatMap(({ aliases = [] }) => aliases),
+];
+
+const connects = (client: Subject, names: readonly string[]) => names.some((name) => client.namedHosts.has(name));
+
+const clientsOf = (app: Subject, names = namesOf(app)): Subject[] =>
+  app.runningApps().filter((other) => other.name !== app.name && connects(other, names));
+
+const networksOf = ({ spec }: Subject): string[] => attachmentsOf(spec).map(({ name }) => name);
+
+const canReach = (client: Subject, server: Subject): boolean =>
+  [client, server].some(({ spec }) => spec.networkMode === 'host') ||
+  networksOf(client).some((name) => networksOf(server).includes(name)) ||
+  linksOf(client.view, client.app.stack).some(
+    (link) => covers(link, client.name) && databaseKeyOf(link) === `${server.app.stack}/${server.name}`,
+  );
+
+export const usedAppStopped: Trap = (app, old) => {
+  if (app.replicas > 0 || old.replicas === 0) return undefined;
+  const remaining = new Set(app.runningApps().flatMap(namesOf));
+  const clients = clientsOf(
+    app,
+    namesOf(old).filter((name) => !remaining.has(name)),
+  ).map(({ name }) => name);
+  return clients.length > 0 && msg('traps.still-used', { name: app.name, clients });
+};
+
+export const networkLeft: Trap = (app, old) => {
+  if (networksOf(old).every((name) => networksOf(app).includes(name))) return undefined;
+  const isCutOff = (client: Subject, server: Subject) => connects(client, namesOf(server)) && !canReach(client, server);
+  const cutOffFrom = (one: Subject) =>
+    one.runningApps().flatMap((other) => (isCutOff(one, other) || isCutOff(other, one) ? other.name : []));
+  const known = [app.name, ...cutOffFrom(old)];
+  const peers = cutOffFrom(app).filter((name) => !known.includes(name));
+  return peers.length > 0 && msg('traps.network-left', { name: app.name, peers });
+};
+
+/** An internal route wakes the app, and a published port or a route that is not HTTP keeps it awake. */
+export const usedAppSleeps: Trap = (app) => {
+  const isReachable = app.spec.ports || app.routes.some(({ internal, protocol }) => internal || protocol !== 'http');
+  if (!app.app.sleepAfterMs || isReachable || app.replicas === 0) return undefined;
+  const clients = clientsOf(app).flatMap((client) =>
+    client.app.sleepAfterMs && client.spec.compose ? [] : client.name,
+  );
+  return clients.length > 0 && msg('traps.sleeps', { name: app.name, clients });
+};
+
+export const authenticationAppStopped: Trap = ({ name, app: { stack }, replicas, view, runningApps }, old) => {
+  if (replicas > 0 || old.replicas === 0) return undefined;
+  const routes = view.list(routeRecords.prefix()).flatMap(({ value: route }) => {
+    const isUser = route.options?.policies?.some(
+      ({ forwardAuth: auth }) => auth?.app === name && (auth.stack ?? route.stack) === stack,
+    );
+    if (!isUser || ownerOf(view, 'stack', route.stack) !== ownerOf(view, 'stack', stack)) return [];
+    return route.stack !== stack || runningApps().some((each) => each.name === route.app) ? formatRoute(route) : [];
+  });
+  return routes.length > 0 && msg('traps.authentication-stopped', { name, routes });
+};
+
+export const usedRoleRemoved: Trap = (app, old) => {
+  const isUsed = (role: string) =>
+    app.routes.some((route) => route.role === role) ||
+    clientsOf(
+      app,
+      namesOf(app).map((name) => `${role}.${name}`),
+    ).length > 0;
+  const roles = (old.spec.roles ?? []).flatMap(({ name }) =>
+    !app.spec.roles?.some((role) => role.name === name) && isUsed(name) ? name : [],
+  );
+  return roles.length > 0 && msg('traps.role-removed', { name: app.name, roles });
+};
+
+export const proxyLosesCertificates: Trap = (app) =>
+  /caddy|traefik/.test(app.spec.image) &&
+  app.routes.some(({ protocol }) => protocol === 'tls') &&
+  lastingMountsOf(app).length === 0 &&
+  msg('traps.certificates', { name: app.name });

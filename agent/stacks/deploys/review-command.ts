@@ -1,0 +1,65 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
+import type { CommandOf } from '../../../protocol/schemas/commands.ts';
+import { overlay } from '../../foundation/catalog/core/overlay.ts';
+import type { Actor } from '../../foundation/catalog/core/permission.ts';
+import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import { decideLocally } from '../../workloads/apps/local-decisions.ts';
+import { appRecords } from '../../workloads/apps/records.ts';
+import { inventoryOf } from './core/inventory.ts';
+import { readLiveApp } from './core/overrides/app-fields.ts';
+import { mountRisks } from './core/review/mount-risks.ts';
+import { findTraps } from './core/traps/find-traps.ts';
+import type { StacksDeps } from './deps.ts';
+import { secretCodecOf } from './overrides.ts';
+
+/** The commands that change a stack without a plan. */
+export const reviewedCommands = [
+  'app.deploy',
+  'app.rollback',
+  'app.scale',
+  'app.put',
+  'app.undeploy',
+  'app.delete',
+  'autoscale.set',
+  'route.put',
+  'secret.set',
+] as const;
+
+type Reviewed = CommandOf<(typeof reviewedCommands)[number]>;
+
+/** Returns the warnings that a stack's plan would give for the same change. @throws ShoalError conflict */
+export function reviewCommand(deps: StacksDeps, command: Reviewed, actor: Actor): Message[] {
+  let found: ReturnType<typeof trapsOf> = [];
+  try {
+    found = trapsOf(deps, command, actor);
+  } catch (error) {
+    // The steward reports a refusal itself, and a secret that cannot be read must stay replaceable.
+    if (!(error instanceof ShoalError)) throw error;
+  }
+  const refusal = found.find(({ level }) => level === 'error');
+  if (refusal) throw new ShoalError('conflict', refusal.message);
+  return found.map(({ message }) => message);
+}
+
+function trapsOf(deps: StacksDeps, command: Reviewed, actor: Actor) {
+  const { stack } = command;
+  const { before, verdict } = decideLocally(deps, command, actor);
+  const draft = { before, view: overlay(before, verdict.writes) };
+  const own = command.kind === 'secret.set' ? undefined : command.app;
+  // The change may make its app the client of one that sleeps.
+  const others = before
+    .list(appRecords.prefix(stack))
+    .flatMap(({ value }) => (own === undefined || value.sleepAfterMs ? value.name : []));
+  const names = own === undefined ? others : [own, ...others];
+  const hostCount = deps.platform.hosts().length;
+  const traps = findTraps(draft, { stack, names, pruned: [], hostCount, secrets: secretCodecOf(deps, stack) });
+  if (command.kind !== 'app.deploy' && command.kind !== 'app.rollback') return traps;
+  const appIn = (view: CatalogView) => {
+    const live = readLiveApp(view, stack, command.app);
+    return new Map(live?.app.deployments.length && live.app.mode !== 'job' ? [[command.app, live]] : []);
+  };
+  const sides = { before: appIn(before), after: appIn(draft.view) };
+  const lost = [...mountRisks(draft, stack, sides, inventoryOf(before, stack).pins)].filter(({ hasData }) => hasData);
+  return [...lost.map(({ message }) => ({ level: 'risk', message })), ...traps];
+}

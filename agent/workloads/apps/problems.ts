@@ -1,0 +1,174 @@
+import { staleReason } from '../../../protocol/container-status.ts';
+import { isCrashLooping } from '../../../protocol/crash-loop.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
+import { fromDetail, msg, optionalMessage } from '../../../protocol/messages/message.ts';
+import { phaseOf } from '../../../protocol/rollout-phase.ts';
+import { isJob } from '../../../protocol/run-state.ts';
+import type { App, AppItem } from '../../../protocol/schemas/workloads/app.ts';
+import type { Catalog } from '../../foundation/catalog/catalog.ts';
+import { RecordIndex } from '../../foundation/catalog/record-index.ts';
+import { eventRecords } from '../../foundation/events/records.ts';
+import type { PlacedContainer } from '../../foundation/hosts/core/placed-container.ts';
+import { isReachable, isSettled } from '../../foundation/hosts/core/placed-container.ts';
+import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
+import { causeAmong, describeDownHost, isRebooting, MAINTENANCE_MS } from '../../foundation/hosts/problems.ts';
+import { runningOperationsOf } from '../../foundation/operations/core/locks.ts';
+import type { AppHealthApi } from './api.ts';
+import { appRecords } from './records.ts';
+
+const isRecent = (at: string | undefined, { ageMs }: CheckedState): boolean =>
+  at !== undefined && ageMs(at) < MAINTENANCE_MS;
+
+const hasFailed = ({ phase, health, reason, lastCrash }: PlacedContainer, state: CheckedState): boolean =>
+  phase === 'failed' ||
+  phase === 'backoff' ||
+  health === 'unhealthy' ||
+  reason?.code === 'container-unhealthy' ||
+  isRecent(lastCrash?.at, state);
+
+const isUnready = (container: PlacedContainer): boolean =>
+  staleReason(container) !== undefined || !isSettled(container);
+
+/** Asks the hosts, because the replacement of a container that kept crashing has no crashes of its own yet. */
+const keepsCrashing = ({ uid, deployments }: App, { view }: CheckedState): boolean =>
+  view
+    .liveHostIds()
+    .flatMap((hostId) => view.recordOf(hostId)?.alerts?.raised ?? [])
+    .some(
+      ({ kind, app }) =>
+        kind === 'app.crash-loop' && app?.uid === uid && deployments.some(({ version }) => version === app.version),
+    );
+
+/** Checks whether maintenance explains why an app lacks replicas. If visitors notice it, their route has a problem anyway. */
+export function isInMaintenance(app: App, containers: readonly PlacedContainer[], state: CheckedState): boolean {
+  if (keepsCrashing(app, state)) return false;
+  const unready = containers.filter(isUnready);
+  if (
+    unready.some(
+      (each) => each.hostStatus === 'dead' || (each.hostEngine && each.hostStatus !== 'left') || hasFailed(each, state),
+    )
+  )
+    return false;
+  const operations = runningOperationsOf(state.records).filter((each) => 'appUid' in each && each.appUid === app.uid);
+  if (operations.some(({ createdAt }) => isRecent(createdAt, state))) return true;
+  // Without a failure, only a user, a move or a reboot stops and starts containers.
+  return unready.some((container) => {
+    const { hostStatus, phase, reason, startedAt, createdAt } = container;
+    if (hostStatus === 'left') return isRebooting(container);
+    if (['stopping', 'removing', 'starting'].includes(phase) || reason?.code === 'host-shut-down') return true;
+    return ['claimed', 'pulling', 'creating', 'running'].includes(phase) && isRecent(startedAt ?? createdAt, state);
+  });
+}
+
+/** Returns what the worst of some containers says about itself. */
+export function evidenceAmong(
+  containers: readonly PlacedContainer[],
+  state: CheckedState,
+): Pick<Finding, 'evidence' | 'output'> {
+  const reachable = containers.filter(isReachable);
+  const failed = reachable.find((each) => hasFailed(each, state));
+  const worst = failed ?? reachable.find(({ reason }) => reason);
+  const reason = optionalMessage(worst?.reason ?? worst?.lastCrash);
+  return {
+    evidence:
+      worst &&
+      reason &&
+      msg('problems.replica', { container: worst.name, host: state.view.nameOf(worst.hostId), reason }),
+    output: failed && { container: failed.id },
+  };
+}
+
+type AppFinding = Omit<Finding, 'stack' | 'app'>;
+
+/** Explains the state of an app that lacks replicas. Failing routes and crashes have checks of their own. */
+function* findMissing(
+  app: AppItem,
+  containers: readonly PlacedContainer[],
+  state: CheckedState,
+  whyUnplaced: () => Message | undefined,
+): Generator<AppFinding> {
+  const { health, readyReplicas: count, desiredReplicas: total, deployments } = app;
+  if (health === 'healthy' || health === 'stopped' || count >= total) return;
+  const skipped = deployments.flatMap((each) => each.skipped ?? []);
+  const unready = containers.filter(isUnready);
+  const { hostId } = causeAmong(
+    state.view,
+    unready.map((each) => each.hostId),
+  );
+  const params = { app: `${app.stack}/${app.name}`, count, total };
+  if (health === 'unknown') {
+    const evidence = hostId && describeDownHost(state.view, hostId);
+    yield { kind: 'app.unknown', message: msg('problems.app-unknown', params), evidence, hostId };
+    return;
+  }
+  const { evidence, output } = evidenceAmong(unready, state);
+  // A first deploy reports its own failure.
+  const isPlanned =
+    deployments.every(({ reached = [] }) => reached.length === 0) || isInMaintenance(app, unready, state);
+  const refusal = isPlanned ? undefined : (optionalMessage(skipped[0]) ?? whyUnplaced());
+  yield {
+    kind: count === 0 ? 'app.down' : 'app.degraded',
+    message: count === 0 ? msg('problems.app-down', params) : msg('problems.app-degraded', params),
+    evidence: evidence ?? (hostId ? describeDownHost(state.view, hostId) : refusal),
+    output,
+    hostId,
+    isPlanned,
+  };
+}
+
+function* findOthers(
+  { stack, name, deployments }: App,
+  containers: readonly PlacedContainer[],
+  state: CheckedState,
+): Generator<AppFinding> {
+  const [app, { view, nowMs }] = [`${stack}/${name}`, state];
+  for (const { rollout, operationId } of deployments) {
+    if (rollout === undefined || !['paused', 'holding'].includes(phaseOf(rollout))) continue;
+    const { paused } = rollout;
+    const common = { operationId, next: `shoal op show ${operationId}`, evidence: optionalMessage(paused) };
+    yield {
+      kind: 'deploy.paused',
+      message: msg('problems.rollout-paused', { app }),
+      ...common,
+      isPlanned: paused?.by !== 'failure',
+    };
+  }
+  for (const container of containers.filter(isReachable)) {
+    const { hostId, roles = [] } = container;
+    // Members count the crashes of their replicas themselves.
+    if (isCrashLooping(container, nowMs) && view.isWorker(hostId)) {
+      const message = msg('problems.app-crashing', { app, host: view.nameOf(hostId) });
+      yield { kind: 'app.crash-loop', hostId, message, ...evidenceAmong([container], state) };
+    }
+    for (const { name: role } of roles.filter(({ isOutranked }) => isOutranked))
+      yield {
+        kind: 'role.conflict',
+        key: role,
+        message: msg('problems.role-conflict', { container: container.name, role, app }),
+      };
+  }
+}
+
+/** Returns the check that finds apps with missing, crashing or conflicting replicas, and rollouts that wait. */
+export function createAppCheck(catalog: Catalog, { appHealth }: AppHealthApi) {
+  const unplaced = new RecordIndex(catalog, eventRecords.prefix(), ({ kind, stack, app }) =>
+    kind === 'app.unplaced' ? [`${stack}/${app}`] : [],
+  );
+  return function* (state: CheckedState): Generator<Finding> {
+    for (const { value: app } of state.records.list(appRecords.prefix())) {
+      if (app.state === 'deleting' || app.sleep !== undefined || isJob(app)) continue;
+      const { stack, name } = app;
+      const containers = state.view.containersOf(stack, name);
+      const whyUnplaced = () => {
+        const event = unplaced.get(`${stack}/${name}`).at(-1)?.value;
+        const isCurrent = event !== undefined && [app, ...containers].every(({ createdAt }) => createdAt <= event.at);
+        return isCurrent ? fromDetail({ detail: event.message, codedDetail: event.codedMessage }) : undefined;
+      };
+      for (const found of [
+        ...findMissing({ ...app, ...appHealth(app) }, containers, state, whyUnplaced),
+        ...findOthers(app, containers, state),
+      ])
+        yield { ...found, stack, app: name };
+    }
+  };
+}

@@ -1,0 +1,192 @@
+import { useState } from 'preact/hooks';
+import { isName } from '../../../../protocol/names.ts';
+import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { RestorePlan } from '../../../../protocol/schemas/data/backups/restore.ts';
+import { formatBytes } from '../../../../protocol/units.ts';
+import { call } from '../../../api/client.ts';
+import { backupText as text } from '../../../text/backup-text.ts';
+import { forkText } from '../../../text/fork-text.ts';
+import { sourceText } from '../../../text/source-text.ts';
+import { stackText } from '../../../text/stack-text.ts';
+import { t } from '../../../text/text.ts';
+import { CheckField } from '../../../ui/check-field.tsx';
+import { Collapsible } from '../../../ui/collapsible.tsx';
+import { ActionDialog, STAY_OPEN } from '../../../ui/dialog.tsx';
+import { Status } from '../../../ui/status.tsx';
+import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import { LimitFields } from '../../stacks/deploys/forks/limit-fields.tsx';
+import { StackPlanView } from '../../stacks/deploys/stack-plan-view.tsx';
+import { usePlanConfirmation } from '../../stacks/deploys/use-plan-confirmation.tsx';
+import { stillRespondsWarning } from '../../storage/volumes/still-responds-warning.ts';
+import { useVolumes, volumeName } from '../../storage/volumes/use-volumes.ts';
+import { HostField } from '../../storage/volumes/volume-fields.tsx';
+import { asChoices, StackAndName } from '../../workloads/fields/common-rows.tsx';
+import { QuantityField } from '../../workloads/fields/quantity-field.tsx';
+import { CheckList, DrillFields, SourceField, useForm } from './backup-fields.tsx';
+import { follow, timeOf } from './display.tsx';
+import { blankRestore, isOptionalDuration, partsOf, type RestoreDraft, restoreRequestOf } from './restore-draft.ts';
+
+/** A plan may have to read the backup from a slow target. */
+const timeoutMs = 330_000;
+
+interface Props {
+  readonly stack: string;
+  /** Without a backup, the dialog forks the running stack. */
+  readonly backup?: Backup | undefined;
+  /** Starts with only the data of these parts selected. */
+  readonly only?: readonly string[] | undefined;
+}
+
+/** Asks what to restore and where, shows the plan, and opens the operation. */
+export function RestoreDialog({ stack, backup, only }: Props) {
+  const allParts = backup ? partsOf(backup) : [];
+  const [draft, change] = useForm<RestoreDraft>({
+    ...blankRestore,
+    to: backup ? 'stack' : 'fork',
+    parts: only ?? allParts,
+    isDataOnly: only !== undefined,
+  });
+  const [plan, setPlan] = useState<RestorePlan>();
+  const [typed, setTyped] = useState('');
+  const { isConfirmed, acceptedRisks, field: risks } = usePlanConfirmation(plan);
+  const body = restoreRequestOf(draft, allParts);
+  const request = {
+    params: { stack },
+    body: { ...body, acceptedRisks, ...(backup ? { backup: backup.id } : { at: 'now' }) },
+    timeoutMs,
+  };
+  const title = backup
+    ? text('restoreTitle', { stack, time: timeOf(backup.takenAt) })
+    : forkText('title', { source: stack });
+  const review = async () => {
+    setPlan(await call('planRestore', request));
+    // The plan does not have the edits that were made while it loaded.
+    change(draft);
+    return STAY_OPEN;
+  };
+  if (plan === undefined)
+    return (
+      <ActionDialog title={title} action={stackText('plan')} canSubmit={body !== undefined} onSubmit={review}>
+        <RestoreFields stack={stack} backup={backup} draft={draft} change={change} />
+      </ActionDialog>
+    );
+  const isRefused = plan.notices.some(({ level }) => level === 'error');
+  const mustConfirm = draft.to !== 'fork' && !isRefused;
+  const canUndo =
+    !draft.skipBackup && !plan.notices.some(({ codedDetail }) => codedDetail?.code === 'restores.no-undo');
+  const name = body?.into?.name ?? stack;
+  return (
+    <ActionDialog
+      title={title}
+      action={backup ? text('restore') : forkText('fork')}
+      isDanger={mustConfirm}
+      canSubmit={!isRefused && isConfirmed && (!mustConfirm || typed === name)}
+      onSubmit={() => follow(call('restoreStack', request))}
+    >
+      <div>
+        <button type="button" onClick={() => setPlan(undefined)}>
+          {sourceText('back')}
+        </button>
+      </div>
+      <PlanView plan={plan} />
+      {risks}
+      {mustConfirm && canUndo && plan.volumes.some(({ isReplaced }) => isReplaced) && <p>{text('undo')}</p>}
+      {mustConfirm && <TextField label={t('form.typeName', { name })} value={typed} onText={setTyped} />}
+    </ActionDialog>
+  );
+}
+
+interface FieldsProps extends Props {
+  readonly draft: RestoreDraft;
+  readonly change: (change: Partial<RestoreDraft>) => void;
+}
+
+function RestoreFields({ stack, backup, draft, change }: FieldsProps) {
+  const { to, parts, as, ttl } = draft;
+  const volumes = useVolumes().value?.map(volumeName) ?? [];
+  const field = (key: 'as' | 'ttl' | 'into') => ({
+    value: draft[key],
+    onText: (value: string) => change({ [key]: value }),
+  });
+  const flag = (key: 'isDataOnly' | 'allowShared' | 'skipBackup') => (
+    <CheckField label={text(key)} isChecked={draft[key]} onCheck={(isOn) => change({ [key]: isOn })} />
+  );
+  const destinations = (['stack', 'fork', 'volume'] as const).map((value) => ({ value, label: text(`to.${value}`) }));
+  return (
+    <>
+      {backup ? (
+        <ChoiceField label={text('destination')} value={to} choices={destinations} onChoice={(to) => change({ to })} />
+      ) : (
+        <p>{forkText('description')}</p>
+      )}
+      {backup?.volumes[0] && (
+        <CheckList
+          label={text('parts')}
+          choices={asChoices(partsOf(backup))}
+          value={parts}
+          onChange={(parts) => change({ parts })}
+        />
+      )}
+      {to === 'stack' && flag('isDataOnly')}
+      {to === 'volume' && (
+        <StackAndName
+          noun={t('volume.one')}
+          label={text('into')}
+          known={volumes}
+          error={parts.length === 1 ? undefined : text('onePart')}
+          {...field('into')}
+        />
+      )}
+      {to === 'fork' && (
+        <>
+          <div class="form-grid">
+            <TextField
+              label={forkText('name')}
+              error={as === '' || isName(as) ? undefined : t('deploy.nameError')}
+              {...field('as')}
+            />
+            <QuantityField
+              unit="duration"
+              suffix="d"
+              label={stackText('ttl')}
+              hint={forkText('ttlHint')}
+              error={isOptionalDuration(ttl) ? undefined : t('form.invalid')}
+              {...field('ttl')}
+            />
+          </div>
+          <LimitFields limits={draft.limits} onChange={(limits) => change({ limits })} />
+        </>
+      )}
+      <Collapsible title={text('options')} summary="" hasError={!isOptionalDuration(draft.deadline)}>
+        <div class="column">
+          <SourceField places={backup?.places ?? []} value={draft.place} onChange={(place) => change({ place })} />
+          {to !== 'fork' && <HostField value={draft.host} onChoice={(host) => change({ host })} />}
+          <DrillFields forkOf={to === 'fork' ? stack : undefined} value={draft} onChange={change} />
+          {to !== 'fork' && flag('allowShared')}
+          {to !== 'fork' && flag('skipBackup')}
+        </div>
+      </Collapsible>
+    </>
+  );
+}
+
+function PlanView({ plan }: { readonly plan: RestorePlan }) {
+  const current = useVolumes().value ?? [];
+  return (
+    <>
+      {plan.volumes.map(({ stack, name, database = name, sizeBytes, isReplaced }) => (
+        <div key={`${stack}/${name}`} class="wrap">
+          <strong>{`${stack}/${database}`}</strong> <span class="muted small">{formatBytes(sizeBytes)}</span>
+          <p>
+            <Status tone={isReplaced ? 'warn' : 'ok'}>
+              {text(isReplaced ? 'loses' : 'created', { time: timeOf(plan.takenAt) })}
+            </Status>
+            {stillRespondsWarning(current.find((each) => each.stack === stack && each.name === name))}
+          </p>
+        </div>
+      ))}
+      <StackPlanView plan={plan} />
+      {plan.stoppedApps.length > 0 && <p>{text('stops', { apps: plan.stoppedApps.join(', ') })}</p>}
+    </>
+  );
+}

@@ -1,0 +1,107 @@
+import { useState } from 'preact/hooks';
+import { bySeverity, needsAttention } from '../../../protocol/problem-kinds.ts';
+import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
+import type { Tone } from '../../format/tone.ts';
+import { linkTo } from '../../store/link.ts';
+import { useProblems } from '../../store/lists.ts';
+import { detailText, t } from '../../text/text.ts';
+import { Age } from '../../ui/age.tsx';
+import { Panel } from '../../ui/panel.tsx';
+import { Status } from '../../ui/status.tsx';
+
+const PROBLEMS_SHOWN = 5;
+const EFFECTS_SHOWN = 5;
+
+/** Where a problem is solved, by the first word of its kind, unless it is about an app or a stack. */
+const screens: Readonly<Record<string, string>> = {
+  backup: '#/settings?tab=backups',
+  certificate: '#/network?tab=certificates',
+  dns: '#/settings?tab=domains',
+  floating: '#/settings?tab=domains',
+  image: '#/images',
+  notification: '#/settings?tab=notifications',
+  pool: '#/hosts?tab=pools',
+  route: '#/network',
+};
+
+function linkOf({ kind, subject, stack, app, hostId, operationId }: HealthProblem): string {
+  const [topic = ''] = kind.split('.');
+  if (operationId) return linkTo(['operations', operationId]);
+  if (stack && app) return linkTo(['apps', stack, app]);
+  if (['volume', 'standby'].includes(topic) && subject !== stack) return linkTo(['volumes', ...subject.split('/')]);
+  if (stack) return linkTo(['stacks', stack, ...(['backup', 'drill', 'volume'].includes(topic) ? ['data'] : [])]);
+  return screens[topic] ?? linkTo(hostId ? ['hosts', hostId] : ['events']);
+}
+
+export const toneOfProblem = (problem: HealthProblem): Tone =>
+  needsAttention(problem) ? (problem.severity === 'critical' ? 'bad' : 'warn') : 'idle';
+
+function ProblemItem({ problem }: { readonly problem: HealthProblem }) {
+  const { subject, severity, since, evidence, effects, next, silencedUntil, stack, app } = problem;
+  const [limit, setLimit] = useState(EFFECTS_SHOWN);
+  return (
+    <li>
+      <div class="operation">
+        <a href={linkOf(problem)}>{subject}</a>
+        <Age at={since} />
+      </div>
+      <Status tone={toneOfProblem(problem)}>{t(silencedUntil ? 'overview.silenced' : `overview.${severity}`)}</Status>
+      <div class="explanation column-tight">
+        <span>{detailText(problem)}</span>
+        {evidence && <pre>{detailText(evidence)}</pre>}
+        {effects.slice(0, limit).map((effect) => (
+          <span key={effect.id} class="effect">
+            {detailText(effect)}
+          </span>
+        ))}
+        <More count={effects.length - limit} onClick={() => setLimit(effects.length)} />
+        <span class="muted">
+          {t('overview.next')} <code>{next}</code>{' '}
+          {stack && app && <a href={linkTo(['apps', stack, app, 'logs'])}>{t('overview.logs')}</a>}
+        </span>
+      </div>
+    </li>
+  );
+}
+
+const More = ({ count, onClick }: { readonly count: number; readonly onClick: () => void }) =>
+  count > 0 && (
+    <button type="button" class="compact" onClick={onClick}>
+      {t('overview.more', { count })}
+    </button>
+  );
+
+/** Shows problems with their evidence, effects and next step. */
+export function ProblemList({ problems }: { readonly problems: readonly HealthProblem[] }) {
+  const [limit, setLimit] = useState(PROBLEMS_SHOWN);
+  const more = <More count={problems.length - limit} onClick={() => setLimit(problems.length)} />;
+  return (
+    <Panel title={t('overview.attention')} isFlush actions={more}>
+      {problems.length === 0 && (
+        <p class="all-clear">
+          <Status tone="ok">{t('overview.noIssues')}</Status>
+        </p>
+      )}
+      <ul class="item-list">
+        {problems
+          .toSorted(bySeverity)
+          .slice(0, limit)
+          .map((problem) => (
+            <ProblemItem key={problem.id} problem={problem} />
+          ))}
+      </ul>
+    </Panel>
+  );
+}
+
+/** Shows the problems of a stack, an app or a host on its page, if it has any. */
+export function ProblemsOf(query: Partial<Record<'stack' | 'app' | 'host', string>>) {
+  const { value = [] } = useProblems(query);
+  return (
+    value.length > 0 && (
+      <div class="page-problems">
+        <ProblemList problems={value} />
+      </div>
+    )
+  );
+}

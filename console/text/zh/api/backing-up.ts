@@ -1,0 +1,35 @@
+import type { backingUp as english } from '../../../../protocol/messages/backing-up.ts';
+
+export const backingUp: Record<keyof typeof english, string> = {
+  'backing-up.title-mesh': '备份整个网格',
+  'backing-up.copying': '正在 {host} 上复制 {names}',
+  'backing-up.copying-stopped': '正在 {host} 上复制 {names}，应用会被停止',
+  'backing-up.missed-pause': '{names} 未能在整个堆栈的暂停期间复制，因此数据可能与其他卷不一致。{reason}',
+  'backing-up.paused-for': '应用暂停了 {seconds} 秒',
+  'backing-up.left-out-opted-out': '备份不包含已选择不备份的卷：{names}。',
+  'backing-up.left-out-nfs': '备份不包含 NFS 卷：{names}。',
+  'backing-up.left-out-plugin': '备份不包含插件卷：{names}。',
+  'backing-up.left-out-host-path': '堆栈的备份不包含主机路径：{names}。',
+  'backing-up.needs-stack': '只有单个堆栈的备份才能选择卷或运行命令。请指定堆栈。',
+  'backing-up.no-such-part':
+    '堆栈“{stack}”中名为“{name}”的卷、数据库或应用没有本地数据。请用 "shoal volume ls" 列出它的卷。',
+  'backing-up.admin-chooses': '只有网格管理员才能选择备份目标。请使用网格，或计划中的位置。',
+  'backing-up.too-many': '一个堆栈最多只能有 {max} 个手动或上传的备份。请先删除一些。',
+  'backing-up.too-many-volumes': '一个堆栈的备份最多只能包含 {max} 个卷。请排除一些卷，或拆分堆栈。',
+  'backing-up.too-large': '堆栈“{stack}”的卷太多，无法一次备份到这些位置。请减少位置，或拆分堆栈。',
+  'backing-up.use-stop-or-live':
+    '{reason}也可以用 "shoal volume set --backup-mode stop" 让备份停止应用。"live" 模式会在应用写入的同时读取文件。',
+  'backing-up.no-container': '没有运行中的容器挂载该卷，因此命令未运行。请启动应用，或不带命令进行备份。',
+  'backing-up.target-failed':
+    '备份目标“{name}”失败：{code}。网格管理员可以用 "shoal backup target set {name}" 测试它。',
+  'backing-up.not-in-place': '该卷未能存入 {names}。',
+  'backing-up.database-switched': '数据库在备份期间切换到了其他数据。请重新备份。',
+  'backing-up.definition-too-large': '此备份中堆栈“{stack}”的记录超过了 {max}。请只恢复它的数据。',
+  'backing-up.is-of-mesh': '备份 {id} 是整个网格的备份，只能由网格管理员整体删除。',
+  'backing-up.admin-deletes': '备份 {id} 也保存在异地，因此只有网格管理员才能删除。',
+  'backing-up.being-restored': '正在恢复备份 {id}。请在恢复结束后重试。',
+  'backing-up.of-other-mesh': '备份 {id} 由另一个网格创建。请在那里删除，或使用 restic 删除。',
+  'backing-up.event-requested': '已请求备份',
+  'backing-up.event-added': '已上传备份 {id}',
+  'backing-up.event-deleted': '已删除备份 {id}',
+};

@@ -1,0 +1,40 @@
+/** English templates for the messages about taking and deleting backups. */
+export const backingUp = {
+  'backing-up.title-mesh': 'backup of the mesh',
+  'backing-up.copying': 'copying {names} on {host}',
+  'backing-up.copying-stopped': 'copying {names} on {host}, which stops the apps',
+  'backing-up.missed-pause':
+    '{names} could not be copied within the pause of the whole stack, so the data may not match that of its other volumes. {reason}',
+  'backing-up.paused-for': 'the apps were paused for {seconds} s',
+  'backing-up.left-out-opted-out': 'Backups leave out the volumes that have opted out: {names}.',
+  'backing-up.left-out-nfs': 'Backups leave out NFS volumes: {names}.',
+  'backing-up.left-out-plugin': 'Backups leave out plugin volumes: {names}.',
+  'backing-up.left-out-host-path': 'Backups of a stack leave out host paths: {names}.',
+  'backing-up.needs-stack': 'Only the backup of one stack can select volumes or run a command. Name the stack.',
+  'backing-up.no-such-part':
+    'Stack "{stack}" has no local data in a volume, database or app named "{name}". List its volumes with "shoal volume ls".',
+  'backing-up.admin-chooses':
+    'Only a mesh admin can choose a backup target. Use the mesh, or the places of the schedule.',
+  'backing-up.too-many': 'A stack can have at most {max} manual or uploaded backups. Delete some first.',
+  'backing-up.too-many-volumes':
+    'The backup of a stack can have at most {max} volumes. Leave some out, or split the stack.',
+  'backing-up.too-large':
+    'Stack "{stack}" has too many volumes for one backup to these places. Use fewer places, or split the stack.',
+  'backing-up.use-stop-or-live':
+    '{reason} Or let backups stop the app, with "shoal volume set --backup-mode stop". The mode "live" reads the files while the app writes.',
+  'backing-up.no-container':
+    'No running container mounts the volume, so the command did not run. Start the app, or back up without a command.',
+  'backing-up.target-failed':
+    'Backup target "{name}" failed with {code}. A mesh admin can test it with "shoal backup target set {name}".',
+  'backing-up.not-in-place': 'The volume could not be stored in {names}.',
+  'backing-up.database-switched': 'The database was switched to other data during the backup. Take another backup.',
+  'backing-up.definition-too-large':
+    'The records of stack "{stack}" in this backup exceed {max}. Restore only its data.',
+  'backing-up.is-of-mesh': 'Backup {id} is of the whole mesh. Only a mesh admin can delete it, as a whole.',
+  'backing-up.admin-deletes': 'Backup {id} is also kept off-site, so only a mesh admin can delete it.',
+  'backing-up.being-restored': 'Backup {id} is being restored. Try again when that has ended.',
+  'backing-up.of-other-mesh': 'Another mesh has taken backup {id}. Delete it there, or with restic.',
+  'backing-up.event-requested': 'Requested a backup',
+  'backing-up.event-added': 'Uploaded backup {id}',
+  'backing-up.event-deleted': 'Deleted backup {id}',
+} as const;

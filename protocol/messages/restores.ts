@@ -1,0 +1,61 @@
+/** Messages of the restore of a stack. */
+export const restores = {
+  'restores.not-found': 'There is no such backup of stack "{stack}". List the backups with: shoal backup ls {stack}',
+  'restores.lacks':
+    'The backup lacks the data of: {names}. Choose another backup, or go on without that data with --allow-missing.',
+  'restores.left-out': 'The backup lacks the data of these, so it is not restored: {names}.',
+  'restores.empty': 'These volumes are empty in the backup: {names}.',
+  'restores.separate': 'These volumes were not copied at the same instant as the others: {names}.',
+  'restores.other-owner': 'The stack belonged to another team when this backup was made.',
+  'restores.was-copy': 'Stack "{stack}" was a fork or a preview. Restore it under a new name with --as.',
+  'restores.manual-failover':
+    'These volumes no longer fail over automatically, because the mesh has fewer than three members: {names}.',
+  'restores.git-left-out': 'The stack was deployed from a git repository. Connect it again after the restore.',
+  'restores.image-missing':
+    'Neither the mesh nor the backup has all layers of {image}. Push the image again, or choose another backup.',
+  'restores.event-image': 'Image of {repository} restored from a backup',
+  'restores.unchanged': 'No volume was changed.',
+  'restores.transferred': 'Stack "{stack}" now belongs to another team than the stack of the backup.',
+  'restores.repeated': 'The restore names volume "{volume}" more than once.',
+  'restores.database-shared':
+    'Database "{database}" is also used by {names}, whose data would be rolled back too. To do that, add --allow-shared. To leave it as it is, add --skip {database}.',
+  'restores.database-unlinked':
+    'Database "{database}" is no longer linked to stack "{stack}". To restore it anyway, add --allow-shared. To leave it as it is, add --skip {database}.',
+  'restores.database-included': 'Database "{database}" is also rolled back for {names}.',
+  'restores.not-restored': 'These volumes keep their current data, which may not match the backup: {names}.',
+  'restores.changed': '"{name}" has changed since the restore was planned. Start the restore again.',
+  'restores.disk-too-small':
+    '{host} has {free} of free disk space, and the restore needs {needed}. Free some space, or choose another host with --host.',
+  'restores.waiting-for-jobs': 'waiting for the runs of {apps} to end',
+  'restores.not-kept':
+    'The current data could not be backed up. {reason} To restore without that backup, add --no-undo.',
+  'restores.switched': 'All volumes have the restored data.',
+  'restores.undo': 'To undo the restore, run: shoal restore {stack} --backup {backup}{flags}',
+  'restores.no-undo':
+    'The current data of these volumes is not backed up first, so their restore cannot be undone: {names}.',
+  'restores.not-healthy':
+    'These apps are not healthy on the restored data: {apps}. Check their output with shoal logs.',
+  'restores.latest-lacks-data':
+    'Volume "{volume}" was reset or lost most of its data before the latest backup. Use --backup {earlier} for the data from before that, or --backup {latest} for the latest.',
+  'restores.unknown-parts':
+    'The backup has no volume, database or app with volumes named: {names}. List its volumes with: shoal backup show {backup}',
+  'restores.other-engine': 'Database "{database}" cannot read the data of {engine}. Restore it into another volume.',
+  'restores.database-version': 'Database "{database}" returns to {image}, which its data needs.',
+  'restores.database-password':
+    'Database "{database}" gets the password of its restored data. Its linked apps restart.',
+  'restores.secrets': 'These secrets return to their values in the backup: {names}.',
+  'restores.upload-need': 'The uploaded backup needs {need}. Accept that only if you trust its author.',
+  'restores.leaves-bin': 'Stack "{stack}" leaves the bin.',
+  'restores.no-data':
+    'The selected parts of this backup have no data. List the other backups with: shoal backup ls {stack}',
+  'restores.no-definition':
+    'Backup {backup} has only data, so it cannot become a fork. Restore it into a volume with --into.',
+  'restores.other-deploy':
+    'The data is from deploy {number}, but the stack runs other code. To get that code too, restore the whole stack.',
+  'restores.jobs-left-out': 'These jobs are not restored, because that would run them again: {names}.',
+  'restores.newer-apps': 'These apps are newer than the backup, and start again unchanged: {names}.',
+  'restores.not-with': '{flags} cannot be used with {other}. Remove one of them.',
+  'restores.needs-as': '{flags} can be used only for a fork. Add --as NAME.',
+  'restores.into-needs-one': '--into takes the data of one volume. Select it with --only.',
+  'restores.event-restore': 'Restore of {count} {count|volume|volumes} of stack {stack} requested',
+} as const;

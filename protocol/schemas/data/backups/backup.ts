@@ -1,0 +1,209 @@
+import Type from 'typebox';
+import { limits } from '../../../limits.ts';
+import { Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../../foundation/common.ts';
+import { detailOf } from '../../foundation/message.ts';
+import { command, requestBody } from '../../foundation/request.ts';
+import { DigestSchema } from '../../images/image.ts';
+import { backupPreparation, VolumeRecord } from '../../storage/volume.ts';
+import { DatabaseRecord } from '../database.ts';
+import { BackupId, PlaceName, PlaceNames, ResticId, StoredData } from './stored-data.ts';
+
+export const BACKUP_DETAIL_MAX = 640;
+
+const perVolume = <Item extends Type.TSchema>(item: Item) => Type.Array(item, { maxItems: limits.backupVolumes });
+
+/** A directory or file of a host, without `.` or `..`. */
+export const HostPath = Type.String({ pattern: '^(/(?!\\.\\.?(/|$))[^/\\u0000-\\u001f]+)+$', maxLength: 1_024 });
+
+/** Selects parts of a stack's data. */
+export const partNames = (description: string) =>
+  Type.Array(Type.String({ minLength: 1, maxLength: 256 }), {
+    maxItems: limits.backupVolumes,
+    description: `${description} Each is a volume, a database, or an app with all its volumes. A database of another stack is \`STACK/NAME\`.`,
+  });
+
+/** Says whose a backup is. With the stack's ID, `stackCreatedAt` tells it from an earlier or later stack of the same name. */
+export const BackupOrigin = Type.Object({
+  stack: Name,
+  /** Absent if the stack belonged to the mesh admins. A later team with the same name has another `createdAt`. */
+  owner: Type.Optional(Type.Object({ team: Name, createdAt: Timestamp })),
+  stackCreatedAt: Type.Optional(Timestamp),
+});
+export type BackupOrigin = Type.Static<typeof BackupOrigin>;
+
+export const BackupCause = Type.Enum(['manual', 'schedule', 'release-command', 'restore', 'fork', 'upload'], {
+  description: 'Why it was taken. `restore` has the data that a restore has replaced.',
+});
+export type BackupCause = Type.Static<typeof BackupCause>;
+
+/** Why the later backups of a volume may lack the data of an earlier one. */
+export const DataLoss = Type.Enum(['reset', 'emptied', 'shrank']);
+export type DataLoss = Type.Static<typeof DataLoss>;
+
+const volume = {
+  /** It differs from the stack of the backup for a linked database. */
+  stack: Name,
+  name: VolumeName,
+  hostName: Name,
+  isEmpty: Type.Boolean(),
+  /** True if it was not copied within the same pause as the rest of its stack. */
+  isSeparate: Type.Optional(Type.Boolean()),
+  /** The database that was running on it. */
+  database: Type.Optional(Type.Pick(DatabaseRecord, ['name', 'engine', 'version', 'image'])),
+};
+
+export const BackedUpVolume = Type.Object({
+  ...volume,
+  ...StoredData.properties,
+  /** Only the volume of another stack has an owner of its own. */
+  ...BackupOrigin.properties,
+  hostId: HostIdSchema,
+  /** When the volume was created or last reset. */
+  dataSince: Type.Optional(Timestamp),
+  settings: Type.Pick(VolumeRecord, ['sharing', 'multiWriter', 'image', 'createdAt']),
+});
+export type BackedUpVolume = Type.Static<typeof BackedUpVolume>;
+
+/** Data that is not backed up, on purpose. `name` is a volume or a host path. */
+export const LeftOut = Type.Object({
+  reason: Type.Enum(['opted-out', 'nfs', 'plugin', 'host-path']),
+  stack: Name,
+  name: Type.String({ maxLength: 2_048 }),
+});
+export type LeftOut = Type.Static<typeof LeftOut>;
+
+/** Data that should have been backed up, and why it was not. */
+export const BackupFailure = Type.Object({
+  kind: Type.Enum(['volume', 'host-path', 'images', 'stack', 'place']),
+  stack: Type.Optional(Name),
+  name: Type.String({ maxLength: 2_048 }),
+  ...detailOf(BACKUP_DETAIL_MAX).properties,
+});
+export type BackupFailure = Type.Static<typeof BackupFailure>;
+
+const facts = {
+  id: BackupId,
+  cause: BackupCause,
+  takenAt: Type.String({ ...Timestamp, description: 'Every write that ended before this time is in the backup.' }),
+  createdBy: Type.String({ maxLength: 128 }),
+  places: PlaceNames,
+  failed: perVolume(BackupFailure),
+};
+
+const stackFacts = {
+  leftOut: perVolume(LeftOut),
+  isOfMeshBackup: Type.Optional(
+    Type.Boolean({ description: 'It is kept and deleted with the backup of the mesh that has its id.' }),
+  ),
+  isDefault: Type.Optional(
+    Type.Boolean({ description: 'It is a default backup, so it counts toward the disk budget.' }),
+  ),
+  only: Type.Optional(partNames('Present if it has only these parts.')),
+  /** The deploy that the stack was running. */
+  deploy: Type.Optional(Type.Object({ number: Type.Integer({ minimum: 1 }), operationId: OperationIdSchema })),
+  pausedMs: Type.Optional(Type.Integer({ minimum: 0, description: 'How long the apps were paused or stopped.' })),
+};
+
+const MeshIdText = Type.String({ pattern: '^[A-Za-z0-9]+$', maxLength: 64 });
+
+const kept = {
+  meshId: MeshIdText,
+  /** It was found in a target, and this mesh lacks the keys of its records. Only its files can be restored. */
+  isForeign: Type.Optional(Type.Boolean()),
+  /** Describes the backup in each of its targets. */
+  manifest: Type.Optional(StoredData),
+  /** The restic snapshots that have its images. They may be those of earlier backups. */
+  bundleIds: Type.Optional(Type.Array(ResticId)),
+};
+
+/** The images that only this mesh has. In the mesh, the backup keeps them from being deleted. A target has their blobs. */
+const images = Type.Array(Type.Object({ repository: Type.String({ maxLength: 256 }), digest: DigestSchema }));
+
+/** The backup of one stack and its linked databases. It is written after all its data. */
+export const BackupRecord = Type.Object({
+  ...facts,
+  ...stackFacts,
+  ...BackupOrigin.properties,
+  ...kept,
+  volumes: perVolume(BackedUpVolume),
+  /** An archive of records that has the stack, its databases and its images. An uploaded tar file has none. */
+  definition: Type.Optional(StoredData),
+  images,
+  /** A hash of the deploy, the databases and the copies of the volumes from which it was taken. */
+  fingerprint: Type.Optional(Type.String({ maxLength: 64 })),
+});
+export type BackupRecord = Type.Static<typeof BackupRecord>;
+
+const hostPath = { hostName: Name, path: HostPath };
+
+/** The backup of the mesh. Each of its stacks has a `BackupRecord` with the same id, which is written first. */
+export const MeshBackupRecord = Type.Object({
+  ...facts,
+  ...kept,
+  /** An archive of all records and mesh keys. */
+  definition: StoredData,
+  hostPaths: Type.Array(Type.Object({ ...hostPath, ...StoredData.properties })),
+});
+export type MeshBackupRecord = Type.Static<typeof MeshBackupRecord>;
+
+export const Backup = Type.Object(
+  {
+    ...facts,
+    ...stackFacts,
+    stack: Type.Optional(Type.String({ ...Name, description: 'Absent for a backup of the mesh.' })),
+    state: Type.Enum(['complete', 'partial']),
+    sizeBytes: Bytes,
+    addedBytes: Bytes,
+    volumes: Type.Array(Type.Object({ ...volume, sizeBytes: Bytes }), {
+      description: 'A backup of the mesh has them in the items of its stacks.',
+    }),
+    hostPaths: Type.Array(Type.Object({ ...hostPath, sizeBytes: Bytes })),
+    hostNames: Type.Array(Name, { description: 'The hosts that keep its copies in the mesh.' }),
+    isOfOtherMesh: Type.Boolean({ description: 'This mesh never deletes such a backup.' }),
+    /** Set on the last backup before one of its volumes lost its data. Retention keeps it. */
+    lastBefore: Type.Optional(DataLoss),
+    provenAt: Type.Optional(Type.String({ ...Timestamp, description: 'When a drill has last passed with it.' })),
+  },
+  { $id: 'Backup' },
+);
+export type Backup = Type.Static<typeof Backup>;
+
+export const BackupRequest = requestBody('BackupRequest', {
+  stack: Type.Optional(Type.String({ ...Name, description: 'Default: the whole mesh.' })),
+  places: Type.Optional(Type.Array(PlaceName, { ...PlaceNames, description: "Default: the schedule's, or `mesh`." })),
+  only: Type.Optional(partNames('Back up only these parts. An empty list leaves out all volumes.')),
+  mode: backupPreparation.backupMode,
+  command: backupPreparation.backupCommand,
+});
+export type BackupRequest = Type.Static<typeof BackupRequest>;
+
+export const BackupFile = Type.Object({
+  name: Type.String(),
+  type: Type.Enum(['file', 'directory', 'link', 'other']),
+  sizeBytes: Bytes,
+  modifiedAt: Timestamp,
+});
+export type BackupFile = Type.Static<typeof BackupFile>;
+
+export const BackupFolder = Type.Object(
+  {
+    items: Type.Array(BackupFile),
+    isTruncated: Type.Boolean({
+      description: `True if the folder has more than ${limits.listedBackupFiles} entries. The others can still be downloaded.`,
+    }),
+  },
+  { $id: 'BackupFolder' },
+);
+export type BackupFolder = Type.Static<typeof BackupFolder>;
+
+export const backupCommands = [
+  command('backup.create', {
+    ...BackupRequest.properties,
+    cause: Type.Optional(BackupCause),
+    isDefault: stackFacts.isDefault,
+  }),
+  /** Records an uploaded backup, whose data is stored. */
+  command('backup.add', { stack: Name, record: BackupRecord }),
+  /** The member that takes the command adds `meshId`. */
+  command('backup.delete', { stack: Type.Optional(Name), backup: BackupId, meshId: Type.Optional(MeshIdText) }),
+] as const;

@@ -1,0 +1,56 @@
+import Type from 'typebox';
+import { limits } from '../../../limits.ts';
+import { Bytes, HostIdSchema, Name, Timestamp, VolumeName } from '../../foundation/common.ts';
+import type { OperationRecord, SequentialRecord } from '../../foundation/operation.ts';
+import { command } from '../../foundation/request.ts';
+import { imagePushFields } from '../../images/image-requests.ts';
+import { deployOptions } from '../../stacks/stack-options.ts';
+import { VolumeCopy, VolumeRecord } from '../../storage/volume.ts';
+import { BackupId, StoredData } from './stored-data.ts';
+
+/** One volume that a restore fills. */
+export const RestoreTarget = Type.Object({
+  stack: Name,
+  volume: VolumeName,
+  hostId: HostIdSchema,
+  data: StoredData,
+  /** They apply if the volume does not exist. */
+  settings: Type.Optional(Type.Pick(VolumeRecord, ['sharing', 'multiWriter', 'image'])),
+  /** When this data began. A later reset of the volume then no longer counts as a loss. */
+  dataSince: Type.Optional(Timestamp),
+  /** The restore is refused unless this copy is the current one. */
+  replaces: Type.Optional(VolumeCopy.properties.id),
+});
+export type RestoreTarget = Type.Static<typeof RestoreTarget>;
+
+const named = Type.Array(Type.Object({ stack: Name, name: VolumeName }));
+
+export const RestoreInput = Type.Object({
+  backup: Type.Optional(BackupId),
+  volumes: Type.Array(RestoreTarget, { maxItems: limits.backupVolumes }),
+  /** The disk space that must stay free on each host. */
+  spareBytes: Type.Optional(Bytes),
+  /** Absent if no container can be using the volumes, as in a new fork or a restored mesh. */
+  inPlace: Type.Optional(
+    Type.Object({
+      /** They are stopped for the switch. */
+      apps: named,
+      databases: named,
+      /** Present if the current data is backed up first. `flags` are those of the command that restores it. */
+      undo: Type.Optional(Type.Object({ volumes: named, isDataOnly: Type.Boolean(), flags: Type.String() })),
+      healthyDeadlineMs: deployOptions.healthyDeadlineMs,
+    }),
+  ),
+});
+export type RestoreInput = Type.Static<typeof RestoreInput>;
+
+export type RestoreRecord = SequentialRecord & { readonly stack: string; readonly input: RestoreInput };
+
+export const isRestore = (operation: OperationRecord | undefined): operation is RestoreRecord =>
+  operation?.kind === 'restore';
+
+export const restoreCommands = [
+  /** `content` has the encrypted changes of a restore in place. */
+  command('backup.restore', { stack: Name, ...RestoreInput.properties, content: Type.Optional(Type.String()) }),
+  command('image.restore', { ...imagePushFields, backup: Type.Object({ stack: Name, id: BackupId }) }),
+] as const;

@@ -1,0 +1,60 @@
+import Type from 'typebox';
+import { AppName, Bytes, Name, Timestamp, VolumeName } from '../../foundation/common.ts';
+import { requestBody } from '../../foundation/request.ts';
+import { StackPlan } from '../../stacks/stack.ts';
+import { deployOptions } from '../../stacks/stack-options.ts';
+import { acceptedRisks } from '../../stacks/stack-review.ts';
+import { forkLimitList, forkNameList } from '../fork-origin.ts';
+import { partNames } from './backup.ts';
+import { BackupId, PlaceName } from './stored-data.ts';
+
+const flag = (description: string) => Type.Optional(Type.Boolean({ description }));
+
+export const RestoreRequest = requestBody('RestoreRequest', {
+  backup: Type.Optional(Type.String({ ...BackupId, description: 'Default: the latest that has the requested parts.' })),
+  at: Type.Optional(
+    Type.Union([Timestamp, Type.Literal('now')], {
+      description: 'Use the last backup from before this time. With `as`, `now` copies the running stack.',
+    }),
+  ),
+  place: Type.Optional(Type.String({ ...PlaceName, description: 'Read only from this place.' })),
+  /** It is short because it becomes part of host names and networks. */
+  as: Type.Optional(Type.String({ ...Name, maxLength: 48, description: 'Restore into a new fork of this name.' })),
+  only: Type.Optional(partNames('Restore only the data of these parts.')),
+  skip: Type.Optional(partNames('Leave these parts as they are.')),
+  into: Type.Optional(
+    Type.Object({ stack: Name, name: VolumeName }, { description: 'Put the one volume of `only` into this volume.' }),
+  ),
+  host: Type.Optional(Type.String({ minLength: 1, maxLength: 128, description: 'The host that gets the volumes.' })),
+  isDataOnly: flag('Keep the current apps, variables, secrets and routes.'),
+  allowShared: flag('Also restore the databases that other stacks use.'),
+  allowMissing: flag('Go on without the data that the backup lacks.'),
+  skipBackup: flag('Do not back up the current data first. The restore then cannot be undone.'),
+  isDrill: flag('Prove the backup: restore it as a fork, record whether that becomes healthy, and remove it.'),
+  secrets: Type.Optional(forkNameList('The secrets and secret variables that keep their values in a fork.')),
+  lift: Type.Optional(forkLimitList('The limits that a fork does not get.')),
+  acceptedRisks,
+  ...Type.Pick(Type.Object(deployOptions), ['ttlMs', 'healthyDeadlineMs']).properties,
+});
+export type RestoreRequest = Type.Static<typeof RestoreRequest>;
+
+export const RestorePlan = Type.Object(
+  {
+    ...StackPlan.properties,
+    /** Absent for `at: now`. Send it as `backup` to restore what was planned. */
+    backup: Type.Optional(BackupId),
+    takenAt: Timestamp,
+    volumes: Type.Array(
+      Type.Object({
+        stack: Name,
+        name: VolumeName,
+        database: Type.Optional(Name),
+        sizeBytes: Bytes,
+        isReplaced: Type.Boolean({ description: 'It has data now, and loses what was written since `takenAt`.' }),
+      }),
+    ),
+    stoppedApps: Type.Array(AppName, { description: 'They are stopped while the current data is backed up.' }),
+  },
+  { $id: 'RestorePlan', description: 'The restore is refused if a notice is an error.' },
+);
+export type RestorePlan = Type.Static<typeof RestorePlan>;

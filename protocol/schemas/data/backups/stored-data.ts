@@ -1,0 +1,47 @@
+import Type from 'typebox';
+import { Bytes, Name } from '../../foundation/common.ts';
+import { DigestSchema } from '../../images/image.ts';
+
+/** A backup has the ULID of the operation that has taken it. */
+export const BackupId = Type.String({ pattern: '^bk_[0-9A-Z]{26}$' });
+
+/** The id of a restic snapshot or repository. */
+export const ResticId = Type.String({ pattern: '^[0-9a-f]{64}$' });
+
+/** The place that needs no set-up. No backup target can have this name. */
+export const IN_MESH = 'mesh';
+
+export const PlaceName = Type.String({ ...Name, description: '`mesh`, or the name of a backup target.' });
+export const PlaceNames = Type.Array(PlaceName, { minItems: 1, maxItems: 9, uniqueItems: true });
+
+/** A compressed and encrypted stream in the mesh's blob store. */
+export const StoredArchive = Type.Object({
+  digest: DigestSchema,
+  /** The size of each replica. */
+  storedBytes: Bytes,
+  /** Its data key, encrypted with the mesh key. */
+  encryptedKey: Type.String({ maxLength: 256 }),
+  /** Where the index of its files begins in the blob. */
+  indexAt: Type.Optional(Bytes),
+});
+export type StoredArchive = Type.Static<typeof StoredArchive>;
+
+/** The disk space that a volume needs. Sparse files make it less than its size. */
+const diskBytes = Type.Optional(Bytes);
+
+/** Where one volume or one file of a backup is, in one place. The API never returns it. */
+export const DataRef = Type.Union([
+  Type.Object({ place: Type.Literal(IN_MESH), ...StoredArchive.properties, diskBytes }),
+  Type.Object({ place: Name, snapshotId: ResticId, path: Type.String({ maxLength: 2_048 }), diskBytes }),
+]);
+export type DataRef = Type.Static<typeof DataRef>;
+
+/** The same content in each place that has it. */
+export const StoredData = Type.Object({
+  refs: Type.Array(DataRef, { maxItems: 9 }),
+  /** Before compression. */
+  sizeBytes: Bytes,
+  /** How much the places have grown by it. */
+  addedBytes: Bytes,
+});
+export type StoredData = Type.Static<typeof StoredData>;

@@ -1,0 +1,19 @@
+import { isAccepted } from '../client.ts';
+import { isRenamedOn, secondNameOf } from '../stack-names.ts';
+import { type Action, sends } from './action.ts';
+
+/** Gives a stack its second name, or its first one again. */
+export const renameActions: Readonly<Record<string, Action>> = {
+  'rename-stack': sends('renameStack', { features: [], weight: 1.5, alsoWrites: ['planStackRename'] }, async (turn) => {
+    const { run, client } = turn;
+    const { name: stack } = (await turn.stack()) ?? {};
+    if (stack === undefined) return;
+    run.renamed.add(stack);
+    const names = [stack, secondNameOf(stack)];
+    const [from, name = ''] = (await isRenamedOn(run, client.host, stack)) ? names.toReversed() : names;
+    const request = { params: { stack }, body: { name } };
+    const dryRun = { isAccepted: isAccepted(await client.send('planStackRename', request)) };
+    // Linked apps of other stacks restart too.
+    return { command: `stack rename ${from} ${name}`, request, dryRun, stops: ['*/*'] };
+  }),
+};

@@ -1,0 +1,59 @@
+import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
+import type { Doubt, Run } from '../run.ts';
+import { appOf, isCrashing, isTemporary } from '../test-app.ts';
+import type { Visitors } from './visitors.ts';
+
+/** The first alert is due after a minute. */
+const OUTAGE_MS = 45_000;
+/** What stays true after the faults: past failures and crashes, and what random users have set up wrongly. */
+const HISTORY =
+  /\.failed|^(backup|standby|git|notification|dns)\.|^app\.(crash-loop|out-of-memory|missing-reference)|^deploy\.waiting|^route\.skipped/;
+
+const flatten = (problems: readonly HealthProblem[]) => problems.flatMap((each) => [each, ...each.effects]);
+
+/** Returns a check that an app whose visitors keep failing has a problem. It fails if it misses the same one twice in a row. */
+export function watchOutages(run: Run, visitors: Visitors): () => Promise<void> {
+  let missed = new Set<string>();
+  return async () => {
+    const before = missed;
+    missed = new Set();
+    for (const { host, target, sinceMs } of visitors.outages()) {
+      const { stack, app, domain } = target;
+      const admin = run.client('admin', host);
+      if (run.world.nowMs() - sinceMs < OUTAGE_MS || isTemporary(stack)) continue;
+      const listed = (await admin.get('listProblems'))?.items;
+      // Only a proxy knows that maintenance has visitors. A host's problem explains any failure.
+      const explains = (problem: Omit<HealthProblem, 'effects'>) =>
+        (problem.stack === undefined ? problem.hostId !== undefined : problem.stack === stack && problem.app === app) &&
+        !problem.kind.endsWith('.failed') &&
+        problem.kind !== 'host.cordoned';
+      if (listed === undefined) continue;
+      const { fork } = (await admin.get('getStack', { params: { stack } })) ?? {};
+      if (flatten(listed).some((each) => explains(each) && (each.severity !== 'info' || !domain || fork))) continue;
+      const { deployments = [] } = (await admin.get('getApp', { params: { stack, app } })) ?? {};
+      const containers = await admin.list('listContainers', { query: { stack, app } });
+      const shouldRun = deployments.some(({ replicas, reached }) => replicas > 0 && (domain || reached?.length));
+      // A user's stop is no outage, and the time that it lasts does not count.
+      if (!shouldRun || containers.some(({ wanted }) => wanted === 'stopped')) {
+        visitors.forgetOutage(host, target);
+        continue;
+      }
+      const detail = `${stack}/${app} fails through ${host}, which lists [${flatten(listed).map(({ id }) => id)}]`;
+      if (before.has(detail)) run.journal.fail('problems are true', 'outage not listed', detail);
+      missed.add(detail);
+    }
+  };
+}
+
+/** Once every replica runs and every route serves, no member may say that an app, a route or a host fails. */
+export async function nothingIsListed(run: Run): Promise<Doubt | undefined> {
+  const crashing = new Set((await run.world.containers()).filter(({ release }) => isCrashing(release)).map(appOf));
+  for (const host of run.members) {
+    const wrong = flatten(await run.client('admin', host).list('listProblems')).find(
+      ({ kind, subject }) => !HISTORY.test(kind) && !crashing.has(subject),
+    );
+    if (wrong !== undefined)
+      return { kind: `${wrong.kind} stays`, detail: `${host}: ${wrong.detail}. ${wrong.evidence?.detail}` };
+  }
+  return undefined;
+}
