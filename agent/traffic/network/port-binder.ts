@@ -3,6 +3,7 @@ import { extraName, extrasOf, PAUSE } from '../../../protocol/extra-containers.t
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';
+import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Controller, Controllers } from '../../foundation/lib/controllers/controller.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import type { Log } from '../../foundation/lib/log.ts';
@@ -14,11 +15,14 @@ import type { Dataplane } from './dataplane.ts';
 
 /** A container that cannot forge packets is bound this much later, together with others, so that a deploy does not wait for it. */
 const BATCH_MS = 2_000;
+/** How long a start waits for others, on which the engine may hang. */
+const TURN_WAIT_MS = 30_000;
 
 export interface PortBinderDeps {
   readonly engine: Pick<Engine, 'endpointOf'>;
   readonly dataplane: Pick<Dataplane, 'bindPorts'>;
   readonly controllers: Controllers;
+  readonly clock: Clock;
   readonly log: Log;
 }
 
@@ -43,6 +47,8 @@ export class PortBinder {
   readonly #ports = new Map<ContainerId, Port>();
   readonly #controller: Controller;
   readonly #rounds = new Limiter(1);
+  /** The starts that are running or waiting for their turn. */
+  readonly #starts = new Set<{ readonly isGuarded: boolean; readonly ended: Promise<void> }>();
   readonly #stopped = new AbortController();
   /** While the service expects a guarded container, other new ports pass nothing until they are bound. */
   #isGuarding = false;
@@ -93,8 +99,10 @@ export class PortBinder {
    */
   async guardStart({ containerId, spec }: ContainerIdentity, start: () => Promise<void>): Promise<void> {
     if (!this.#ports.has(containerId)) return start();
+    const isGuarded = canForge(spec);
+    using _turn = await this.#takeTurn(isGuarded);
     try {
-      if (canForge(spec)) await this.#guard(containerId);
+      if (isGuarded) await this.#guard(containerId);
       await start();
     } finally {
       this.#change(containerId, { phase: 'pending' });
@@ -102,6 +110,28 @@ export class PortBinder {
       if (this.#isGuarding) await this.#send().catch(() => undefined);
       this.#controller.wake();
     }
+  }
+
+  /**
+   * Keeps guarded and ordinary starts apart, in the order of their arrival. A guard drops the packets of every other port that is not
+   * bound yet, so an ordinary container would fail its first lookups and connections.
+   */
+  async #takeTurn(isGuarded: boolean): Promise<Disposable> {
+    const earlier = [...this.#starts].flatMap((other) => (other.isGuarded === isGuarded ? [] : other.ended));
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+    const start = { isGuarded, ended };
+    this.#starts.add(start);
+    if (earlier.length > 0) {
+      const late = Promise.withResolvers<void>();
+      const cancel = this.#deps.clock.after(TURN_WAIT_MS, late.resolve);
+      await Promise.race([Promise.all(earlier), late.promise]).finally(cancel);
+    }
+    return {
+      [Symbol.dispose]: () => {
+        this.#starts.delete(start);
+        end();
+      },
+    };
   }
 
   async #guard(containerId: ContainerId): Promise<void> {
