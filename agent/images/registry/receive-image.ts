@@ -61,14 +61,15 @@ export async function receiveImage(deps: Deps, image: ReceivedImage): Promise<Di
     throw new ShoalError('too-large', msg('images.received-too-large', { max: formatBytes(maxBytes) }));
   for (const blob of missing.values()) {
     await registry.admitUpload(repository, blob.sizeBytes);
-    await store(deps.blobs, blob, await image.read(blob));
+    await receiveBlob(deps.blobs, blob, await image.read(blob));
     await registry.uploaded(repository, blob.digest, blob.sizeBytes);
   }
   const annotated = annotateManifest(manifest, image.annotations);
   return (await registry.putManifest({ ...annotated, repository, tag, builtBy, digest: undefined }, caller)).digest;
 }
 
-async function store(blobs: Blobs, { digest, sizeBytes }: SizedBlob, content: AsyncIterable<Uint8Array>) {
+/** Stores a blob on this host, and verifies its size and digest. */
+export async function receiveBlob(blobs: Blobs, { digest, sizeBytes }: SizedBlob, content: AsyncIterable<Uint8Array>) {
   const { id } = await blobs.beginUpload();
   try {
     let receivedBytes = 0;

@@ -5,10 +5,9 @@ import type { DeploysModuleDeps } from '../../../stacks/deploys/deps.ts';
 import type { VolumesApi } from '../../../storage/volumes/api.ts';
 import type { ForksApi } from '../../forks/api.ts';
 import type { BackupsModuleDeps } from '../deps.ts';
-import type { Backups } from '../index.ts';
 
 export type RestoreModuleDeps = DeploysModuleDeps &
   BackupsModuleDeps &
-  BlobsServices & { readonly backups: Backups; readonly blobs: Blobs; readonly platform: ForksApi & VolumesApi };
+  BlobsServices & { readonly blobs: Blobs; readonly platform: ForksApi & VolumesApi };
 
 export type RestoreDeps = RestoreModuleDeps & { readonly records: CatalogView };

@@ -26,6 +26,7 @@ import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { localContext } from '../../../workloads/apps/local-decisions.ts';
+import { backUpStack } from '../take/back-up-stack.ts';
 import type { RestoreChanges } from './core/changes.ts';
 import { activationWrites, switchWrites } from './core/changes.ts';
 import { refuseTarget, restoreOperation } from './core/start-restore.ts';
@@ -177,9 +178,11 @@ class Restore {
 
   async #backUp(step: StepScope, { volumes: replaced, isDataOnly }: NonNullable<InPlace['undo']>): Promise<void> {
     const { stack, record } = this.#op;
-    const order = { stack, id: backupIdOf(record.id), places: [IN_MESH], replaced, isStopped: true };
+    const order = { id: backupIdOf(record.id), places: [IN_MESH], replaced, isStopped: true };
     const only = isDataOnly && { only: replaced.map(keyOfVolume) };
-    const failure = await failureOf(this.#deps.backups.take(step, { ...order, ...only, cause: 'restore' }));
+    const backUp = (inner: StepScope) =>
+      backUpStack({ ...order, ...only, cause: 'restore', deps: this.#deps, step: inner, failed: [] }, stack);
+    const failure = await failureOf(step.step('back-up-stack', backUp, NO_TIMEOUT));
     step.signal.throwIfAborted();
     if (failure) throw new ShoalError(failure.code, msg('restores.not-kept', { reason: failure.codedMessage }));
   }

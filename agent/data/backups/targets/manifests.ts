@@ -105,7 +105,7 @@ export async function* readImageBlobs(
   }
 }
 
-/** Yields those of some blobs that the targets of a backup have, each once. */
+/** Yields those of some blobs that the targets of a backup have, each once. The caller verifies them. */
 export async function* openImageBlobs(
   deps: BackupsDeps,
   { manifest }: Pick<AnyBackup, 'manifest'>,

@@ -3,8 +3,7 @@ import type { Blobs } from '../../../images/blobs/blobs.ts';
 import type { Images } from '../../../images/registry/images.ts';
 import type { DeploysModuleDeps } from '../../../stacks/deploys/deps.ts';
 import type { BackupsModuleDeps } from '../deps.ts';
-import type { Backups } from '../index.ts';
 export type TransferModuleDeps = BackupsModuleDeps &
-  DeploysModuleDeps & { readonly backups: Backups; readonly blobs: Blobs; readonly images: Images };
+  DeploysModuleDeps & { readonly blobs: Blobs; readonly images: Images };
 
 export type TransferDeps = TransferModuleDeps & { readonly records: CatalogView };

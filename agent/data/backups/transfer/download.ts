@@ -17,7 +17,7 @@ import type { AnyBackup } from '../core/places.ts';
 import { readDefinition } from '../definition.ts';
 import { started } from '../places/started.ts';
 import { readMeshArchive } from '../read-mesh-archive.ts';
-import { keyLineageOf } from '../targets/manifests.ts';
+import { keyLineageOf, openImageBlobs } from '../targets/manifests.ts';
 import type { DownloadRequest } from './api.ts';
 import type { TransferDeps } from './deps.ts';
 import { describeStack } from './describe-stack.ts';
@@ -75,7 +75,7 @@ async function meshContents(deps: TransferDeps, mesh: MeshBackupRecord, allImage
 
 /** What no place provides is left out and counted in the summary, because the rest may be all that can be saved. */
 async function* writeDownload(deps: TransferDeps, record: AnyBackup, contents: Contents, signal: AbortSignal): Archive {
-  const { privateBlobs, backups, log } = deps;
+  const { privateBlobs, log } = deps;
   const skip = (error: unknown) => {
     if (signal.aborted || !(error instanceof ShoalError)) throw error;
     log.warn({ backup: record.id, error }, 'cannot read a part of a backup for its download');
@@ -94,7 +94,7 @@ async function* writeDownload(deps: TransferDeps, record: AnyBackup, contents: C
     if (content === undefined) missing.add(digest);
     else yield* writePart({ type: 'blob', digest, sizeBytes }, content);
   }
-  for await (const { content, ...blob } of backups.openImageBlobs(record, [...missing], signal)) {
+  for await (const { content, ...blob } of openImageBlobs(deps, record, [...missing], signal)) {
     missing.delete(blob.digest);
     yield* writePart({ type: 'blob', ...blob }, content);
   }

@@ -7,8 +7,8 @@ import { projectOfStack } from '../../../foundation/catalog/core/stack-id.ts';
 import type { Archive } from '../../../foundation/lib/archive-file.ts';
 import type { SizedBlob } from '../../../images/blobs/replication/replication.ts';
 import { mayPull } from '../../../images/registry/core/image-access.ts';
+import { receiveBlob } from '../../../images/registry/receive-image.ts';
 import { manifestRecords, tagRecords } from '../../../images/registry/records.ts';
-import { damaged } from '../archive.ts';
 import type { Upload } from './api.ts';
 import type { PortableStack } from './core/portable-stack.ts';
 import type { TransferDeps } from './deps.ts';
@@ -47,19 +47,7 @@ export class UploadedImages {
     const repositories = repositoriesOf(this.#wanted.filter((image) => image.blobs.includes(digest)));
     if (repositories.length === 0 || this.#received.has(digest)) return;
     for (const repository of repositories) await images.registry.admitUpload(repository, sizeBytes);
-    const { id } = await blobs.beginUpload();
-    try {
-      let leftBytes = sizeBytes;
-      for await (const chunk of content) {
-        leftBytes -= chunk.length;
-        if (leftBytes < 0) throw damaged();
-        await blobs.append(id, chunk);
-      }
-      if (leftBytes > 0) throw damaged();
-      await blobs.finishUpload(id, digest);
-    } finally {
-      await blobs.cancelUpload(id);
-    }
+    await receiveBlob(blobs, { digest, sizeBytes }, content);
     for (const repository of repositories) await images.registry.uploaded(repository, digest, sizeBytes);
     this.#received.add(digest);
   }
