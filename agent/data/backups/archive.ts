@@ -7,23 +7,23 @@ import { Timestamp } from '../../../protocol/schemas/foundation/common.ts';
 import { DATA_FORMAT } from '../../../protocol/version.ts';
 import { MeshKey } from '../../foundation/keys/key-ring.ts';
 import type { ByteReader } from '../../foundation/lib/byte-reader.ts';
+import { tryJson } from '../../foundation/lib/core/try-json.ts';
 
 /** A record's JSON value is escaped twice. */
 const ENTRY_MAX_BYTES = 8 * limits.recordBytes;
-const count = Type.Integer({ minimum: 0 });
 
 /** An archive is a sequence of entries: a 32-bit big-endian length, then JSON. */
 const Entry = Type.Union([
   Type.Object({
     type: Type.Literal('shoal-backup'),
-    version: count,
+    version: Type.Integer({ minimum: 0 }),
     createdAt: Timestamp,
     /** The archive of a stack has no keys. */
     firstKey: Type.Optional(MeshKey.properties.hex),
   }),
   Type.Object({ type: Type.Literal('record'), record: Type.String() }),
   Type.Object({ type: Type.Literal('key'), key: MeshKey }),
-  Type.Object({ type: Type.Literal('end'), records: count }),
+  Type.Object({ type: Type.Literal('end') }),
 ]);
 type Entry = Type.Static<typeof Entry>;
 
@@ -36,27 +36,31 @@ export function checkFormat(version: number): void {
   throw new ShoalError('unsupported-format', msg(code));
 }
 
-export function encodeEntry(entry: Entry): Uint8Array {
-  const json = Buffer.from(JSON.stringify(entry));
+/** Puts a 32-bit big-endian length before some bytes. */
+export function frameOf(bytes: Uint8Array): Buffer {
   const length = Buffer.alloc(4);
-  length.writeUInt32BE(json.length);
-  return Buffer.concat([length, json]);
+  length.writeUInt32BE(bytes.length);
+  return Buffer.concat([length, bytes]);
 }
+
+/** Reverses `frameOf`, and throws `damaged` if the frame is incomplete or too large. */
+export async function readFrame(reader: ByteReader, maxBytes: number): Promise<Buffer> {
+  const length = await reader.read(4);
+  if (length.length < 4 || length.readUInt32BE() > maxBytes) throw damaged();
+  const frame = await reader.read(length.readUInt32BE());
+  if (frame.length < length.readUInt32BE()) throw damaged();
+  return frame;
+}
+
+export const encodeEntry = (entry: Entry): Uint8Array => frameOf(Buffer.from(JSON.stringify(entry)));
 
 /** Returns a function that reads the next entry, and throws `damaged` if there is no valid one. */
 export function entryReader(reader: ByteReader): () => Promise<Entry> {
   const validator = Compile(Entry);
   return async () => {
-    const length = await reader.read(4);
-    if (length.length < 4 || length.readUInt32BE() > ENTRY_MAX_BYTES) throw damaged();
-    const json = await reader.read(length.readUInt32BE());
-    if (json.length < length.readUInt32BE()) throw damaged();
-    try {
-      const entry: unknown = JSON.parse(json.toString());
-      if (validator.Check(entry)) return entry;
-    } catch {
-      // The parser's message may quote a key.
-    }
+    // The parser's message may quote a key.
+    const entry = tryJson((await readFrame(reader, ENTRY_MAX_BYTES)).toString());
+    if (validator.Check(entry)) return entry;
     throw damaged();
   };
 }

@@ -102,7 +102,7 @@ function archiveOf(deps: BackupsDeps, ofStack: readonly CatalogRecord[], images:
     ...records.list(tagRecords.prefix(repository)).flatMap(({ key, value }) => (value.digest === digest ? key : [])),
   ]);
   const entries = [...ofStack, ...[...new Set(keys)].flatMap((key) => catalog.record(key) ?? [])].map(recordEntry);
-  return [encodeEntry(headerOf(deps)), ...entries, encodeEntry({ type: 'end', records: entries.length })];
+  return [encodeEntry(headerOf(deps)), ...entries, encodeEntry({ type: 'end' })];
 }
 
 /** Streams the archive of all records and keys, without the unfinished records of its own backup. @throws ShoalError not-ready */
@@ -111,10 +111,8 @@ export async function* meshDefinition(deps: BackupsDeps, backupId: string): Asyn
   if (cipher.firstKey === undefined) throw new ShoalError('not-ready', msg('catalog.no-mesh-key'));
   await disk.flushed();
   yield encodeEntry({ ...headerOf(deps), firstKey: Buffer.from(cipher.firstKey).toString('hex') });
-  let count = 0;
   for await (const record of storedRecords(store)) {
     if (record.key.endsWith(`/${backupId}`)) continue;
-    count += 1;
     yield recordEntry(record);
   }
   // Keys follow the records, so that a concurrent rotation cannot leave a record without its key.
@@ -122,7 +120,7 @@ export async function* meshDefinition(deps: BackupsDeps, backupId: string): Asyn
   if (catalog.list(meshKeyRecords.prefix()).some(({ value }) => !held.has(value.id)))
     throw new ShoalError('not-ready', msg('trust.key-missing'));
   for (const key of rotatedKeys()) yield encodeEntry({ type: 'key', key });
-  yield encodeEntry({ type: 'end', records: count });
+  yield encodeEntry({ type: 'end' });
 }
 
 /** Reads the records of some kinds whose path, which follows the kind in a key, is wanted. */

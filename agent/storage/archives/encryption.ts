@@ -75,4 +75,4 @@ function decryptFrame(body: Buffer, tag: Buffer, key: Uint8Array, frame: number)
   }
 }
 
-const corrupt = (cause?: unknown) => new ShoalError('conflict', msg('archives.corrupt'), { cause });
+export const corrupt = (cause?: unknown) => new ShoalError('conflict', msg('archives.corrupt'), { cause });

@@ -9,7 +9,8 @@ import { mapStackFields } from '../../../foundation/catalog/core/stack-fields.ts
 import { firstNameOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { SecretCipher } from '../../../foundation/catalog/secret-cipher.ts';
 import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
-import { checkFormat } from '../archive.ts';
+import { tryJson } from '../../../foundation/lib/core/try-json.ts';
+import { checkFormat, damaged } from '../archive.ts';
 import type { AnyBackup } from '../core/places.ts';
 import { type BackupsDeps, openTarget } from '../deps.ts';
 import { type Origin, originOf, paths } from '../places/restic/layout.ts';
@@ -58,13 +59,8 @@ export async function readManifest(
     if (sizeBytes > MANIFEST_MAX_BYTES) throw invalid();
     chunks.push(chunk);
   }
-  let manifest: { readonly version?: unknown } | null;
-  try {
-    manifest = JSON.parse(Buffer.concat(chunks).toString());
-  } catch {
-    throw invalid();
-  }
-  if (typeof manifest?.version === 'number') checkFormat(manifest.version);
+  const manifest: { readonly version?: unknown } = Object(tryJson(Buffer.concat(chunks).toString()));
+  if (typeof manifest.version === 'number') checkFormat(manifest.version);
   if (!isManifest(manifest)) throw invalid();
   return manifest;
 }
@@ -94,7 +90,7 @@ export async function* readImageBlobs(
       const rest = async function* () {
         while (leftBytes > 0) {
           const chunk = await reader.read(Math.min(leftBytes, CHUNK_BYTES));
-          if (chunk.length === 0) throw new ShoalError('invalid-request', msg('backups.damaged'));
+          if (chunk.length === 0) throw damaged();
           leftBytes -= chunk.length;
           yield chunk;
         }

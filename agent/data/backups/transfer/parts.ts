@@ -10,7 +10,8 @@ import { formatBytes } from '../../../../protocol/units.ts';
 import { DATA_FORMAT } from '../../../../protocol/version.ts';
 import { type Archive, counted } from '../../../foundation/lib/archive-file.ts';
 import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
-import { checkFormat, damaged } from '../archive.ts';
+import { tryJson } from '../../../foundation/lib/core/try-json.ts';
+import { checkFormat, damaged, frameOf, readFrame } from '../archive.ts';
 
 /*
  * A download is a sequence of frames: a 32-bit big-endian length, then that many bytes. A part is one frame of JSON, the frames of
@@ -39,12 +40,6 @@ const Part = Type.Union([
 type Part = Type.Static<typeof Part>;
 type ReadPart = Part & { readonly content: Archive };
 
-function frameOf(bytes: Uint8Array): Buffer {
-  const length = Buffer.alloc(4);
-  length.writeUInt32BE(bytes.length);
-  return Buffer.concat([length, bytes]);
-}
-
 export async function* writePart(part: Part, content: Archive): Archive {
   yield frameOf(Buffer.from(JSON.stringify(part)));
   await using reader = new ByteReader(content);
@@ -68,22 +63,8 @@ function checkDescriptionSize(sizeBytes: number): void {
     throw new ShoalError('too-large', msg('backups.too-large', { max: formatBytes(DESCRIPTION_BYTES) }));
 }
 
-function parseJson(bytes: Buffer): unknown {
-  try {
-    return JSON.parse(bytes.toString());
-  } catch {
-    // The parser's message may quote a secret.
-    throw damaged();
-  }
-}
-
-async function readFrame(reader: ByteReader): Promise<Buffer> {
-  const length = await reader.read(4);
-  if (length.length < 4 || length.readUInt32BE() > 2 * FRAME_BYTES) throw damaged();
-  const frame = await reader.read(length.readUInt32BE());
-  if (frame.length < length.readUInt32BE()) throw damaged();
-  return frame;
-}
+/** The parser's message may quote a secret, so invalid JSON is undefined. */
+const parseJson = (bytes: Buffer): unknown => tryJson(bytes.toString());
 
 /** It never closes `frames`, so that the rest can be skipped. */
 async function* decompressed(frames: AsyncIterator<Buffer>): Archive {
@@ -100,11 +81,12 @@ function decompress(frame: Buffer): Buffer {
 
 async function* readParts(reader: ByteReader): AsyncGenerator<ReadPart, undefined> {
   const validator = Compile(Part);
+  const next = () => readFrame(reader, 2 * FRAME_BYTES);
   async function* readContent() {
-    for (let frame = await readFrame(reader); frame.length > 0; frame = await readFrame(reader)) yield frame;
+    for (let frame = await next(); frame.length > 0; frame = await next()) yield frame;
   }
   for (;;) {
-    const part = parseJson(await readFrame(reader));
+    const part = parseJson(await next());
     if (!validator.Check(part)) throw damaged();
     if (part.type === 'end') break;
     const frames = readContent();

@@ -45,7 +45,7 @@ function catalogArchive(version = DATA_FORMAT): Buffer {
     ...drafted.records.map((record) =>
       encodeEntry({ type: 'record', record: Buffer.from(encodeRecord(record)).toString() }),
     ),
-    encodeEntry({ type: 'end', records: writes.length }),
+    encodeEntry({ type: 'end' }),
   ]);
 }
 

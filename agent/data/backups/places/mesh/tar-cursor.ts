@@ -2,7 +2,7 @@ import { ShoalError } from '../../../../../protocol/errors.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { Archive } from '../../../../foundation/lib/archive-file.ts';
 import { ByteReader } from '../../../../foundation/lib/byte-reader.ts';
-import { CHUNK_BYTES } from '../../../../storage/archives/encryption.ts';
+import { CHUNK_BYTES, corrupt } from '../../../../storage/archives/encryption.ts';
 import { type IndexEntry, TAR_BLOCK_BYTES } from './tar-index.ts';
 
 /** Reading this much costs about as much as a new request. */
@@ -10,8 +10,6 @@ const SKIP_BYTES = 4 * CHUNK_BYTES;
 const SPARSE_MAP_LENGTH_MAX = 8 * 1024 ** 2;
 
 export type OpenAt = (from: { frame: number; start: number }) => Archive;
-
-const corrupt = () => new ShoalError('conflict', msg('archives.corrupt'));
 
 function* zeros(sizeBytes: number): Generator<Uint8Array> {
   for (let left = sizeBytes; left > 0; left -= CHUNK_BYTES) yield Buffer.alloc(Math.min(left, CHUNK_BYTES));

@@ -2,6 +2,7 @@ import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { extract, type Header } from 'tar-stream';
 import type { Archive } from '../../../../foundation/lib/archive-file.ts';
 import { ByteReader } from '../../../../foundation/lib/byte-reader.ts';
+import { frameOf } from '../../archive.ts';
 import { plainPath } from '../file-paths.ts';
 
 /*
@@ -48,11 +49,7 @@ function entryOf(header: Header, at: number): IndexEntry | undefined {
   };
 }
 
-function blockOf(items: string): Buffer {
-  const block = Buffer.concat([Buffer.alloc(LENGTH_BYTES), zstdCompressSync(`[${items}]`)]);
-  block.writeUInt32BE(block.length - LENGTH_BYTES);
-  return block;
-}
+const blockOf = (items: string): Buffer => frameOf(zstdCompressSync(`[${items}]`));
 
 /** Indexes an untrusted tar archive while it is stored. An archive that it cannot index is still a valid backup. */
 export class TarIndexer {

@@ -9,6 +9,7 @@ import { msg } from '../../../../../protocol/messages/message.ts';
 import { HostKey, type Repository } from '../../../../../protocol/schemas/data/backup-target.ts';
 import type { BackupFile } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import { ResticId } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
+import { tryJson } from '../../../../foundation/lib/core/try-json.ts';
 import { parseSftp } from './address.ts';
 import { locate, PROGRAM_FOLDERS } from './find-programs.ts';
 import type { BackupRequest, BackupResult, Restic, ResticSnapshot } from './restic.ts';
@@ -110,7 +111,7 @@ export class ContainerRestic implements Restic {
     }
     let summary: Type.Static<typeof Summary> | undefined;
     for await (const line of createInterface(Readable.from(this.#containers.run(repository, run, signal)))) {
-      const message = parseJson(line.slice(line.indexOf('{')));
+      const message = tryJson(line.slice(line.indexOf('{')));
       if (Value.Check(Status, message)) onProgress?.(message.bytes_done);
       if (Value.Check(Summary, message)) summary = message;
     }
@@ -139,7 +140,7 @@ export class ContainerRestic implements Restic {
     cleanup.defer(() => output.destroy());
     let hasSnapshot = false;
     for await (const line of createInterface(output).on('error', () => undefined)) {
-      const node = parseJson(line);
+      const node = tryJson(line);
       hasSnapshot ||= node !== undefined;
       if (!Value.Check(Node, node) || !node.path.startsWith(path)) continue;
       const modifiedAt = new Date(Date.parse(node.mtime) || 0).toISOString();
@@ -226,7 +227,7 @@ export class ContainerRestic implements Restic {
     schema: S,
     signal: AbortSignal,
   ): Promise<Type.Static<S>> {
-    const value = parseJson(await this.#text(repository, run, signal));
+    const value = tryJson(await this.#text(repository, run, signal));
     if (!Value.Check(schema, value))
       throw resticError(repository.address, `unexpected output of restic ${run.args[0]}`);
     return value;
@@ -251,11 +252,3 @@ export class ContainerRestic implements Restic {
 
 const missingSnapshot = ({ address }: Repository, id: string) =>
   new ShoalError('not-found', msg('restic.no-snapshot', { address, snapshot: id.slice(0, 8) }));
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
