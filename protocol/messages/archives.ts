@@ -7,7 +7,6 @@ export const archives = {
   'archives.too-many-files':
     'the directory has more than {max} files and folders. Mount a smaller one, or add its files to the image',
   'archives.too-many-seeds': 'A stack can have at most {max} uploaded directories. Unused ones expire after a day.',
-  'archives.too-many-volumes': 'A stack can have at most {max} volumes. Delete some first.',
   'archives.stack-not-empty': 'Stack "{stack}" still has {count} uploaded {count|directory|directories}.',
   'archives.event-seed-added': 'Directory for volume {volume} uploaded',
   'archives.event-seed-copy': 'Copy of a directory to volume {volume} requested',

@@ -24,8 +24,6 @@ export const restores = {
   'restores.database-included': 'Database "{database}" is also rolled back for {names}.',
   'restores.not-restored': 'These volumes keep their current data, which may not match the backup: {names}.',
   'restores.changed': '"{name}" has changed since the restore was planned. Start the restore again.',
-  'restores.disk-too-small':
-    '{host} has {free} of free disk space, and the restore needs {needed}. Free some space, or choose another host with --host.',
   'restores.waiting-for-jobs': 'waiting for the runs of {apps} to end',
   'restores.not-kept':
     'The current data could not be backed up. {reason} To restore without that backup, add --no-undo.',

@@ -1,6 +1,5 @@
 /** Messages of backup schedules. */
 export const schedules = {
-  'schedules.admins-choose': 'Only a mesh admin can add an off-site place to a schedule.',
   'schedules.admins-lower': 'Only a mesh admin can lower the retention of a stack that has off-site backups.',
   'schedules.host-paths': 'Only the schedule of the whole mesh can back up host paths, and only to an off-site place.',
   'schedules.needs-stack': 'Only the schedule of a stack can have drills, or select parts of the data. Name a stack.',

@@ -31,7 +31,7 @@ export type BackupsDeps = BackupsModuleDeps & { readonly records: CatalogView };
 
 /** Returns a target and its decrypted keys. @throws ShoalError not-found */
 export function openTarget(
-  { records, cipher }: BackupsDeps,
+  { records, cipher }: Pick<BackupsDeps, 'records' | 'cipher'>,
   name: string,
 ): { target: BackupTargetRecord; repository: Repository } {
   const target = records.get(targetRecords.key({ name }));

@@ -10,6 +10,7 @@ import { backupRecords } from '../../storage/archives/records.ts';
 import type { BackupsApi } from './api.ts';
 import { backupCommandDefinitions } from './commands.ts';
 import { listBackupsFor } from './core/list-backups.ts';
+import { isOffSite } from './core/places.ts';
 import type { BackupsDeps, BackupsModuleDeps } from './deps.ts';
 import { backupDeletionRecords } from './records.ts';
 import { backupRoutes } from './routes.ts';
@@ -44,7 +45,7 @@ export function createBackupsModule(base: BackupsModuleDeps) {
   const adds: Implementations<typeof backupsModule.adds> = {
     backUp: defineBackup(deps),
     meshResumed: ({ stack, places = scheduleOf(records, stack).places }) => {
-      if (places.some((place) => place !== IN_MESH)) checkResumed(records);
+      if (places.some(isOffSite)) checkResumed(records);
     },
     async authorizeCommand(sent, { actor }) {
       if (sent.kind !== 'backup.create' && sent.kind !== 'volume.create' && sent.kind !== 'volume.update') return;

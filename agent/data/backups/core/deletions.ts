@@ -10,6 +10,7 @@ import {
 import { targetRecords } from '../places/records.ts';
 import { backupKeyOf, deletionWrites, findBackup } from './backups.ts';
 import type { AnyBackup } from './places.ts';
+import { isOffSite } from './places.ts';
 import { isBeingRestored } from './readers.ts';
 
 /** Returns the places from which this mesh can delete a backup. */
@@ -28,7 +29,7 @@ export function deleteBackup(
   const record = stack === undefined ? view.get(primaryKey) : findBackup(view, { stack, id }, actor);
   if (record === undefined) return refuse('not-found', msg('offsite.no-backup', { id }));
   if ('stack' in record && record.isOfMeshBackup) return refuse('conflict', msg('backing-up.is-of-mesh', { id }));
-  if (actor.role !== 'admin' && record.places.some((place) => place !== IN_MESH))
+  if (actor.role !== 'admin' && record.places.some(isOffSite))
     return refuse('forbidden', msg('backing-up.admin-deletes', { id }));
   if (isBeingRestored(view, id)) return refuse('in-progress', msg('backing-up.being-restored', { id }));
   const places = deletablePlaces(view, record, meshId);

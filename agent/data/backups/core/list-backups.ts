@@ -6,7 +6,6 @@ import {
   type BackupFailure,
   type BackupRecord,
 } from '../../../../protocol/schemas/data/backups/backup.ts';
-import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
@@ -14,7 +13,7 @@ import { provenAtOf } from '../drills/core/results.ts';
 import { backupsOf, finishedBackups, forItsTeam, meshBackups } from './backups.ts';
 import { lossesOf } from './last-with-data.ts';
 import { hasSameOwner } from './owners.ts';
-import { type AnyBackup, backupFailure, sumOf, withFailures } from './places.ts';
+import { type AnyBackup, backupFailure, isOffSite, sumOf, withFailures } from './places.ts';
 
 /** Who asks for a list. */
 export interface BackupViewer {
@@ -73,7 +72,7 @@ export function listBackupsFor(
 
 /** restic's errors name the address of the target. */
 function withoutTargetErrors(item: Backup): Backup {
-  const isOffsite = item.places.some((place) => place !== IN_MESH) || item.isOfMeshBackup;
+  const isOffsite = item.places.some(isOffSite) || item.isOfMeshBackup;
   const hide = (failure: BackupFailure) => backupFailure(failure.kind, failure, msg('offsite.ask-admin'));
   return { ...item, failed: item.failed.map((each) => (isOffsite || each.kind === 'place' ? hide(each) : each)) };
 }

@@ -7,6 +7,7 @@ import {
   type MeshBackupRecord,
 } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { DataRef, StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 
 /** The record of a stack's backup, or of the mesh's. */
@@ -14,6 +15,8 @@ export type AnyBackup = BackupRecord | MeshBackupRecord;
 
 /** So many failures of a record keep their full text, so that it stays within the size limit. */
 const DETAILED_MAX = 16;
+
+export const isOffSite = (place: string): boolean => place !== IN_MESH;
 
 export const sumOf = <T>(items: readonly T[], pick: (item: T) => number): number =>
   items.reduce((sum, item) => sum + pick(item), 0);

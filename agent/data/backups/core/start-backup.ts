@@ -1,7 +1,6 @@
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import {
   accept,
   type CatalogView,
@@ -13,11 +12,11 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
-import { targetRecords } from '../places/records.ts';
-import { scheduleOf } from '../schedules/core/schedules.ts';
+import { refusePlace, scheduleOf } from '../schedules/core/schedules.ts';
 import { backupWrite, finishedBackups } from './backups.ts';
 import { type BackupInput, backupOperation, joinRunning, runningBackups } from './operations.ts';
 import { backupOriginOf, hasSameOwner } from './owners.ts';
+import { isOffSite } from './places.ts';
 import { planStackBackup } from './plan-backup.ts';
 
 /** How many backups of one stack, or of the mesh, may run or wait before a user's is refused. */
@@ -25,9 +24,8 @@ const QUEUED_MAX = 4;
 
 /** Retention limits the other backups. Those in targets count separately, because a team cannot delete them. */
 export function refuseTooMany(view: CatalogView, stack: string, places: readonly string[]): Refused | undefined {
-  const isOffsite = (names: readonly string[]) => names.some((name) => name !== IN_MESH);
   const { length } = finishedBackups(view, stack)
-    .filter((each) => isOffsite(each.places) === isOffsite(places))
+    .filter((each) => each.places.some(isOffSite) === places.some(isOffSite))
     .filter((each) => ['manual', 'upload'].includes(each.cause) && !each.isOfMeshBackup && hasSameOwner(view, each));
   const max = limits.manualBackupsPerStack;
   return length < max ? undefined : refuse('conflict', msg('backing-up.too-many', { max }));
@@ -52,14 +50,9 @@ export function startBackup(
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
-  const scheduled = scheduleOf(view, stack).places;
-  const input: BackupInput = { cause: 'manual', places: [...scheduled], ...request };
-  for (const name of input.places.filter((place) => place !== IN_MESH)) {
-    if (context.actor.role !== 'admin' && !scheduled.includes(name))
-      return refuseField('forbidden', '/places', msg('backing-up.admin-chooses'));
-    if (view.get(targetRecords.key({ name })) === undefined)
-      return refuseField('not-found', '/places', msg('offsite.no-target', { name }));
-  }
+  const input: BackupInput = { cause: 'manual', places: [...scheduleOf(view, stack).places], ...request };
+  const [refused] = input.places.flatMap((name) => refusePlace(view, stack, name, context.actor) ?? []);
+  if (refused !== undefined) return refused;
   const running = runningBackups(view).filter((other) => other.stack === stack);
   const same = running.find((other) => !other.cancelRequested && canonicalJson(other.input) === canonicalJson(input));
   if (same !== undefined && stack === undefined) return joinRunning(same);

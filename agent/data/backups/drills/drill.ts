@@ -19,8 +19,9 @@ import { deployStateOf, forkOf, readStack } from '../../../workloads/apps/core/s
 import { HEALTHY_DEADLINE_MS } from '../../../workloads/runtime/core/startup.ts';
 import { forkActorOf } from '../../forks/core/forks.ts';
 import { backupsOf } from '../core/backups.ts';
+import { isOffSite } from '../core/places.ts';
 import type { RestoresApi } from '../restore/api.ts';
-import { isOffSite, schedulesUsing } from '../schedules/core/schedules.ts';
+import { schedulesUsing } from '../schedules/core/schedules.ts';
 import type { SchedulesDeps } from '../schedules/deps.ts';
 import { drillOperation, drillsInTurn, runningDrillsOf } from './core/decisions.ts';
 import { canDrill, resultWrite } from './core/results.ts';

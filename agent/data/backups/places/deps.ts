@@ -1,7 +1,6 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { MeshId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { DataRef } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import type { BlobsServices } from '../../../images/blobs/index.ts';
 import type { ArchivesServices } from '../../../storage/archives/index.ts';
@@ -19,8 +18,11 @@ export type PlacesDeps = PlacesAdapters &
   BlobsServices &
   Pick<RuntimeServices, 'freeDiskBytes' | 'diskShortage' | 'recordCleanup'> & { readonly meshId: MeshId };
 
-/** Checks that a stored volume fits on this host's disk. @throws ShoalError disk-full */
-export async function requireDiskSpace({ freeDiskBytes, name: host }: PlacesDeps, { diskBytes = 0 }: DataRef) {
+/** Checks that restored data fits on this host's disk. @throws ShoalError disk-full */
+export async function requireDiskSpace(
+  { freeDiskBytes, name: host }: Pick<PlacesDeps, 'freeDiskBytes' | 'name'>,
+  diskBytes = 0,
+) {
   const freeBytes = (await freeDiskBytes()) ?? Infinity;
   if (freeBytes >= diskBytes) return;
   const sizes = { free: formatBytes(freeBytes), needed: formatBytes(diskBytes) };

@@ -2,13 +2,13 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
+import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { archivesOf } from '../../../storage/archives/core/archives-of.ts';
+import { openTarget } from '../deps.ts';
 import type { PlacesDeps } from './deps.ts';
 import { checkMeshRoom, meshPlace } from './mesh/mesh-place.ts';
 import type { Place, Places } from './place.ts';
-import { targetRecords } from './records.ts';
 import { ResticPlace } from './restic/restic-place.ts';
-import { repositoryOf } from './restic/target-keys.ts';
 
 export type { PlacesAdapters } from './deps.ts';
 
@@ -22,17 +22,14 @@ export const placesModule = {};
 export function createPlacesModule(deps: PlacesDeps): { services: PlacesServices } {
   const { catalog, cipher, restic } = deps;
   const { peers } = deps.meshBlobs;
+  const records = catalogViewOf(catalog);
   const mesh = meshPlace(deps);
   deps.diskShortage.whileShort('agent', async () => {
     const bytes = await restic.clearCache();
     if (bytes > 0) deps.recordCleanup([msg('runtime.removed-backup-cache', { size: formatBytes(bytes) })]);
   });
-  const get = (name: string): Place => {
-    if (name === IN_MESH) return mesh;
-    const target = catalog.get(targetRecords.key({ name }))?.value;
-    if (target === undefined) throw new ShoalError('not-found', msg('offsite.no-target', { name }));
-    return new ResticPlace(deps, name, repositoryOf(cipher, target));
-  };
+  const get = (name: string): Place =>
+    name === IN_MESH ? mesh : new ResticPlace(deps, name, openTarget({ records, cipher }, name).repository);
   const places: Places = {
     get,
     checkRoom: (owner, sizeBytes) => checkMeshRoom(deps, owner, sizeBytes),

@@ -6,7 +6,6 @@ import type { RestoreRecord } from '../../../../protocol/schemas/data/backups/re
 import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { HostIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
-import { formatBytes } from '../../../../protocol/units.ts';
 import { CatalogRecords } from '../../../foundation/catalog/record-body.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import type { CatalogRecord } from '../../../foundation/mesh/core/records/record.ts';
@@ -17,6 +16,7 @@ import { copiesOf, copyKey, expiry, isCurrent } from '../../../storage/volumes/c
 import { isUnfinished } from '../../../storage/volumes/core/expired-copies.ts';
 import type { DataHost } from '../../../storage/volumes/data-host.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
+import { requireDiskSpace } from '../places/deps.ts';
 import type { RestoreDeps } from './deps.ts';
 
 const input = Type.Object({ hostId: HostIdSchema, known: CatalogRecords });
@@ -62,7 +62,7 @@ async function fill(deps: RestoreDeps, share: Share): Promise<string[]> {
   await discard(deps, share);
   progress({ bytes: 0, totalBytes });
   using _slot = await deps.volumeTasks.takeSlot(restore.stack, signal);
-  if (host.hostId === deps.hostId) await checkDisk(deps, host.name, totalBytes + (restore.input.spareBytes ?? 0));
+  if (host.hostId === deps.hostId) await requireDiskSpace(deps, totalBytes + (restore.input.spareBytes ?? 0));
   const copyIds: string[] = [];
   let doneBytes = 0;
   for (const { stack, volume, data } of targets) {
@@ -82,13 +82,6 @@ async function fill(deps: RestoreDeps, share: Share): Promise<string[]> {
     doneBytes += data.sizeBytes;
   }
   return copyIds;
-}
-
-async function checkDisk(deps: RestoreDeps, host: string, neededBytes: number): Promise<void> {
-  const freeBytes = (await deps.freeDiskBytes()) ?? Number.POSITIVE_INFINITY;
-  if (freeBytes >= neededBytes) return;
-  const sizes = { free: formatBytes(freeBytes), needed: formatBytes(neededBytes) };
-  throw new ShoalError('disk-full', msg('restores.disk-too-small', { host, ...sizes }));
 }
 
 /** Asks Docker that nothing uses the current copies. The host's start guard keeps it so, because it now has the operation's record. */

@@ -5,9 +5,10 @@ import { fullMembersOf } from '../../../foundation/hosts/core/worker-rules.ts';
 import type { ChangeSet } from '../../../stacks/deploys/core/change-set.ts';
 import { allowedHostsOf } from '../../../storage/archives/core/allowed-hosts.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
+import { isOffSite } from '../core/places.ts';
 import { writesVolumes } from './core/due.ts';
 import { goesWithStack, listedBackupsOf, REMOVED_KEPT_DAYS, temporarySinceOf } from './core/retention.ts';
-import { isOffSite, scheduleOf } from './core/schedules.ts';
+import { scheduleOf } from './core/schedules.ts';
 import type { SchedulesDeps } from './deps.ts';
 
 /** Says what the backups of a stack or of the mesh do not protect against. */

@@ -1,13 +1,12 @@
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { BackupFailure, MeshBackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
-import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 import { backupRecords, meshBackupRecords } from '../../../storage/archives/records.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { backupWrite, stacksInBackup } from '../core/backups.ts';
 import { ownImagesOf } from '../core/coverage.ts';
-import { backupFailure, sumOf, withFailures } from '../core/places.ts';
+import { backupFailure, isOffSite, sumOf, withFailures } from '../core/places.ts';
 import { joinedBy, type StackBackupPlan, stacksToBackUp, switchedDatabases } from '../core/plan-backup.ts';
 import { meshDefinition } from '../definition.ts';
 import { scheduleOf } from '../schedules/core/schedules.ts';
@@ -74,7 +73,7 @@ async function oneAtATimePerHost<Job extends { readonly hostIds: readonly string
 /** Backs up the host paths of the mesh's schedule. Only targets take them. */
 async function backUpHostPaths({ deps, step, id: backupId, places, only }: BackupRun) {
   const { view, records } = deps;
-  const targets = places.filter((place) => place !== IN_MESH);
+  const targets = places.filter(isOffSite);
   const wanted = only || targets.length === 0 ? [] : (scheduleOf(records).hostPaths ?? []);
   const hostPaths: MeshBackupRecord['hostPaths'] = [];
   const failed: BackupFailure[] = [];

@@ -2,7 +2,6 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { backupIdOf } from '../../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import type { BackupFailure } from '../../../../protocol/schemas/data/backups/backup.ts';
-import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StepName } from '../../../../protocol/schemas/foundation/operation-step.ts';
 import type { Op } from '../../../foundation/operations/op.ts';
@@ -19,7 +18,7 @@ import {
   isAllOrNothing,
   runningMaintenanceOf,
 } from '../core/operations.ts';
-import { backupFailure } from '../core/places.ts';
+import { backupFailure, isOffSite } from '../core/places.ts';
 import type { BackupsDeps } from '../deps.ts';
 import { openRepository } from '../targets/check-target.ts';
 import { backUpCatalog, backUpStacks } from './back-up-mesh.ts';
@@ -29,14 +28,12 @@ import { type BackupRun, withoutAddresses } from './backup-run.ts';
 /** Longer than the lock of a dead host lasts. */
 const LOCK_WAIT_MINUTES = 45;
 
-const targetsAmong = (places: readonly string[]) => places.filter((place) => place !== IN_MESH);
-
 /** Defines the operation that backs up a stack or the mesh. */
 export const defineBackup = (deps: BackupsDeps): OperationKind =>
   defineOperation(backupOperation, {
     stewardKey: backupStewardKey,
     plan: ({ stack, input }) => [
-      ...targetsAmong(input.places).map((name): StepName => `open-target ${name}`),
+      ...input.places.filter(isOffSite).map((name): StepName => `open-target ${name}`),
       ...(stack === undefined ? (['back-up-stacks', 'back-up-catalog'] as const) : (['back-up-stack'] as const)),
     ],
     retry: ({ stack, input: { cause: _cause, isDefault: _default, ...request } }) => ({
@@ -85,7 +82,7 @@ async function openPlaces(deps: BackupsDeps, op: Op<BackupInput>): Promise<Pick<
     code === 'in-progress' && attempt <= LOCK_WAIT_MINUTES ? 60_000 : undefined;
   let { places } = op.input;
   const failed: BackupFailure[] = [];
-  for (const name of targetsAmong(places)) {
+  for (const name of places.filter(isOffSite)) {
     const open = async (step: StepScope) => {
       await waitForEnd(step, () => runningMaintenanceOf(deps.records, name));
       await openRepository(deps, name, true, step.signal).catch((error: unknown) =>

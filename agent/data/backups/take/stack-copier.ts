@@ -3,7 +3,6 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
-import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
@@ -16,7 +15,7 @@ import type { VolumeRef } from '../../../storage/volumes/point-in-time.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { leftOutOf } from '../core/coverage.ts';
 import { isAllOrNothing } from '../core/operations.ts';
-import { backupFailure, sumOf, withFailures } from '../core/places.ts';
+import { backupFailure, isOffSite, sumOf, withFailures } from '../core/places.ts';
 import {
   describePlanned,
   type PlannedVolume,
@@ -172,7 +171,7 @@ export class StackCopier {
   async #checkRoom(volumes: readonly PlannedVolume[]): Promise<void> {
     const { deps, step, places, isDefault = false } = this.#run;
     const { stack } = step.record;
-    if (stack === undefined || places.some((place) => place !== IN_MESH)) return;
+    if (stack === undefined || places.some(isOffSite)) return;
     for (const [hostId, own] of Map.groupBy(volumes, ({ copy }) => copy.hostId)) {
       const input = { stack, isDefault, sizeBytes: sumOf(own, ({ copy }) => copy.sizeBytes ?? 0) };
       const error = await failureOf(

@@ -14,7 +14,6 @@ import { Limiter } from '../../../foundation/lib/limiter.ts';
 import { defineCall, NoFields } from '../../../foundation/mesh/define-call.ts';
 import { invalidField } from '../../../foundation/resources/serve-resource.ts';
 import { type BackupsDeps, openTarget } from '../deps.ts';
-import { targetRecords } from '../places/records.ts';
 import { paths, tagsOf } from '../places/restic/layout.ts';
 import { repositoryOf } from '../places/restic/target-keys.ts';
 import { listBackups, readManifest } from './manifests.ts';
@@ -71,10 +70,8 @@ export class TargetChecks {
 
   /** Returns the hosts that cannot use a target. Without a name, it returns the live hosts that lack restic. */
   async checkHosts(name: string | undefined, signal: AbortSignal): Promise<BackupProbe> {
-    const { calls, view, records } = this.#deps;
-    const target = name === undefined ? undefined : records.get(targetRecords.key({ name }));
-    if (name !== undefined && target === undefined)
-      throw new ShoalError('not-found', msg('offsite.no-target', { name }));
+    const { calls, view } = this.#deps;
+    const target = name === undefined ? undefined : openTarget(this.#deps, name).target;
     const limiter = new Limiter(PROBES_AT_ONCE);
     const results = (target ? view.memberIds() : view.aliveIds()).map((hostId) =>
       limiter

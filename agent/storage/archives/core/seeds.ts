@@ -71,7 +71,7 @@ export function copySeed(command: CommandOf<'seed.copy'>, view: CatalogView, con
   if (view.get(seedRecords.key(stack, input.seed)) === undefined) return notFound(stack, input.seed);
   const existing = readVolume(view, stack, name);
   if (existing === undefined && view.list(volumeRecords.prefix(stack)).length >= limits.volumesPerStack)
-    return refuse('conflict', msg('archives.too-many-volumes', { max: limits.volumesPerStack }));
+    return refuse('conflict', msg('volumes.too-many', { max: limits.volumesPerStack }));
   const volume: VolumeRecord = existing ?? { stack, name, sharing: 'shared', createdAt: timestamp(context) };
   const title = msg('operation-kinds.volume-seed', { volume: `${stack}/${name}` });
   return startOperation(volumeSeed, { volumes: [volume], hostId, title, input }, view, context);

@@ -5,7 +5,6 @@ export const archives = {
   'archives.seed-in-use': '已上传的目录 {id} 正在复制。请等待或取消部署。',
   'archives.too-many-files': '该目录的文件和文件夹超过 {max} 个。请挂载较小的目录，或将文件加入镜像',
   'archives.too-many-seeds': '一个堆栈最多可以有 {max} 个已上传的目录。未使用的目录会在一天后过期。',
-  'archives.too-many-volumes': '一个堆栈最多可以有 {max} 个卷。请先删除一些。',
   'archives.stack-not-empty': '堆栈“{stack}”仍有 {count} 个已上传的目录。',
   'archives.event-seed-added': '已上传卷 {volume} 的目录',
   'archives.event-seed-copy': '已请求将目录复制到卷 {volume}',

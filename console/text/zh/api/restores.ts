@@ -20,8 +20,6 @@ export const restores = {
   'restores.database-included': '数据库“{database}”对 {names} 也会回滚。',
   'restores.not-restored': '以下卷保留当前数据，可能与备份不一致：{names}。',
   'restores.changed': '“{name}”在规划恢复之后已更改。请重新开始恢复。',
-  'restores.disk-too-small':
-    '{host} 的可用磁盘空间为 {free}，而恢复需要 {needed}。请释放空间，或用 --host 选择其他主机。',
   'restores.waiting-for-jobs': '正在等待 {apps} 的运行结束',
   'restores.not-kept': '无法备份当前数据。{reason} 如需在没有该备份的情况下恢复，请添加 --no-undo。',
   'restores.switched': '所有卷都已是恢复的数据。',

@@ -1,5 +1,4 @@
 export const schedules = {
-  'schedules.admins-choose': '只有网格管理员才能为计划添加异地位置。',
   'schedules.admins-lower': '只有网格管理员才能缩短有异地备份的堆栈的保留期。',
   'schedules.host-paths': '只有整个网格的计划才能备份主机路径，且只能备份到异地位置。',
   'schedules.needs-stack': '只有堆栈的计划才能设置演练或选择部分数据。请指定堆栈。',

@@ -2,7 +2,6 @@ import { parseRules, writeConstraint } from '../../../../../protocol/constraints
 import { type HostId, ulid } from '../../../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import { offsiteRestoreLimits } from '../../../../../protocol/schemas/data/backups/mesh-restore.ts';
-import { IN_MESH } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
 import type { DnsZoneRecord } from '../../../../../protocol/schemas/traffic/dns-zone.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
@@ -29,7 +28,7 @@ import { ingressSettingsRecord } from '../../../../traffic/ingress/records.ts';
 import { lanLeaseRecords } from '../../../../traffic/network/records.ts';
 import { specHashOf } from '../../../../workloads/apps/core/versions.ts';
 import { appRecords, restoreRecord, stackRecords, versionRecords } from '../../../../workloads/apps/records.ts';
-import { type AnyBackup, joinData, onlyIn } from '../../core/places.ts';
+import { type AnyBackup, isOffSite, joinData, onlyIn } from '../../core/places.ts';
 import { targetRecords } from '../../places/records.ts';
 import { meshScheduleRecord } from '../../schedules/records.ts';
 import { offsiteRestoreRecord } from '../records.ts';
@@ -96,7 +95,7 @@ export function initialRecords(input: RestoreInput, kinds: readonly AnyRecordKin
 /** What a backup had in the mesh is gone with the old hosts. */
 function onlyOffsite(record: CatalogRecord): CatalogRecord[] {
   const backup: AnyBackup = JSON.parse(record.value);
-  const places = backup.places.filter((place) => place !== IN_MESH);
+  const places = backup.places.filter(isOffSite);
   return places.length === 0 ? [] : [{ ...record, value: JSON.stringify(onlyIn(backup, places)) }];
 }
 

@@ -64,7 +64,7 @@ export function meshPlace(deps: PlacesDeps): Place {
       return { refs: [{ place: IN_MESH, ...archive, diskBytes }], sizeBytes, addedBytes: archive.storedBytes };
     },
     async fill(ref, { host, dockerName }, { signal, onProgress = () => {} }) {
-      if (host.hostId === deps.hostId) await requireDiskSpace(deps, ref);
+      if (host.hostId === deps.hostId) await requireDiskSpace(deps, ref.diskBytes);
       await host.volumeFiles.extract(dockerName, counted(open(ref, signal), onProgress), signal);
     },
     open,

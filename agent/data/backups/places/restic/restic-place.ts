@@ -120,7 +120,7 @@ export class ResticPlace implements Place {
 
   async #restore(ref: DataRef, dockerName: string, { signal, onProgress }: Transfer): Promise<void> {
     const { restic, catalog } = this.#deps;
-    await requireDiskSpace(this.#deps, ref);
+    await requireDiskSpace(this.#deps, ref.diskBytes);
     const ended = new AbortController();
     const reporting = onProgress && this.#report(dockerName, onProgress, AbortSignal.any([signal, ended.signal]));
     const prune = catalog.runningOperations().find(({ kind }) => kind === 'backup-prune');

@@ -11,9 +11,10 @@ import { deployStateOf, readStack } from '../../../../workloads/apps/core/stacks
 import { deletablePlaces } from '../../core/deletions.ts';
 import { type DataPoint, lastWithData } from '../../core/last-with-data.ts';
 import type { AnyBackup } from '../../core/places.ts';
+import { isOffSite } from '../../core/places.ts';
 import { isBeingRestored } from '../../core/readers.ts';
 import { scheduleKeyOf, stateKeyOf } from '../records.ts';
-import { isDisposable, isOffSite, msOf, retentionRules, scheduleOf } from './schedules.ts';
+import { isDisposable, msOf, retentionRules, scheduleOf } from './schedules.ts';
 
 const DAY_MS = 86_400_000;
 /** How long the automatic backups in the mesh outlast their stack. */

@@ -27,6 +27,7 @@ import { hashHex } from '../../../../foundation/lib/core/hash.ts';
 import { backupRecords } from '../../../../storage/archives/records.ts';
 import { forkOf, noSuchStack, previewParentOf, readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { isStackStopped, stopChangedMs } from '../../../../workloads/apps/core/stopped-stacks.ts';
+import { isOffSite } from '../../core/places.ts';
 import { targetRecords } from '../../places/records.ts';
 import { meshScheduleRecord, scheduleKeyOf, scheduleRecords } from '../records.ts';
 
@@ -39,8 +40,6 @@ const KEPT_OFF_SITE: Retention = { last: 3, daily: 7, weekly: 4, monthly: 6 };
 const DRILL_TICKS_CHECKED = 4;
 
 export const retentionRules = ['last', 'daily', 'weekly', 'monthly'] as const;
-
-export const isOffSite = (place: string): boolean => place !== IN_MESH;
 
 /** The data of a fork or a preview is disposable. */
 export const isDisposable = (view: CatalogView, stack: string): boolean =>
@@ -78,10 +77,16 @@ export function scheduleCommandsOf(saved: CatalogView, view: CatalogView, stack:
   return [{ kind: 'backup.schedule', ...chosen, stack, ...(places.length > 0 && { places }) }];
 }
 
-function refusePlace(view: CatalogView, stack: string | undefined, name: string, actor: Actor): Refused | undefined {
+/** Refuses a target that does not exist, or that the actor may not choose. */
+export function refusePlace(
+  view: CatalogView,
+  stack: string | undefined,
+  name: string,
+  actor: Actor,
+): Refused | undefined {
   if (!isOffSite(name)) return undefined;
   if (actor.role !== 'admin' && !scheduleOf(view, stack).places.includes(name))
-    return refuseField('forbidden', '/places', msg('schedules.admins-choose'));
+    return refuseField('forbidden', '/places', msg('backing-up.admin-chooses'));
   if (view.get(targetRecords.key({ name })) !== undefined) return undefined;
   return refuseField('not-found', '/places', msg('offsite.no-target', { name }));
 }
