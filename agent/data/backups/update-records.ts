@@ -12,6 +12,7 @@ import type { AnyBackup } from './core/places.ts';
 import { type BackupsDeps, storeEach } from './deps.ts';
 import { targetRecords } from './places/records.ts';
 import { BACKUPS_STEWARD_KEY, backupDeletionRecords } from './records.ts';
+import { stackIn } from './schedules/records.ts';
 
 /** Takes a place from the records of backups that were deleted from it, and from all records if it is a target that no longer exists. */
 export function applyDeletions(deps: BackupsDeps): void {
@@ -58,7 +59,6 @@ export function unlistWhere(deps: BackupsDeps, isGone: (place: string, id: strin
 /** Stores the new team of a transferred stack in its backups, so that they are still that team's after the stack's removal. */
 export function followTransfers(deps: BackupsDeps): void {
   const { controllers, catalog, records } = deps;
-  const stackIn = (key: string) => key.split('/')[1] ?? '';
   const writesOf = ({ key }: { readonly key: RecordKey<BackupRecord> }) => {
     const record = records.get(key);
     const value = record && withCurrentOwners(records, record);

@@ -37,7 +37,7 @@ export function copySecrets(
   origin: StacksDeps,
   stack: string,
   running: RunningStack,
-  { listed, passwords }: { readonly listed: readonly string[] | undefined; readonly passwords: readonly string[] },
+  { listed, passwords }: { readonly listed: readonly string[]; readonly passwords: readonly string[] },
 ) {
   const { source, document } = running;
   const apps = document.apps.map(running.withOverrides);
@@ -69,10 +69,10 @@ export function copySecrets(
     ...passwords,
     ...apps.flatMap(({ spec }) => credentialsOf(spec, (name) => decode(current.get(name)))),
   ];
-  const known = [...all, ...apps.flatMap(variablesOf).filter(({ name }) => listed?.includes(name))];
+  const known = [...all, ...apps.flatMap(variablesOf).filter(({ name }) => listed.includes(name))];
   const filter = new SecretFilter({ all: known, listed, credentials, randomBytes });
   const { secrets, source: filtered } = apply((named) => filter.valueOf(named));
-  const unknown = listed?.filter((name) => known.every((each) => each.name !== name)) ?? [];
+  const unknown = listed.filter((name) => known.every((each) => each.name !== name));
   return {
     filter,
     source: filtered,

@@ -2,12 +2,12 @@ import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandHandler } from '../../foundation/catalog/extension-points.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
+import type { DeploysModuleDeps } from '../../stacks/deploys/deps.ts';
 import { forkSteps } from '../../stacks/deploys/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { ForksApi } from './api.ts';
 import { forkCommands } from './commands.ts';
 import { copyData } from './copy-data.ts';
-import type { ForksModuleDeps } from './deps.ts';
 import { removeFork } from './remove-fork.ts';
 
 export const forksModule = {
@@ -20,7 +20,7 @@ export const forksModule = {
 };
 
 /** Creates the services that copy a stack with its data, and that remove such a copy. */
-export function createForksModule(base: ForksModuleDeps) {
+export function createForksModule(base: DeploysModuleDeps) {
   const deps = { ...base, records: catalogViewOf(base.catalog) };
   const { runner } = deps;
   // The planner needs the Compose loader, which most agents never load.

@@ -3,7 +3,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { defineCommand } from '../../../foundation/catalog/core/command.ts';
 import { meshResource } from '../../../foundation/catalog/core/permission.ts';
-import { refuse, timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import { accept, refuse, timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { commandCheck } from '../../../foundation/catalog/extension-points.ts';
 import { checkResumed, outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
 import { problemCheck } from '../../../foundation/hosts/extension-points.ts';
@@ -29,7 +29,7 @@ const finishCommand = defineCommand('restore.finish', {
     const key = restoreRecord.key();
     const restore = view.get(key);
     if (restore === undefined) return refuse('conflict', msg('backups.not-restored'));
-    return { ok: true, writes: [{ key, value: { ...restore, isWaiting: false } }], body: {}, primaryKey: key };
+    return accept({}, { key, value: { ...restore, isWaiting: false } });
   },
   event: () => ({ kind: 'restore.finished', message: msg('backups.event-finished') }),
 });
@@ -42,12 +42,7 @@ const resumeCommand = defineCommand('restore.resume', {
   decide(_command, view, context) {
     const [key, pause] = [outsidePauseRecord.key(), outsidePauseOf(view)];
     if (pause === undefined) return refuse('conflict', msg('offsite-restore.not-paused'));
-    return {
-      ok: true,
-      writes: [{ key, value: { ...pause, resumedAt: timestamp(context) } }],
-      body: {},
-      primaryKey: key,
-    };
+    return accept({}, { key, value: { ...pause, resumedAt: timestamp(context) } });
   },
   event: () => ({ kind: 'restore.resumed', message: msg('offsite-restore.event-resumed') }),
 });

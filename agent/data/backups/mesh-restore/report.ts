@@ -53,7 +53,6 @@ export async function buildReport(
   const { records, platform } = deps;
   const record = records.get(offsiteRestoreRecord.key());
   if (record === undefined) throw new ShoalError('not-found', msg('backups.not-restored'));
-  const { backupId, backedUpAt, volumeCount, notes } = record;
   const unfinished = await unfinishedVolumes(deps, restorer, signal);
   for (const { value: app } of records.list(appRecords.prefix()))
     for (const deployment of app.state === 'active' ? app.deployments : []) {
@@ -74,12 +73,9 @@ export async function buildReport(
   const dnsZones = platform.dnsZones.list().filter(({ provider }) => provider === 'mesh');
   const awaited = restorer.units().flatMap((unit) => unit.filter((copy) => copy.awaited?.source));
   return {
-    backupId,
-    backedUpAt,
-    volumeCount,
+    ...record,
     volumesLeft: awaited.filter((copy) => isCurrent(records, copy)).length,
     isPaused: outsidePauseOf(records) !== undefined,
-    notes,
     unfinished,
     dns: [...names].sort().flatMap((name) => (dnsZoneOf(dnsZones, name) ? [] : { name, addresses })),
     delegation: dnsZones.flatMap((dnsZone) => dnsZone.records),

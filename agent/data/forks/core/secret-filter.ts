@@ -2,8 +2,8 @@ import { looksSecret, type NamedValue, URL_WITH_PASSWORD } from '../../../../pro
 
 export interface SecretRules {
   readonly all: readonly NamedValue[];
-  /** The names that keep their values. Undefined means all of them. */
-  readonly listed: readonly string[] | undefined;
+  /** The names that keep their values. */
+  readonly listed: readonly string[];
   /** The texts from which the fork's databases take their passwords. */
   readonly credentials: readonly string[];
   readonly randomBytes: (length: number) => Buffer;
@@ -36,7 +36,7 @@ export class SecretFilter {
 
   constructor(rules: SecretRules) {
     this.#rules = rules;
-    const listed = rules.all.filter(({ name }) => rules.listed?.includes(name));
+    const listed = rules.all.filter(({ name }) => rules.listed.includes(name));
     this.#listedValues = new Set(listed.flatMap(({ value }) => [value.trim(), secretPartOf(value)]));
     for (const each of rules.all) this.#register(each);
   }
@@ -64,7 +64,7 @@ export class SecretFilter {
   }
 
   #isListed(name: string, value: string): boolean {
-    return this.#rules.listed?.includes(name) !== false || this.#listedValues.has(secretPartOf(value));
+    return this.#rules.listed.includes(name) || this.#listedValues.has(secretPartOf(value));
   }
 
   #opensDatabase(value: string): boolean {

@@ -1,12 +1,11 @@
 import type { RestoreStatus } from '../../../../protocol/schemas/data/backups/mesh-restore.ts';
 import { call } from '../../../api/client.ts';
-import { formatDateTime } from '../../../format/time.ts';
 import { refresh, useItem } from '../../../store/resource.ts';
 import { meshRestoreText as text } from '../../../text/mesh-restore-text.ts';
-import { language } from '../../../text/text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
+import { timeOf } from './display.tsx';
 import { RestoreReportPanel } from './restore-report-panel.tsx';
 
 const FinishDialog = () => (
@@ -56,7 +55,7 @@ function RestorePanel({ status }: { readonly status: RestoreStatus }) {
         )}
         <Facts
           facts={[
-            [text('backedUpAt'), formatDateTime(status.backedUpAt, language.value)],
+            [text('backedUpAt'), timeOf(status.backedUpAt)],
             [text('missingHosts'), status.missingHosts.join(', ') || '0'],
             [text('adopted'), String(status.adopted)],
           ]}

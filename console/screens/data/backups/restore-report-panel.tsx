@@ -1,14 +1,14 @@
 import type { RestoreReport, UnfinishedItem } from '../../../../protocol/schemas/data/backups/mesh-restore.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
-import { formatDateTime } from '../../../format/time.ts';
 import { refresh } from '../../../store/resource.ts';
 import { meshRestoreText as text } from '../../../text/mesh-restore-text.ts';
-import { detailText, language } from '../../../text/text.ts';
+import { detailText } from '../../../text/text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { Notices } from '../../../ui/notices.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
+import { timeOf } from './display.tsx';
 
 const ResumeDialog = () => (
   <ConfirmDialog
@@ -39,7 +39,7 @@ export function RestoreReportPanel({ report }: { readonly report: RestoreReport 
         {isPaused && <p class="note">{text('workPaused')}</p>}
         <Facts
           facts={[
-            [text('backedUpAt'), `${formatDateTime(backedUpAt, language.value)} · ${backupId}`],
+            [text('backedUpAt'), `${timeOf(backedUpAt)} · ${backupId}`],
             [text('volumes'), `${volumeCount - volumesLeft} / ${volumeCount}`],
           ]}
         />
