@@ -10,7 +10,6 @@ export const schedules = {
     'The data is backed up daily in the mesh, which pauses its apps for at most {seconds} s (to turn this off: shoal backup schedule {stack} --off).',
   'schedules.one-host':
     'With one host, backups do not survive the loss of that host or its disk. Add a host or an off-site target.',
-  'schedules.sentences': '{sentences* }',
   'schedules.expiring':
     'Its automatic backups in the mesh are deleted in {days} days. List them with: shoal backup ls {stack}',
   'schedules.event-changed': 'Backup schedule changed',

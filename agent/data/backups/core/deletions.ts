@@ -9,8 +9,7 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { targetRecords } from '../places/records.ts';
 import { backupKeyOf, deletionWrites, findBackup } from './backups.ts';
-import type { AnyBackup } from './places.ts';
-import { isOffSite } from './places.ts';
+import { type AnyBackup, isOffSite } from './places.ts';
 import { isBeingRestored } from './readers.ts';
 
 /** Returns the places from which this mesh can delete a backup. */

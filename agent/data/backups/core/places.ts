@@ -6,8 +6,7 @@ import {
   type BackupRecord,
   type MeshBackupRecord,
 } from '../../../../protocol/schemas/data/backups/backup.ts';
-import type { DataRef, StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
-import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import { type DataRef, IN_MESH, type StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 
 /** The record of a stack's backup, or of the mesh's. */

@@ -24,7 +24,7 @@ export function firstVolumeNotes(deps: SchedulesDeps, stack: string, view = deps
   const { isEnabled, isDefault } = scheduleOf(view, stack);
   if (!isEnabled || !isDefault || writesVolumes(deps.records, stack)) return [];
   const daily = msg('schedules.daily', { stack, seconds: limits.pauseMs / 1_000 });
-  return [msg('schedules.sentences', { sentences: [daily, ...risksOf(deps, stack)] })];
+  return [msg('common.sentences', { sentences: [daily, ...risksOf(deps, stack)] })];
 }
 
 export function planNotes(deps: SchedulesDeps, view: CatalogView, stack: string, changes: ChangeSet): Message[] {

@@ -8,7 +8,6 @@ export const schedules = {
   'schedules.daily':
     '数据每天在网格内备份，其应用最多暂停 {seconds} 秒（如需关闭：shoal backup schedule {stack} --off）。',
   'schedules.one-host': '只有一台主机时，备份无法抵御该主机或其磁盘的丢失。请添加主机或异地目标。',
-  'schedules.sentences': '{sentences* }',
   'schedules.expiring': '它在网格内的自动备份将在 {days} 天后删除。查看列表：shoal backup ls {stack}',
   'schedules.event-changed': '已更改备份计划',
 };
