@@ -152,6 +152,9 @@ async function removeBackup(session: Session, flags: ConfirmFlags, [id = '']: re
   const { backup } = await findBackup(session, id);
   const loss = `This permanently deletes the backup of ${subjectOf(backup)} from ${pastTimeText(backup.takenAt)}.`;
   await confirm(session, flags, backup.stack ?? 'mesh', printableLine(loss));
-  await (await session.api()).call('deleteBackup', { params: { backup: id } });
-  session.done(`backup ${id} deleted`);
+  const api = await session.api();
+  await api.call('deleteBackup', { params: { backup: id } });
+  const kept = (await api.list('listBackups', { query: { id } })).find(({ stack }) => stack === backup.stack);
+  const rest = kept ? `, except in ${kept.places.join(', ')}, where this mesh may not delete it` : '';
+  session.done(`backup ${id} deleted${rest}`);
 }

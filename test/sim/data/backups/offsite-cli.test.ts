@@ -97,6 +97,14 @@ it('finds the backups of a target that is added again', async () => {
   expect(await json('backup ls')).toHaveLength(3);
 });
 
+it('says that a deleted backup stays in an append-only target', async () => {
+  await cli('backup target set main --append-only');
+  const remove = async (places: string) =>
+    cli(`backup rm ${(await cli(`backup create shop ${places} --quiet`)).trim()} --yes`);
+  expect(await remove('--to mesh --to main')).toContain('deleted, except in main,');
+  expect(await remove('--to mesh')).not.toContain('except');
+});
+
 /** The first backup is followed by a check and a prune. */
 async function backUp(): Promise<string> {
   const id = await cli('backup create --quiet');
