@@ -24,8 +24,6 @@ export const backingUp = {
     '{reason} Or let backups stop the app, with "shoal volume set --backup-mode stop". The mode "live" reads the files while the app writes.',
   'backing-up.no-container':
     'No running container mounts the volume, so the command did not run. Start the app, or back up without a command.',
-  'backing-up.target-failed':
-    'Backup target "{name}" failed with {code}. A mesh admin can test it with "shoal backup target set {name}".',
   'backing-up.not-in-place': 'The volume could not be stored in {names}.',
   'backing-up.database-switched': 'The database was switched to other data during the backup. Take another backup.',
   'backing-up.definition-too-large':

@@ -21,10 +21,11 @@ export const restic = {
   'restic.no-repository': 'There is no restic repository at {address}. Check the address.',
   'restic.no-snapshot': '{address} no longer has the restic snapshot {snapshot}. Choose another backup.',
   'restic.damaged':
-    'The repository at {address} is damaged ({reason}). Add a target with another path and back up to it. Then see "Repair a repository" in the guide to off-site backups.',
+    'The repository at {address} is damaged ({reason}). Add a target with another path and back up to it. Then see "Repair a repository" in the guide to backups.',
   'restic.bad-manifest': 'The restic snapshot {snapshot} does not contain a valid manifest. Choose another backup.',
   'restic.timeout': 'restic did not finish with {address} within {minutes} min. Check the server and the network.',
   'restic.killed':
     'restic was killed, probably at its memory limit of 2 GiB. Keep fewer backups, or start a new repository.',
+  'restic.reason-in-log': "the agent's log has the details",
   'restic.failed': 'restic failed with {address}: {reason}',
 } as const;

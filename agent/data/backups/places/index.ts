@@ -8,6 +8,7 @@ import { openTarget } from '../deps.ts';
 import type { PlacesDeps } from './deps.ts';
 import { checkMeshRoom, meshPlace } from './mesh/mesh-place.ts';
 import type { Place, Places } from './place.ts';
+import { withTargetName } from './restic/restic-errors.ts';
 import { ResticPlace } from './restic/restic-place.ts';
 
 export type { PlacesAdapters } from './deps.ts';
@@ -43,8 +44,11 @@ export function createPlacesModule(deps: PlacesDeps): { services: PlacesServices
         try {
           return await use(get(ref.place), ref);
         } catch (error) {
-          if (!(error instanceof ShoalError) || isFinal(error)) throw error;
-          failures.set(ref.place, error);
+          if (!(error instanceof ShoalError)) throw error;
+          const shown = withTargetName(ref.place, error);
+          if (shown !== error) deps.log.warn({ error, place: ref.place }, 'cannot read the data of a backup');
+          if (isFinal(error)) throw shown;
+          failures.set(ref.place, shown);
         }
       }
       throw combine(failures);

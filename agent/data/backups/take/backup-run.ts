@@ -1,5 +1,4 @@
 import { messageOfError, ShoalError } from '../../../../protocol/errors.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
 import type { BackupFailure } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
@@ -7,6 +6,7 @@ import type { StepScope } from '../../../foundation/operations/step-scope.ts';
 import { backupFailure, joinData } from '../core/places.ts';
 import type { BackupOrder } from '../core/plan-backup.ts';
 import type { BackupsDeps } from '../deps.ts';
+import { withTargetName } from '../places/restic/restic-errors.ts';
 
 /** One steward's work on a backup. */
 export interface BackupRun extends BackupOrder {
@@ -28,7 +28,7 @@ export const recordFieldsOf = ({ deps, step, id, cause, places }: BackupRun) => 
   failed: [],
 });
 
-/** restic's errors name the address of a target, which only mesh admins may see. Teams can read the operations of their stacks. */
+/** Hides a target's address if a team can read the operation. */
 export function withoutAddresses(
   { records }: BackupsDeps,
   stack: string | undefined,
@@ -36,10 +36,7 @@ export function withoutAddresses(
   error: unknown,
 ): unknown {
   const isOfTeam = stack !== undefined && ownerOf(records, 'stack', stack) !== undefined;
-  if (!isOfTeam || !(error instanceof ShoalError) || !error.codedMessage.code.startsWith('restic.')) return error;
-  return new ShoalError(error.code, msg('backing-up.target-failed', { name: place, code: error.code }), {
-    cause: error,
-  });
+  return isOfTeam && error instanceof ShoalError ? withTargetName(place, error) : error;
 }
 
 /** Stores something in each place, and goes on after a failure. @throws the first error if no place has stored it */

@@ -94,7 +94,14 @@ async function* writeDownload(deps: TransferDeps, record: AnyBackup, contents: C
     if (content === undefined) missing.add(digest);
     else yield* writePart({ type: 'blob', digest, sizeBytes }, content);
   }
-  for await (const { content, ...blob } of openImageBlobs(deps, record, [...missing], signal)) {
+  async function* fromTargets() {
+    try {
+      yield* openImageBlobs(deps, record, [...missing], signal);
+    } catch (error) {
+      skip(error);
+    }
+  }
+  for await (const { content, ...blob } of fromTargets()) {
     missing.delete(blob.digest);
     yield* writePart({ type: 'blob', ...blob }, content);
   }

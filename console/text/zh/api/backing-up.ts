@@ -20,8 +20,6 @@ export const backingUp: Record<keyof typeof english, string> = {
   'backing-up.use-stop-or-live':
     '{reason}也可以用 "shoal volume set --backup-mode stop" 让备份停止应用。"live" 模式会在应用写入的同时读取文件。',
   'backing-up.no-container': '没有运行中的容器挂载该卷，因此命令未运行。请启动应用，或不带命令进行备份。',
-  'backing-up.target-failed':
-    '备份目标“{name}”失败：{code}。网格管理员可以用 "shoal backup target set {name}" 测试它。',
   'backing-up.not-in-place': '该卷未能存入 {names}。',
   'backing-up.database-switched': '数据库在备份期间切换到了其他数据。请重新备份。',
   'backing-up.definition-too-large': '此备份中堆栈“{stack}”的记录超过了 {max}。请只恢复它的数据。',

@@ -17,9 +17,10 @@ export const restic: Record<keyof typeof english, string> = {
   'restic.no-repository': '{address} 上没有 restic 仓库。请检查地址。',
   'restic.no-snapshot': '{address} 上已没有 restic 快照 {snapshot}。请选择其他备份。',
   'restic.damaged':
-    '{address} 上的仓库已损坏（{reason}）。请添加使用其他路径的目标并备份到该目标，然后参阅异地备份指南中的 "Repair a repository"。',
+    '{address} 上的仓库已损坏（{reason}）。请添加使用其他路径的目标并备份到该目标，然后参阅备份指南中的 "Repair a repository"。',
   'restic.bad-manifest': 'restic 快照 {snapshot} 不包含有效的清单。请选择其他备份。',
   'restic.timeout': 'restic 未能在 {minutes} 分钟内完成对 {address} 的操作。请检查服务器和网络。',
   'restic.killed': 'restic 被终止，可能是达到了 2 GiB 的内存限制。请减少保留的备份，或启用新的仓库。',
+  'restic.reason-in-log': '详情见代理的日志',
   'restic.failed': 'restic 访问 {address} 失败：{reason}',
 };

@@ -66,7 +66,9 @@ it('brings back a deleted stack with its database, its routes and its overrides,
 
     const created = db.created.length;
     mesh.backupServer.fault = 'damaged';
-    expect(await site.restore({}, developerOf('red'))).toContain('damaged');
+    const failure = await site.restore({}, developerOf('red'));
+    expect(failure).toContain('damaged');
+    expect(failure).not.toContain('s3.test');
     expect(db.created.length).toBe(created);
     mesh.backupServer.fault = undefined;
     expect(await site.restore({}, developerOf('red'))).toBeUndefined();

@@ -67,3 +67,11 @@ export function resticError(address: string, output: string): ShoalError {
       return new ShoalError('not-ready', msg('restic.failed', details));
   }
 }
+
+/** Replaces a target's address, which only mesh admins may see, with its name. restic's own words may contain the address too. */
+export function withTargetName(name: string, error: ShoalError): ShoalError {
+  const { code, params } = error.codedMessage;
+  if (!code.startsWith('restic.')) return error;
+  const hidden = { address: `"${name}"`, reason: msg('restic.reason-in-log') };
+  return new ShoalError(error.code, { code, params: { ...params, ...hidden } }, { cause: error });
+}
