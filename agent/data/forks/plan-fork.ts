@@ -24,6 +24,7 @@ import { databaseRecords } from '../../storage/volumes/records.ts';
 import { ownerWrite } from '../../tenancy/teams/core/names.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 import { forkOf } from '../../workloads/apps/core/stacks.ts';
+import { refuseStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { deployedVersionOf, passwordSecretOf } from '../databases/core/databases.ts';
@@ -49,12 +50,12 @@ const namesOf = (names: Iterable<string>): string[] =>
     .sort()
     .slice(0, FORK_NAMES_MAX);
 
-/** Returns the team of the source and of its fork. @throws ShoalError conflict, in-progress */
+/** Returns the team of the source and of its fork. @throws ShoalError conflict, in-bin, in-progress */
 function checkRequest({ records }: ForksDeps, source: string, { name, stored }: ForkOptions): string | undefined {
   const id = stored ? undefined : runningOperationOf(records, source)?.id;
   if (id !== undefined) throw new ShoalError('in-progress', msg('stacks.in-progress', { stack: source, id }));
   const team = ownerOf(stored?.records ?? records, 'stack', source);
-  const refused = refuseName(records, name, source, team);
+  const refused = (stored ? undefined : refuseStopped(records, source)) ?? refuseName(records, name, source, team);
   if (refused !== undefined)
     throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
   return team;

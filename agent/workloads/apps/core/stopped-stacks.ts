@@ -16,6 +16,7 @@ export const STOPPED_CHECK_MS = 10_000;
 
 /** The commands that a stopped stack accepts. Hosts must be able to lose its volumes, and its operations to end. */
 const ALLOWED: ReadonlySet<string> = new Set<AnyCommand['kind']>([
+  'backup.add',
   'backup.restore',
   'build.cancel',
   'job.stop',
@@ -93,6 +94,8 @@ export const stoppedStackGuard: CommandGuard = {
   refuse(command, resource, view) {
     const stack = 'stack' in resource ? resource.stack : undefined;
     if (stack === undefined || ALLOWED.has(command.kind)) return undefined;
+    // The fork of a backup needs nothing of its source.
+    if (command.kind === 'stack.fork' && command.backup !== undefined) return undefined;
     const refused = refuseStopped(view, stack);
     return refused && !isOfPurge(view, stack, command) ? refused : undefined;
   },

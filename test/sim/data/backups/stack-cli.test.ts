@@ -82,3 +82,28 @@ it('exports a volume as a tar file, and imports it into a fork and a new stack',
   expect(await cli(`volume import new/data ${folder}/data.tar.gz`, { user: 'developer' })).not.toContain('is left');
   expect(await json('volume show new/data')).toMatchObject({ status: 'ready' });
 });
+
+/** Backs up a stack, downloads that, and returns the output of its upload. */
+async function transfer(from: string, to: string): Promise<string> {
+  await cli(`backup create ${from}`);
+  const { id } = (await json(`stack show ${from}`)).lastBackup;
+  const input = 'a long passphrase of a test';
+  await cli(`backup download ${id} -o ${folder}/${id}.age --passphrase-file -`, { input });
+  return cli(`backup upload ${folder}/${id}.age ${to} --passphrase-file -`, { input });
+}
+
+it('takes an upload for a stack in the bin, and restores its backups under another name', async () => {
+  for (const stack of ['binned', 'live']) {
+    await cli(`stack deploy ${stack}`, { files: composeOf('volumes: [data:/data]', { top: 'volumes: { data: {} }' }) });
+    filesOf(mesh, `${stack}/web`).set('row', stack);
+  }
+  await cli('backup create binned');
+  await cli('stack rm binned --yes');
+  expect(await fails('restore binned --as rescued --at now --dry-run')).toContain('is in the bin');
+  await cli('restore binned --as rescued --yes');
+  expect(filesOf(mesh, 'rescued/web').get('row')).toBe('binned');
+  expect(await transfer('live', 'binned')).not.toContain('leaves out');
+  expect(await json('stack show binned')).toMatchObject({ status: 'in-bin' });
+  await cli('restore binned --yes');
+  expect(filesOf(mesh, 'binned/web').get('row')).toBe('live');
+}, 120_000);
