@@ -17,6 +17,13 @@ export const backups = {
   'backups.needs':
     'The file adds images under names that other stacks can use: {names}. If you trust its author, use "shoal backup upload --accept-needs".',
   'backups.not-in-file': 'The uploaded file does not have it.',
+  'backups.omitted-volumes':
+    'The upload leaves out these NFS or plugin volumes: {names}. Create them before the restore.',
+  'backups.omitted-networks': 'The upload leaves out these networks: {names}. Create them before the restore.',
+  'backups.omitted-commands':
+    'The upload leaves out the backup commands of these volumes: {names}. Set them again after the restore.',
+  'backups.omitted-schedule':
+    'The upload leaves out the schedules of backups and drills. Set them again after the restore.',
   'backups.waiting':
     'The restored mesh is waiting for its old hosts. Rejoin them, or stop waiting with "shoal agent restore resume".',
   'backups.not-restored': 'This mesh was not restored from a backup.',

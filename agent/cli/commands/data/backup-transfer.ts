@@ -14,6 +14,7 @@ import { type Handle, positionals } from '../../command-module.ts';
 import { readText, saveFile, systemReason } from '../../local-file.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
+import { leftOutText } from '../../view/backups.ts';
 import { toCliError } from '../foundation/agent.ts';
 
 const PASSPHRASE_MAX_BYTES = 4_096;
@@ -119,6 +120,9 @@ async function uploadBackup(
   const backup = await (await session.api())
     .upload('uploadBackup', () => Readable.from(decrypted()), request)
     .catch((error: unknown) => Promise.reject(failure ? toCliError(failure) : error));
+  for (const { name, detail } of backup.failed) session.warn(`${name}: ${detail}`);
+  for (const each of backup.leftOut) session.warn(`the file has no data of ${leftOutText(each)}`);
+  for (const { detail } of backup.notices ?? []) session.warn(detail);
   session.done(`uploaded ${file} as the ${backup.state} backup ${backup.id} of ${stack}`, backup);
   session.suggest(`shoal restore ${stack} --backup ${backup.id}`);
 }

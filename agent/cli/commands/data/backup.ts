@@ -133,6 +133,7 @@ async function showBackup(session: Session, _flags: object, [id = '']: readonly 
     ['pause', backup.pausedMs === undefined ? undefined : formatPause(backup.pausedMs)],
     ['proven', proven.join(', ') || 'by no drill'],
     ['note', backupNotes(backup)],
+    ...(backup.notices ?? []).map(({ detail }) => ['note', detail] as const),
     ...[...new Set(leftOut)].map((text) => ['left out', text] as const),
     ...[...new Set(failed)].map((text) => ['failed', text] as const),
     ...backup.hostPaths.map(

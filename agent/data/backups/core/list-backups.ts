@@ -12,6 +12,7 @@ import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 import { provenAtOf } from '../drills/core/results.ts';
 import { backupsOf, finishedBackups, forItsTeam, meshBackups } from './backups.ts';
 import { lossesOf } from './last-with-data.ts';
+import { describeOmitted } from './omitted.ts';
 import { hasSameOwner } from './owners.ts';
 import { type AnyBackup, backupFailure, isOffSite, sumOf, withFailures } from './places.ts';
 
@@ -94,6 +95,7 @@ function describe(record: AnyBackup, stacks: readonly BackupRecord[]): Omit<Back
     state: failed.length > 0 ? 'partial' : 'complete',
     failed,
     leftOut: stacks.flatMap(({ leftOut }) => leftOut).slice(0, limits.backupVolumes),
+    ...(isOfStack && record.omitted && { notices: describeOmitted(record) }),
     sizeBytes: sumOf(data, ({ sizeBytes }) => sizeBytes),
     addedBytes: sumOf(data, ({ addedBytes }) => addedBytes),
     volumes: isOfStack ? volumes.map((each) => fieldsOf(Backup.properties.volumes.items, each)) : [],

@@ -23,6 +23,7 @@ import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords, fileRecords } from '../../../workloads/apps/records.ts';
 import { secretRecords } from '../../../workloads/secrets/records.ts';
+import { omittedOf } from '../core/omitted.ts';
 import type { SavedDefinition } from '../definition.ts';
 import { PortableStack } from './core/portable-stack.ts';
 import type { TransferDeps } from './deps.ts';
@@ -37,6 +38,7 @@ export function describeStack(
     ...record,
     project: projectOfStack(view ?? deps.records, record.stack),
     images: view ? imagesIn(view.saved, record) : [],
+    omitted: record.omitted ?? (view && omittedOf(view.saved, record.stack)),
     definition: view && definitionIn(deps, view, record),
   };
   return Clean(PortableStack, JSON.parse(JSON.stringify(described))) as PortableStack;

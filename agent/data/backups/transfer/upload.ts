@@ -116,6 +116,7 @@ async function storeStack(deps: TransferDeps, upload: Upload, file: Archive, put
     volumes,
     takenAt: Date.parse(given.takenAt) < Date.parse(createdAt) ? given.takenAt : createdAt,
     leftOut: given.leftOut.map((each) => ({ ...each, stack })),
+    omitted: given.omitted ?? [],
     failed: lacking.map(({ kind, name }) => backupFailure(kind, { stack, name }, msg('backups.not-in-file'))),
     images: pushed.map(({ repository, digest }) => ({ repository, digest })),
     ...(given.only && { only: given.volumes.map(({ name }) => name) }),

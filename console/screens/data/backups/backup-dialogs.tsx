@@ -10,7 +10,7 @@ import { linkTo } from '../../../store/link.ts';
 import { refresh } from '../../../store/resource.ts';
 import { backupText as text } from '../../../text/backup-text.ts';
 import { stackText } from '../../../text/stack-text.ts';
-import { detailText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { ActionDialog } from '../../../ui/dialog.tsx';
@@ -29,7 +29,7 @@ import {
   SourceField,
   useForm,
 } from './backup-fields.tsx';
-import { backupKey, follow, isMeshAdmin, leftOutNotice, timeOf, useBackups, useSchedule } from './display.tsx';
+import { backupKey, follow, isMeshAdmin, noticesOf, timeOf, useBackups, useSchedule } from './display.tsx';
 import { InfoDialog } from './info-dialog.tsx';
 import { RestoreDialog } from './restore-dialog.tsx';
 import { type DrillDraft, drillDraftOf, drillOptionsOf, isOptionalDuration, type Scope } from './restore-draft.ts';
@@ -116,12 +116,11 @@ export function DetailsDialog({ backup }: Props) {
 }
 
 function Contents({ backup }: Props) {
-  const { stack, volumes, hostPaths, failed, leftOut } = backup;
+  const { stack, volumes, hostPaths } = backup;
   const data = [
     ...volumes.map((each) => ({ ...each, path: `${each.stack}/${each.name}` })),
     ...hostPaths.map((each) => ({ ...each, isSeparate: false })),
   ];
-  const failures = failed.map((each) => ({ detail: `${each.name}: ${detailText(each)}` }));
   return (
     <div class="column-tight">
       {stack && (
@@ -138,7 +137,7 @@ function Contents({ backup }: Props) {
           {isSeparate && <Status tone="warn">{text('separate')}</Status>}
         </p>
       ))}
-      <Notices of={[...failures, ...leftOut.map(leftOutNotice)]} />
+      <Notices of={noticesOf(backup)} />
     </div>
   );
 }

@@ -7,7 +7,7 @@ import { can } from '../../../store/permissions.ts';
 import { useItem, useList } from '../../../store/resource.ts';
 import { goTo } from '../../../store/router.ts';
 import { backupText as text } from '../../../text/backup-text.ts';
-import { language } from '../../../text/text.ts';
+import { detailText, language } from '../../../text/text.ts';
 
 /** The time of the next backup and the problems of a target change without a notification. */
 const POLL_MS = 60_000;
@@ -44,3 +44,10 @@ export const follow = async (started: Promise<{ readonly id: string }>): Promise
 export const leftOutNotice = ({ reason, stack, name }: LeftOut) => ({
   detail: text('leftOut', { name: `${stack} · ${name}`, reason: text(`leftOut.${reason}`) }),
 });
+
+/** Lists everything that a backup lacks. */
+export const noticesOf = ({ failed, leftOut, notices = [] }: Backup) => [
+  ...failed.map((each) => ({ detail: `${each.name}: ${detailText(each)}` })),
+  ...leftOut.map(leftOutNotice),
+  ...notices,
+];

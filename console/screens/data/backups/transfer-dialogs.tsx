@@ -11,9 +11,10 @@ import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { ActionDialog, openDialog, STAY_OPEN } from '../../../ui/dialog.tsx';
 import { FileField } from '../../../ui/file-field.tsx';
+import { Notices } from '../../../ui/notices.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { useVolumes } from '../../storage/volumes/use-volumes.ts';
-import { timeOf } from './display.tsx';
+import { noticesOf, timeOf } from './display.tsx';
 import { InfoDialog } from './info-dialog.tsx';
 import type { Scope } from './restore-draft.ts';
 
@@ -76,7 +77,14 @@ export function UploadDialog(scope: Scope) {
     const query = isEncrypted ? { acceptNeeds } : { volume };
     const headers = { 'content-type': 'application/gzip' };
     try {
-      await call('uploadBackup', { params: { stack }, query, upload, headers, timeoutMs: TRANSFER_MS });
+      const backup = await call('uploadBackup', { params: { stack }, query, upload, headers, timeoutMs: TRANSFER_MS });
+      const notices = noticesOf(backup);
+      if (notices.length > 0)
+        openDialog(() => (
+          <InfoDialog title={text('cause.upload')}>
+            <Notices of={notices} />
+          </InfoDialog>
+        ));
     } catch (refusal) {
       if (problemOf(refusal).codedDetail?.code === 'backups.needs') setAcceptNeeds(false);
       throw refusal;

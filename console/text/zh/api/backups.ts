@@ -15,6 +15,10 @@ export const backups: Record<keyof typeof english, string> = {
   'backups.needs':
     '文件会以其他堆栈也可使用的名称添加镜像：{names}。如果信任其作者，请用 "shoal backup upload --accept-needs" 重新上传。',
   'backups.not-in-file': '上传的文件中没有它。',
+  'backups.omitted-volumes': '上传不包含这些 NFS 卷或插件卷：{names}。请在恢复前创建它们。',
+  'backups.omitted-networks': '上传不包含这些网络：{names}。请在恢复前创建它们。',
+  'backups.omitted-commands': '上传不包含这些卷的备份命令：{names}。请在恢复后重新设置。',
+  'backups.omitted-schedule': '上传不包含备份和演练的计划。请在恢复后重新设置。',
   'backups.waiting': '恢复后的网格正在等待原有主机。请让它们重新加入，或运行 "shoal agent restore resume" 停止等待。',
   'backups.not-restored': '此网格不是从备份恢复的。',
   'backups.unrelated-mesh':

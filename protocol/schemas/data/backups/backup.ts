@@ -119,6 +119,13 @@ const kept = {
 /** The images that only this mesh has. In the mesh, the backup keeps them from being deleted. A target has their blobs. */
 const images = Type.Array(Type.Object({ repository: Type.String({ maxLength: 256 }), digest: DigestSchema }));
 
+/** A setting that a download lacks, because it is tied to its mesh or could not be trusted in another. */
+const Omitted = Type.Object({
+  kind: Type.Enum(['volume', 'network', 'backup-command', 'schedule', 'git']),
+  name: Type.Optional(Type.Union([VolumeName, Name])),
+});
+export type Omitted = Type.Static<typeof Omitted>;
+
 /** The backup of one stack and its linked databases. It is written after all its data. */
 export const BackupRecord = Type.Object({
   ...facts,
@@ -129,6 +136,8 @@ export const BackupRecord = Type.Object({
   /** An archive of records that has the stack, its databases and its images. An uploaded tar file has none. */
   definition: Type.Optional(StoredData),
   images,
+  /** Only an upload has it. */
+  omitted: Type.Optional(perVolume(Omitted)),
   /** A hash of the deploy, the databases and the copies of the volumes from which it was taken. */
   fingerprint: Type.Optional(Type.String({ maxLength: 64 })),
 });
@@ -160,6 +169,7 @@ export const Backup = Type.Object(
     hostPaths: Type.Array(Type.Object({ ...hostPath, sizeBytes: Bytes })),
     hostNames: Type.Array(Name, { description: 'The hosts that keep its copies in the mesh.' }),
     isOfOtherMesh: Type.Boolean({ description: 'This mesh never deletes such a backup.' }),
+    notices: Type.Optional(Type.Array(detailOf(2_048), { description: 'The settings that an upload leaves out.' })),
     /** Set on the last backup before one of its volumes lost its data. Retention keeps it. */
     lastBefore: Type.Optional(DataLoss),
     provenAt: Type.Optional(Type.String({ ...Timestamp, description: 'When a drill has last passed with it.' })),

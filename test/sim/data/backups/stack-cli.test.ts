@@ -107,3 +107,23 @@ it('takes an upload for a stack in the bin, and restores its backups under anoth
   await cli('restore binned --yes');
   expect(filesOf(mesh, 'binned/web').get('row')).toBe('live');
 }, 120_000);
+
+it('names what an upload leaves out', async () => {
+  const url = 'https://git.test/site.git';
+  const top = 'volumes: { data: {} }\nnetworks: { own: {}, lan: { external: true } }';
+  mesh.git.repository(url).commit(composeOf('volumes: [data:/data], networks: [default, own, lan]', { top }));
+  await cli('network create lan');
+  await cli(`stack deploy site --git ${url}`);
+  await mesh.run(1, {
+    kind: 'volume.create',
+    stack: 'site',
+    volume: 'media',
+    nfs: { server: '10.0.0.9', path: '/media' },
+  });
+  await mesh.run(1, { kind: 'volume.update', stack: 'site', volume: 'data', backupCommand: ['true'] });
+  await cli('backup schedule site --cron @yearly');
+  const named = /schedules of backups.*git repository.*networks: lan\..*volumes: data\..*plugin volumes: media\./s;
+  expect(await transfer('site', 'moved')).toMatch(named);
+  expect(await cli(`backup show ${(await cli('backup ls moved -q')).trim()}`)).toMatch(named);
+  expect(await cli('restore moved --dry-run')).toMatch(named);
+}, 120_000);

@@ -11,6 +11,7 @@ import { selectParts, stackDataOf } from '../../../../stacks/deploys/core/stack-
 import { currentCopy } from '../../../../storage/volumes/core/copies.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { lossesOf } from '../../core/last-with-data.ts';
+import { describeOmitted } from '../../core/omitted.ts';
 import { hasSameOwner } from '../../core/owners.ts';
 import { isSameTeam } from './start-restore.ts';
 
@@ -111,6 +112,7 @@ export function selectSaved(
     ...noticeOf('error', unknown, (names) => msg('restores.unknown-parts', { names, backup: backup.id })),
     ...(hasSameOwner(view, backup) ? [] : [notice('warning', msg('restores.other-owner'))]),
     ...noticeOf('warning', [...missing, ...leftOut.map(nameOf)], (names) => msg('restores.left-out', { names })),
+    ...describeOmitted(backup).map((detail) => ({ level: 'warning' as const, ...detail })),
     ...noticeOf('warning', flagged('isEmpty'), (names) => msg('restores.empty', { names })),
     ...noticeOf('warning', flagged('isSeparate'), (names) => msg('restores.separate', { names })),
   ];

@@ -67,7 +67,7 @@ export type PortableDefinition = Type.Static<typeof PortableDefinition>;
 
 /** Describes the download of a stack. It is an allow-list in both directions: any other field is removed. */
 export const PortableStack = Type.Object({
-  ...Type.Pick(BackupRecord, ['stack', 'takenAt', 'leftOut', 'failed', 'only']).properties,
+  ...Type.Pick(BackupRecord, ['stack', 'takenAt', 'leftOut', 'omitted', 'failed', 'only']).properties,
   /** The names of the stack's own networks start with this. */
   project: Type.String({ minLength: 1, maxLength: 128 }),
   volumes: list(
