@@ -20,6 +20,7 @@ import { readRunningStack, recreationIn } from '../../stacks/deploys/running-sta
 import { summaryOf } from '../../stacks/deploys/source/stored-source.ts';
 import { invalid, isError, StackPlanner } from '../../stacks/deploys/stack-planner.ts';
 import { encodeChanges } from '../../stacks/deploys/stored-changes.ts';
+import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
 import { ownerWrite } from '../../tenancy/teams/core/names.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
@@ -27,7 +28,9 @@ import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import { refuseStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
-import { deployedVersionOf, passwordSecretOf } from '../databases/core/databases.ts';
+import { deployedVersionOf, fullNameOf, passwordSecretOf } from '../databases/core/databases.ts';
+import { serverFor } from '../databases/core/saved-server.ts';
+import { withPinnedImage } from '../databases/with-pinned-image.ts';
 import type { ForkOptions, PlannedFork } from './api.ts';
 import { copyDefinition, copySecrets, readSecret } from './copy-definition.ts';
 import { draftDatabases } from './core/copy-databases.ts';
@@ -90,6 +93,16 @@ const reportOrigin = (
   ...noticeOf('note', databaseSecrets, (names) => msg('forks.opens-databases', { names })),
 ];
 
+async function serversOf(deps: ForksDeps, pairs: readonly Pick<CopiedLink, 'source'>[], context: PlanContext) {
+  const saved = pairs.flatMap(({ source: { stack, name } }) => {
+    const record = readDatabase(deps.records, stack, name);
+    const [deploy] = recreationIn(deps.records, stack, name);
+    return record && deploy ? { name: fullNameOf(record), ...serverFor(deploy, record, record) } : [];
+  });
+  const pinned = await Promise.all(saved.map((each) => withPinnedImage(deps.platform, each, context)));
+  return new Map(pinned.map(({ name, server }) => [name, server]));
+}
+
 /** Plans a fork on a draft of the catalog, as the first deploy of a stack whose record, secrets and databases exist. It changes nothing. */
 export async function planFork(
   deps: ForksDeps,
@@ -113,6 +126,7 @@ export async function planFork(
     decode(readSecret(old, database.stack, passwordSecretOf(database.name)));
   const listed = options.secrets ?? [];
   const copied = copySecrets(old, source, running, { listed, passwords: pairs.map((pair) => passwordOf(pair.source)) });
+  const servers = await serversOf(old, pairs, context);
 
   const nowMs = clock.nowMs();
   const limits = FORK_LIMITS.filter((limit) => !lift.includes(limit));
@@ -141,7 +155,7 @@ export async function planFork(
   );
   const databases = draftDatabases(base, pairs, links, {
     records: old.records,
-    deployOf: ({ stack, name }) => recreationIn(old.records, stack, name)[0],
+    servers,
     passwordFor: (database, secret) => secretValues.encrypt(stack, secret, Buffer.from(passwordOf(database))),
     filterEnv: (env) =>
       Object.fromEntries(Object.entries(env).map(([name, value]) => [name, copied.filter.valueOf({ name, value })])),

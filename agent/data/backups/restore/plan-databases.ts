@@ -3,14 +3,11 @@ import type { BackedUpVolume } from '../../../../protocol/schemas/data/backups/b
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
-import type { Recreation } from '../../../stacks/deploys/core/plan-apps.ts';
 import { recreationIn } from '../../../stacks/deploys/running-stack.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
-import type { ImageUser } from '../../../workloads/apps/api.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
-import { resolveSpec } from '../../../workloads/apps/routes/resolve-image.ts';
-import { serverFor } from '../../databases/core/saved-server.ts';
+import { type SavedServer, serverFor } from '../../databases/core/saved-server.ts';
 import { readSecret } from '../../forks/copy-definition.ts';
 import { linksTo } from '../../links/core/links.ts';
 import type { RestoredDatabase } from './core/changes.ts';
@@ -18,13 +15,8 @@ import type { SavedStack } from './core/saved-stack.ts';
 import { otherClientsOf, targetFor } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
 
-/** A database whose data is replaced. */
-export interface PlannedDatabase extends RestoredDatabase {
-  /** Present if its server is deployed again. */
-  readonly server?: Recreation;
-  /** True if the digest of the server was that of another version. */
-  readonly hasLostPin?: boolean;
-}
+/** A database whose data is replaced. It has a server if that is deployed again. */
+export type PlannedDatabase = RestoredDatabase & Partial<SavedServer>;
 
 /** Returns the saved value of a secret, encrypted for a current one, unless that has the same value. */
 export function changedSecret(
@@ -69,8 +61,7 @@ export function planDatabase(
   const [running] = current?.engine === engine ? recreationIn(records, stack, name) : [];
   const [deploy = running] = saved && !into ? recreationIn(old, stack, name) : [];
   const server = deploy && !(isDataOnly && isSameServer && running) && serverFor(deploy, base, record);
-  const hasLostPin = Boolean(server && deploy?.resolvedImage && !server.resolvedImage);
-  return [{ record, hasLostPin, ...(encryptedPassword && { encryptedPassword }), ...(server && { server }) }];
+  return [{ record, ...(encryptedPassword && { encryptedPassword }), ...server }];
 }
 
 /** Reports a database that others use, or that the stack no longer does. */
@@ -90,16 +81,4 @@ export function reportShared(
   else if (names.length > 0) draft.report('error', msg('restores.database-shared', { database, names }));
   else if (!isUsed && isDataOnly && !allowShared)
     draft.report('error', msg('restores.database-unlinked', { database, stack }));
-}
-
-/** Resolves the image of a server that did not run in its version during the backup. A missing one then fails before anything stops. */
-export async function withPinnedImage(
-  { platform }: RestoreDeps,
-  { hasLostPin, ...database }: PlannedDatabase,
-  { actor, signal }: Omit<Required<ImageUser>, 'stack'>,
-): Promise<PlannedDatabase> {
-  const { server } = database;
-  if (server === undefined || !hasLostPin) return database;
-  const pin = await resolveSpec(platform, { image: server.spec.image }, { actor, signal, stack: server.stack });
-  return { ...database, server: { ...server, ...pin } };
 }

@@ -32,6 +32,7 @@ import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { localContext, predictVerdict } from '../../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { liveSecrets } from '../../../workloads/secrets/core/usage.ts';
+import { withPinnedImage } from '../../databases/with-pinned-image.ts';
 import { plannedHostOf } from '../../forks/core/copy-volumes.ts';
 import { cronSettingsOf } from '../../forks/core/cron-settings.ts';
 import { clientsOf } from '../../links/core/clients.ts';
@@ -53,7 +54,7 @@ import { distinctApps, draftCopyOf, targetFor, usersOf } from './core/targets.ts
 import type { RestoreDeps } from './deps.ts';
 import { placeTargets } from './place-targets.ts';
 import type { PlannedDatabase } from './plan-databases.ts';
-import { changedSecret, planDatabase, reportShared, withPinnedImage } from './plan-databases.ts';
+import { changedSecret, planDatabase, reportShared } from './plan-databases.ts';
 import type { SavedApps } from './plan-definition.ts';
 import { planSource, reviewOf, savedAppsOf } from './plan-definition.ts';
 import { reportData, reportDefinition, reportOtherDeploy } from './report-in-place.ts';
@@ -105,9 +106,9 @@ export class InPlacePlanner {
       this.#stack,
       this.#definition,
     ];
-    const { records } = deps;
+    const { records, platform } = deps;
     const { into, host, healthyDeadlineMs } = this.#request;
-    this.#databases = await Promise.all(this.#databases.map((each) => withPinnedImage(deps, each, this.#context)));
+    this.#databases = await Promise.all(this.#databases.map((each) => withPinnedImage(platform, each, this.#context)));
     const wanted = saved.volumes.map((stored) => targetFor(records, stored, into));
     const placed = await placeTargets(deps, wanted, host, this.#context.signal);
     // The plan of the apps chooses the host of a volume that no app mounts now.

@@ -11,7 +11,6 @@ import { type DraftedApp, draftApp } from '../../../stacks/deploys/core/plan-app
 import { avoidWorkers } from '../../../stacks/deploys/core/preview-document.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { fullNameOf, passwordSecretOf } from '../../databases/core/databases.ts';
-import { serverFor } from '../../databases/core/saved-server.ts';
 import { isolated, withData } from '../../databases/core/specs.ts';
 import type { CopiedLink } from './links.ts';
 
@@ -20,7 +19,8 @@ export interface DatabaseReader {
   readonly records: CatalogView;
   /** Returns the password of a database, encrypted as that of its copy. */
   passwordFor(source: DatabaseRecord, secret: string): string;
-  deployOf(source: CopiedLink['source']): Recreation | undefined;
+  /** The deploy that fits the data of each database, by its full name. */
+  readonly servers: ReadonlyMap<string, Recreation>;
   filterEnv(env: Readonly<Record<string, string>>): Record<string, string>;
 }
 
@@ -57,12 +57,12 @@ export function draftDatabases(
     database: { stack, name },
     source: id,
   } of new Map(pairs.map((pair) => [pair.database.name, pair])).values()) {
-    const [source, deployed] = [readDatabase(reader.records, id.stack, id.name), reader.deployOf(id)];
+    const [source, deployed] = [readDatabase(reader.records, id.stack, id.name), reader.servers.get(fullNameOf(id))];
     if (source === undefined || deployed === undefined) {
       draft.report('error', msg('links.database-removed', { database: fullNameOf(id) }));
       continue;
     }
-    const { spec: saved, cluster, resolvedImage, platforms } = serverFor(deployed, source, source);
+    const { spec: saved, cluster, resolvedImage, platforms } = deployed;
     const encryptedPassword = reader.passwordFor(source, passwordSecretOf(name));
     const create: Command = {
       kind: 'database.create',

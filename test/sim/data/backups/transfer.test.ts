@@ -20,7 +20,7 @@ import { databaseImages } from '../../../framework/linked-containers.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { inject } from '../../foundation/access/api-scenario.ts';
 import { deployed, onMesh } from '../../framework/agent-scenario.ts';
-import { pulling, push, testImage } from '../../images/registry/image-scenario.ts';
+import { pulling, push, putUpstream, testImage } from '../../images/registry/image-scenario.ts';
 import { context, stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { filesOf } from '../forks/fork-scenario.ts';
 import { linksOn } from '../links/link-scenario.ts';
@@ -227,3 +227,26 @@ it('claims a free name for the upload of a volume, and lets only its team downlo
         statuses.push((await send(team, `/v1/backups/${path}`)).status);
     expect(statuses).toEqual([200, 200, 403, 403, 404, 403]);
   }));
+
+it('pins the image that the data of a database needs, if its saved server had another version', () => {
+  const image = testImage('postgres', 10);
+  const pinned = `docker.io/library/postgres@${image.digest}`;
+  return onMesh({ ...options, registry: [`127.0.0.1:5000/${pinned}`] }, async (mesh) => {
+    putUpstream(mesh, image, 'library/postgres', '18', 'https://registry-1.docker.io');
+    await linksOn(mesh).create('team/db');
+    const original = await download(mesh, { id: await backUp(mesh, { stack: 'team' }), stack: 'team' });
+    const file = await forged(original, ({ stack }) => {
+      for (const version of stack.definition.versions) {
+        version.spec.image = 'postgres:19';
+        version.resolvedImage = `docker.io/library/postgres@${base.digest}`;
+      }
+    });
+    await upload(mesh, { stack: 'moved' }, file);
+    await deployed(mesh, 1, await restoreOf(mesh, 'moved', { as: 'copy' }));
+    await deployed(mesh, 1, await restoreOf(mesh, 'moved'));
+    for (const stack of ['copy', 'moved'])
+      expect(mesh.host(1).platform.versions(stack, 'db')).toMatchObject([
+        { spec: { image: 'postgres:18' }, resolvedImage: pinned },
+      ]);
+  });
+});
