@@ -38,6 +38,10 @@ export const restores = {
   'restores.unknown-parts':
     'The backup has no volume, database or app with volumes named: {names}. List its volumes with: shoal backup show {backup}',
   'restores.other-engine': 'Database "{database}" cannot read the data of {engine}. Restore it into another volume.',
+  'restores.database-unknown':
+    'The backup lacks the database version or password of volume "{volume}", so database "{database}" may be unable to use it. Leave it out with --skip, or choose its volume with --only and --into.',
+  'restores.database-unchecked':
+    'Database "{database}" can use this data only if {image} wrote it, with the same password. Otherwise it may start empty or refuse its clients.',
   'restores.database-version': 'Database "{database}" returns to {image}, which its data needs.',
   'restores.database-password':
     'Database "{database}" gets the password of its restored data. Its linked apps restart.',

@@ -12,7 +12,7 @@ import { readSecret } from '../../forks/copy-definition.ts';
 import { linksTo } from '../../links/core/links.ts';
 import type { RestoredDatabase } from './core/changes.ts';
 import type { SavedStack } from './core/saved-stack.ts';
-import { otherClientsOf, targetFor } from './core/targets.ts';
+import { otherClientsOf, savedDatabaseOf, targetFor } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
 
 /** A database whose data is replaced. It has a server if that is deployed again. */
@@ -41,25 +41,34 @@ export function planDatabase(
   const { records } = deps;
   const { stack, volume } = targetFor(records, stored, into);
   const current = records.list(databaseRecords.prefix(stack)).find(({ value }) => value.volume === volume)?.value;
-  const saved = stored.database && old && readDatabase(old, stored.stack, stored.database.name);
+  const { saved, data } = savedDatabaseOf(old, stored);
+  if (current === undefined && stored.database === undefined) return [];
   const base = into ? current : (saved ?? current);
   if (base === undefined) return [];
   const { name, passwordSecret } = base;
   const database = `${stack}/${name}`;
-  const { engine, version, image } = stored.database ?? base;
-  if (engine !== base.engine) draft.report('error', msg('restores.other-engine', { database, engine }));
+  const { engine, version, image } = data ?? base;
+  if (current && !saved) {
+    // With a tar file or --into, the user has chosen this volume.
+    if (into || !old) draft.report('warning', msg('restores.database-unchecked', { database, image }));
+    else draft.report('error', msg('restores.database-unknown', { database, volume: stored.name }));
+  }
   if (current === undefined && readApp(records, stack, name))
     draft.report('error', msg('databases.app-exists', { database }));
   const keptVolumes = current?.engine === engine ? current.keptVolumes : [];
   const record = { ...base, volume, version, image, keptVolumes, createdAt: (current ?? base).createdAt };
   const encryptedPassword =
+    old &&
     saved &&
     changedSecret(deps, old, { stack: saved.stack, name: saved.passwordSecret }, { stack, name: passwordSecret });
   const isSameServer = current?.engine === engine && current.version === version;
   if (current && !isSameServer) draft.report('warning', msg('restores.database-version', { database, image }));
   if (current && encryptedPassword) draft.report('warning', msg('restores.database-password', { database }));
   const [running] = current?.engine === engine ? recreationIn(records, stack, name) : [];
-  const [deploy = running] = saved && !into ? recreationIn(old, stack, name) : [];
+  const [deploy = running] = old && saved && !into ? recreationIn(old, stack, name) : [];
+  // The backup of a removed database has no server that could replace the current one.
+  if (engine !== base.engine || (current && !deploy && current.engine !== engine))
+    draft.report('error', msg('restores.other-engine', { database, engine }));
   const server = deploy && !(isDataOnly && isSameServer && running) && serverFor(deploy, base, record);
   return [{ record, ...(encryptedPassword && { encryptedPassword }), ...server }];
 }

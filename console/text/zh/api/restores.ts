@@ -30,6 +30,10 @@ export const restores = {
     '卷“{volume}”在最新备份之前被重置或丢失了大部分数据。使用 --backup {earlier} 恢复此前的数据，或使用 --backup {latest} 恢复最新数据。',
   'restores.unknown-parts': '备份中没有以下名称的卷、数据库或带卷的应用：{names}。列出其卷：shoal backup show {backup}',
   'restores.other-engine': '数据库“{database}”无法读取 {engine} 的数据。请恢复到其他卷。',
+  'restores.database-unknown':
+    '备份中没有卷“{volume}”的数据库版本或密码，数据库“{database}”可能无法使用它。请用 --skip 跳过，或用 --only 和 --into 选择目标卷。',
+  'restores.database-unchecked':
+    '只有这些数据由 {image} 以相同的密码写入，数据库“{database}”才能使用。否则它可能以空库启动或拒绝客户端。',
   'restores.database-version': '数据库“{database}”将回到其数据所需的 {image}。',
   'restores.database-password': '数据库“{database}”将使用所恢复数据的密码。其关联的应用会重启。',
   'restores.secrets': '这些密钥将回到备份中的值：{names}。',

@@ -13,6 +13,7 @@ import type { HostStates } from '../../../../storage/volumes/core/locations.ts';
 import { whyStranded } from '../../../../storage/volumes/core/locations.ts';
 import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
 import { hostNameOf } from '../../../../storage/volumes/core/start-operation.ts';
+import { databaseRecords } from '../../../../storage/volumes/records.ts';
 import { brokenRuleOf, targetOf } from '../../../../traffic/network/core/database-links.ts';
 import { linksTo } from '../../../links/core/links.ts';
 
@@ -61,6 +62,16 @@ export function targetFor(view: CatalogView, stored: BackedUpVolume, into?: Rest
   if (into) return { stack: into.stack, volume: into.name, hostId, data };
   const volume = (database && readDatabase(view, stored.stack, database.name)?.volume) ?? stored.name;
   return { stack: stored.stack, volume, hostId, data, settings, ...(dataSince && { dataSince }) };
+}
+
+/** Returns the database that has written a stored volume, and what reads its data. An upgrade or an import may have replaced it. */
+export function savedDatabaseOf(old: CatalogView | undefined, { stack, name, database }: BackedUpVolume) {
+  if (database) return { saved: old && readDatabase(old, stack, database.name), data: database };
+  for (const { value: saved } of old?.list(databaseRecords.prefix(stack)) ?? []) {
+    const kept = saved.keptVolumes.find(({ volume }) => volume === name);
+    if (kept) return { saved, data: { ...saved, ...kept } };
+  }
+  return {};
 }
 
 /** Lists the stacks and apps outside a stack that may use a database. Apps in the database's own stack need no link. */

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { copyRecords } from '../../../../../agent/storage/volumes/records.ts';
 import { backupIdOf } from '../../../../../protocol/ids.ts';
-import { begin } from '../../../framework/agent-scenario.ts';
+import { begin, deployed } from '../../../framework/agent-scenario.ts';
 import { context, type Databases, onDb, withDatabase } from '../../databases/scenario.ts';
 import { restoresOf } from './scenario.ts';
 
@@ -8,6 +9,8 @@ const write = (db: Databases, rows: string) => db.servers[0]?.files.set('rows', 
 const stateOf = (db: Databases) => [db.rows, db.record?.version, ...db.servers.map(({ image }) => image)];
 const passwordOf = async (db: Databases) =>
   (await db.mesh.settle(db.api.connection('team', 'db', context.signal))).password;
+const remove = async (db: Databases, volumes: boolean) =>
+  db.finished(await begin(db.mesh, db.other, { kind: 'database.delete', ...onDb, volumes }));
 
 it(
   'returns an upgraded database to the version of its data, and undoes that',
@@ -60,4 +63,54 @@ it.for([{}, { isDataOnly: true }])(
       await team.restore({ backup: backupIdOf(id) });
       expect(db.rows).toBe('new');
     })(),
+);
+
+it(
+  'restores the volumes of a removed database under a new one, unless that has another engine',
+  withDatabase(async (db, mesh) => {
+    const team = restoresOf(mesh, 'team', () => db.other);
+    write(db, 'old');
+    await db.finished(await db.upgrade());
+    write(db, 'new');
+    const password = await passwordOf(db);
+    await remove(db, false);
+    const id = await begin(mesh, db.other, { kind: 'backup.create' });
+    await db.finished(id);
+    const backup = backupIdOf(id);
+    for (const [version, only, ...state] of [
+      ['17', [], 'new', '18', 'postgres:18'],
+      ['18', ['db-data-1'], 'old', '17', 'postgres:17'],
+    ] as const) {
+      await remove(db, true);
+      await db.create({ version });
+      await team.restore({ backup, only: [...only] });
+      expect([...stateOf(db), await passwordOf(db)]).toEqual([...state, password]);
+    }
+    await remove(db, true);
+    await db.create({ engine: 'redis', version: '8' });
+    await expect(team.start({ backup })).rejects.toThrow('cannot read the data of postgres');
+  }),
+);
+
+it(
+  'gives a database the data of a plain volume only if the user chooses its volume',
+  withDatabase(async (db, mesh) => {
+    const team = restoresOf(mesh, 'team', () => db.other);
+    const plain = { stack: 'team', volume: 'db-data-1' };
+    await remove(db, true);
+    await deployed(mesh, db.other, { kind: 'volume.create', ...plain, hostId: mesh.host(1).id });
+    await team.backUp();
+    await mesh.run(db.other, { kind: 'volume.delete', ...plain });
+    await mesh.until(
+      'its copy is deleted',
+      () => mesh.host(db.steward).services.catalog.keys(copyRecords.prefix('team')).length === 0,
+      300_000,
+    );
+    await db.create();
+    await expect(team.start()).rejects.toThrow('lacks the database version or password');
+    const { notices } = await team.plan({ into: { stack: 'team', name: 'db-data-1' } });
+    expect(notices).toContainEqual(
+      expect.objectContaining({ level: 'warning', detail: expect.stringContaining('only if postgres:17') }),
+    );
+  }),
 );
