@@ -32,7 +32,7 @@ export interface Live<V = Values> {
   readonly only?: readonly string[] | undefined;
   /** What an export leaves out of it. */
   readonly omissions?: readonly string[] | undefined;
-  /** The apps that keep it from being pruned. */
+  /** The apps or stacks that keep it from being pruned. */
   readonly usedBy?: readonly string[] | undefined;
 }
 

@@ -28,6 +28,13 @@ const users = defineKind({
   put: ({ names: [user = ''], values }, { api }) => api.call('updateUser', { params: { user }, body: values }),
 });
 
+/** Lists the stacks that keep their teams from being pruned. One that this run prunes goes to the bin, so it counts too. */
+async function stacksOutsideFiles(mesh: Mesh): Promise<string[]> {
+  if (!mesh.options.isPruning) return [];
+  const all = [...(await mesh.list('listStacks')), ...(await mesh.list('listStacks', { query: { bin: true } }))];
+  return all.flatMap(({ name }) => (mesh.options.stacks?.includes(name) ? [] : name));
+}
+
 const teams = defineKind({
   noun: 'team',
   path: 'teams/*',
@@ -36,15 +43,20 @@ const teams = defineKind({
   resets: { description: '' },
   needs: 'team.put',
   routes: ['putTeam', 'deleteTeam'],
-  read: async (mesh) =>
-    mesh.teams.map((team) => ({
+  async read(mesh) {
+    const stacks = await stacksOutsideFiles(mesh);
+    return mesh.teams.map((team) => ({
       names: [team.name],
       values: team,
+      usedBy: stacks.flatMap((name) =>
+        mesh.ownerOf('stack', name) === team.name ? `stack ${name} (until it is purged)` : [],
+      ),
       omissions: [
         ...(team.invitations ?? []).map(({ user }) => `the open invitation of ${user}`),
         ...team.hosts.flatMap(({ isApproved, hostName }) => (isApproved ? [] : `the request for host ${hostName}`)),
       ],
-    })),
+    }));
+  },
   put: ({ names: [team = ''], change }, { api }) => api.call('putTeam', { params: { team }, body: change }),
   remove: ({ names: [team = ''] }, { api }) => api.call('deleteTeam', { params: { team } }),
 });

@@ -176,3 +176,16 @@ it('prunes all teams and stacks only for a directory', async () => {
   });
   expect((await second.attempt('export')).stdout).toBe('scope: mesh\n');
 }, 120_000);
+
+it('keeps a team until its stack has left the bin', async () => {
+  const input = 'teams: {red: {}}\nstacks: {old: {team: red, secrets: {key: {env: MESH_PASSWORD}}}}';
+  await second.cli('apply -f - --yes', { input, env });
+  const prune = () => second.cli('apply -f . --prune --yes', { files: { 'shoal.yaml': 'scope: mesh' } });
+  const note = 'team red is not in the files, and stays while it is used by stack old';
+  expect(await prune()).toContain(note);
+  expect(await second.json('stack show old')).toMatchObject({ status: 'in-bin' });
+  expect(await prune()).toContain(note);
+  await second.cli('stack rm old --purge --yes');
+  await prune();
+  expect(await second.cli('team ls -q')).not.toContain('red');
+}, 120_000);
