@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { createPatch } from 'diff';
+import { parse } from 'yaml';
 import { ApiError, CliError, usageError } from '../../../agent/cli/cli-error.ts';
 import { Api } from '../../../agent/cli/client/api.ts';
 import type { Transport } from '../../../agent/cli/client/transport.ts';
@@ -109,6 +110,16 @@ function runnerOf({ world }: Run, api: Api): Runner {
   };
 }
 
+/** A renamed stack keeps its first namespace. In another mesh it is a new stack, whose first build claims that of its name. */
+function withoutNewNamespaces(found: string, wanted: string): string {
+  const { stacks = {}, namespaces = {} } = parse(wanted);
+  return found.replace(/^namespaces:\n( .*\n)*/m, (section) =>
+    section.replace(/^ {2}(\S+-renamed):\n {4}team: (\S+)\n/gm, (entry, name, team) =>
+      stacks[name]?.team === team && !(name in namespaces) ? '' : entry,
+    ),
+  );
+}
+
 /** Checks that a mesh with only users and images has the same export after it has applied one. */
 export async function checkEmptyMesh(run: Run, text: string): Promise<void> {
   const { journal } = run;
@@ -134,7 +145,7 @@ export async function checkEmptyMesh(run: Run, text: string): Promise<void> {
   }
   // The hosts that were lost or removed are there again, and the labels of their zones with them.
   // A repository exists only once it has an image, and `apply` says that it skips its settings. The empty mesh has only `base/`.
-  const [wanted, found] = [text, await exportOf(api, true)].map((each) =>
+  const [wanted, found] = [text, withoutNewNamespaces(await exportOf(api, true), text)].map((each) =>
     each
       .replace(/^hosts:\n( .*\n)*/m, '')
       .replace(/^ {2}(?!base\/)[\w.-]+\/.*\n( {4}.*\n)*/gm, '')

@@ -99,7 +99,7 @@ it('takes an upload for a stack in the bin, and restores its backups under anoth
   }
   await cli('backup create binned');
   await cli('stack rm binned --yes');
-  expect(await fails('restore binned --as rescued --at now --dry-run')).toContain('is in the bin');
+  expect(await fails('stack fork binned rescued --dry-run')).toContain('is in the bin');
   await cli('restore binned --as rescued --yes');
   expect(filesOf(mesh, 'rescued/web').get('row')).toBe('binned');
   expect(await transfer('live', 'binned')).not.toContain('leaves out');
@@ -113,7 +113,7 @@ it('names what an upload leaves out', async () => {
   const top = 'volumes: { data: {} }\nnetworks: { own: {}, lan: { external: true } }';
   mesh.git.repository(url).commit(composeOf('volumes: [data:/data], networks: [default, own, lan]', { top }));
   await cli('network create lan');
-  await cli(`stack deploy site --git ${url}`);
+  await cli(`stack deploy site --git ${url} --yes`);
   await mesh.run(1, {
     kind: 'volume.create',
     stack: 'site',

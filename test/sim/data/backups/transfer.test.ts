@@ -231,7 +231,7 @@ it('claims a free name for the upload of a volume, and lets only its team downlo
 it('pins the image that the data of a database needs, if its saved server had another version', () => {
   const image = testImage('postgres', 10);
   const pinned = `docker.io/library/postgres@${image.digest}`;
-  return onMesh({ ...options, registry: [`127.0.0.1:5000/${pinned}`] }, async (mesh) => {
+  return onMesh({ ...options, localImages: [], registry: [`127.0.0.1:5000/${pinned}`] }, async (mesh) => {
     putUpstream(mesh, image, 'library/postgres', '18', 'https://registry-1.docker.io');
     await linksOn(mesh).create('team/db');
     const original = await download(mesh, { id: await backUp(mesh, { stack: 'team' }), stack: 'team' });
