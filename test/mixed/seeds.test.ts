@@ -41,6 +41,17 @@ describe.concurrent('the mixed simulation', () => {
     await expectToPass(JSON.parse(readFileSync(join(import.meta.dirname, file), 'utf8')));
   });
 
+  it('takes and restores the default daily backup that became due during a blackout', async () => {
+    const { counts } = await expectToPass({
+      layout: { seed: 1, hosts: 3, workers: 0, zones: 1, stacks: 3, latencyMs: 1, features: ['compose', 'volumes'] },
+      steps: [
+        { id: 1, atMs: 0, what: 'deploy-compose', user: 'admin' },
+        { id: 2, atMs: 15_000, what: 'blackout', forMs: 30 * 3_600_000 },
+      ],
+    });
+    expect(counts['daily backup restored and checked']).toBeGreaterThan(0);
+  });
+
   it('repeats a seed byte for byte, in a new process and after other seeds', async () => {
     const scenario = scenarioOf(1, simulatedLimits);
     using fresh = new SimulatorPool(1);

@@ -19,6 +19,8 @@ import { filesOf, simulateDocker } from './simulated-docker.ts';
 /** How long a client waits for a response. */
 const CLIENT_TIMEOUT_MS = 120_000;
 const BUILD_MS = 2_000;
+/** Once all agents have been down for this long, time passes in steps of this size. No seed has such a long blackout. */
+const SKIP_MS = 10 * 60_000;
 const REBOOT_MS = 8_000;
 
 /** Whole agents in this process, on a virtual clock that runs until the world is disposed of. */
@@ -88,7 +90,12 @@ export class SimulatedWorld implements World {
     clock.every(500, () => this.#followOrders());
     let isRunning = true;
     const running = (async () => {
-      while (isRunning) await mesh.advance(50).catch(report);
+      let lastUpMs = clock.nowMs();
+      while (isRunning) {
+        await mesh.advance(50).catch(report);
+        if (mesh.running.length + this.#changing.size > 0) lastUpMs = clock.nowMs();
+        else if (clock.nowMs() - lastUpMs > SKIP_MS) clock.sleep(SKIP_MS);
+      }
     })();
     this.#resources.defer(async () => {
       isRunning = false;
