@@ -128,7 +128,7 @@ export const limits = {
   manualBackupsPerStack: 200,
   /** The volumes in the backup of one stack. */
   backupVolumes: 256,
-  /** How many stacks of one team are backed up at once. */
+  /** How many stacks of one team are backed up at once, and how many are restored in place. */
   stackDataOperationsPerTeam: 4,
   /** The archive of one volume or seed in the mesh, before compression. */
   archiveBytes: 1 * TiB,

@@ -16,6 +16,8 @@ export const restores = {
   'restores.event-image': 'Image of {repository} restored from a backup',
   'restores.unchanged': 'No volume was changed.',
   'restores.transferred': 'Stack "{stack}" now belongs to another team than the stack of the backup.',
+  'restores.too-many':
+    'A team can restore {max} stacks at a time. Try again when one of these operations has ended: {ids}.',
   'restores.repeated': 'The restore names volume "{volume}" more than once.',
   'restores.database-shared':
     'Database "{database}" is also used by {names}, whose data would be rolled back too. To do that, add --allow-shared. To leave it as it is, add --skip {database}.',

@@ -22,6 +22,8 @@ export interface ArchiveOwner {
   readonly stack: string | undefined;
   /** What it counts toward: the quota of the stack's team, or the disk budget of default backups. */
   readonly account: 'quota' | 'budget' | 'none';
+  /** How much of the quota will be freed by the write that records the archive. */
+  readonly freedBytes?: number;
 }
 
 interface WriteOptions extends ArchiveOwner {
@@ -90,10 +92,11 @@ export class ArchiveStore {
     return { storedBytes, team, isOfStack: stack !== undefined, isBudgeted: account === 'budget' };
   }
 
-  async #requireRoom({ stack, account }: ArchiveOwner, archive: KeptArchive): Promise<HostId[]> {
+  async #requireRoom({ stack, account, freedBytes = 0 }: ArchiveOwner, archive: KeptArchive): Promise<HostId[]> {
     if (account === 'quota' && stack !== undefined) {
       // Seeds and backups have one quota, so a seed stands in for the record. The steward checks the real one.
-      const refusal = this.#deps.steward.refusalOf([{ key: seedRecords.key(stack, 'new'), value: { stack, archive } }]);
+      const value = { stack, archive: { storedBytes: archive.storedBytes - freedBytes } };
+      const refusal = this.#deps.steward.refusalOf([{ key: seedRecords.key(stack, 'new'), value }]);
       if (refusal !== undefined) throw new ShoalError(refusal.code, refusal.codedDetail);
     }
     return this.#space.requireRoom(archive);

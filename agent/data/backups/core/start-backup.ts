@@ -28,7 +28,11 @@ export function refuseTooMany(view: CatalogView, stack: string, places: readonly
     .filter((each) => each.places.some(isOffSite) === places.some(isOffSite))
     .filter((each) => ['manual', 'upload'].includes(each.cause) && !each.isOfMeshBackup && hasSameOwner(view, each));
   const max = limits.manualBackupsPerStack;
-  return length < max ? undefined : refuse('conflict', msg('backing-up.too-many', { max }));
+  if (length < max) return undefined;
+  return refuse(
+    'conflict',
+    msg(places.some(isOffSite) ? 'backing-up.too-many-offsite' : 'backing-up.too-many', { max }),
+  );
 }
 
 function refuseScope(view: CatalogView, stack: string | undefined, input: BackupInput): Refused | undefined {

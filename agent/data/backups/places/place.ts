@@ -29,9 +29,11 @@ export interface PutOptions extends Transfer {
   readonly isDefault?: boolean;
   /** The team's quota does not apply. */
   readonly isOfMeshBackup?: boolean;
+  /** The quota that the backup may reuse, because older backups expire when it is recorded. */
+  readonly freedBytes?: number;
 }
 
-export type PutOwner = Pick<PutOptions, 'stack' | 'isDefault' | 'isOfMeshBackup'>;
+export type PutOwner = Pick<PutOptions, 'stack' | 'isDefault' | 'isOfMeshBackup' | 'freedBytes'>;
 
 /** Where backups are kept: the mesh's blob store, or a restic repository. All errors are ShoalErrors. */
 export interface Place {

@@ -6,7 +6,9 @@ import { ContentChunk } from '../../../stacks/deploys/records.ts';
 export const restoreChunkRecords = defineRecordKind({
   name: 'restorechunks',
   schema: ContentChunk,
-  path: (operationId: string, index: number) => `${operationId}/${String(index).padStart(3, '0')}`,
+  isPerStack: true,
+  path: (stack: string, operationId: string, index: number) =>
+    `${stack}/${operationId}/${String(index).padStart(3, '0')}`,
   // An operation that has lost in a partition does not delete them.
   retention: { isBulk: true, maxAgeMs: limits.tombstoneMs },
   isDroppedByRestore: true,

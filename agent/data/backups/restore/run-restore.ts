@@ -225,6 +225,9 @@ class Restore {
           readVolume(records, stack, volume)?.createdAt === createdAt && !currentCopy(records, stack, volume),
       )
       .map(({ stack, volume }) => ({ key: volumeRecords.key(stack, volume) }));
-    return [...unused, ...records.list(restoreChunkRecords.prefix(id))].map(({ key }) => ({ key, value: undefined }));
+    return [...unused, ...records.list(restoreChunkRecords.prefix(op.stack, id))].map(({ key }) => ({
+      key,
+      value: undefined,
+    }));
   }
 }

@@ -21,10 +21,10 @@ export function encodeRestore({ cipher }: RestoreDeps, changes: RestoreChanges):
 /** Returns undefined until this member has all pieces, and their key. */
 export function readRestore(
   { records, cipher }: RestoreDeps,
-  { id, input }: RecordOf<RestoreInput>,
+  { id, stack = '', input }: RecordOf<RestoreInput>,
 ): RestoreChanges | undefined {
   if (input.inPlace === undefined) return NO_CHANGES;
-  const chunks = records.list(restoreChunkRecords.prefix(id)).map(({ value }) => value);
+  const chunks = records.list(restoreChunkRecords.prefix(stack, id)).map(({ value }) => value);
   const content = chunks.map(({ text }) => text).join('');
   if (chunks.length !== chunks[0]?.count || cipher.lacksKeyFor(content)) return undefined;
   return JSON.parse(gunzipSync(Buffer.from(cipher.decrypt(content, PURPOSE), 'base64')).toString());

@@ -6,12 +6,14 @@ import { backupRecords } from '../../../storage/archives/records.ts';
 import { isAllOrNothing } from '../core/operations.ts';
 import { storedDataOf, withFailures } from '../core/places.ts';
 import { stackDefinition } from '../definition.ts';
-import type { BackupRun } from './backup-run.ts';
+import { freedBytesOf } from '../schedules/core/rotation.ts';
+import { type BackupRun, recordFieldsOf } from './backup-run.ts';
 import { finishBackup, putDefinition } from './finish-backup.ts';
 import { StackCopier } from './stack-copier.ts';
 
 /** Backs up one stack, unless an earlier steward has. It records nothing if no volume could be copied. */
-export async function backUpStack(run: BackupRun, stack: string): Promise<void> {
+export async function backUpStack(order: BackupRun, stack: string): Promise<void> {
+  const run = { ...order, freedBytes: freedBytesOf(order.deps.records, stack, recordFieldsOf(order)) };
   const { deps, step, id, cause } = run;
   const isRecorded = () => deps.records.get(backupRecords.key(stack, id)) !== undefined;
   if (isRecorded()) return;

@@ -15,6 +15,8 @@ export interface BackupRun extends BackupOrder {
   readonly id: string;
   /** What has failed in earlier steps, such as a place that is no longer among `places`. */
   readonly failed: readonly BackupFailure[];
+  /** See `PutOptions`. */
+  readonly freedBytes?: number;
 }
 
 /** Returns the fields that the records of a stack and of the mesh share. */

@@ -29,6 +29,7 @@ const CopyInput = Type.Object({
   /** The stack of the backup. Absent for the mesh. */
   stack: Type.Optional(Name),
   isDefault: Type.Boolean(),
+  freedBytes: Bytes,
   hostId: HostIdSchema,
   mode: Type.Enum(['pause', 'stop', 'live', 'stopped']),
   volumes: Type.Array(
@@ -58,7 +59,7 @@ export const copyVolumesTask = defineHostTask('backups.copy-volumes', {
 
 /** It fails if the mesh has no room for volumes, so that no app is paused in vain. */
 export const checkRoomTask = defineHostTask('backups.check-room', {
-  input: Type.Object({ stack: Name, isDefault: Type.Boolean(), sizeBytes: Bytes }),
+  input: Type.Object({ stack: Name, isDefault: Type.Boolean(), freedBytes: Bytes, sizeBytes: Bytes }),
   result: NoFields,
 });
 
@@ -151,6 +152,7 @@ async function copyAndStore(
         backupId: input.backupId,
         stack,
         isDefault: input.isDefault,
+        freedBytes: input.freedBytes,
         isOfMeshBackup: input.stack === undefined,
         signal,
         onProgress: (bytes: number) => onProgress(doneBytes + bytes),

@@ -10,17 +10,18 @@ import { blobsOf } from '../core/coverage.ts';
 import { type AnyBackup, backupFailure, joinData, onlyIn, sumOf, withFailures } from '../core/places.ts';
 import { openTarget, storeEach } from '../deps.ts';
 import { paths } from '../places/restic/layout.ts';
+import { rotationWrites } from '../schedules/core/rotation.ts';
 import { isDamaged, targetStateOf } from '../targets/core/target-state.ts';
 import { backupsAmong, keyLineageOf, readManifest } from '../targets/manifests.ts';
 import { type BackupRun, inEachPlace, withoutAddresses } from './backup-run.ts';
 
 /** Writes the archive of records to each place. */
 export function putDefinition(
-  { deps, step, id: backupId, places, isDefault = false }: BackupRun,
+  { deps, step, id: backupId, places, isDefault = false, freedBytes = 0 }: BackupRun,
   stack: string | undefined,
   open: () => AsyncIterable<Uint8Array>,
 ) {
-  const options = { backupId, isDefault, signal: step.signal, ...(stack && { stack }) };
+  const options = { backupId, isDefault, freedBytes, signal: step.signal, ...(stack && { stack }) };
   return inEachPlace(deps, { ...options, places }, (place) =>
     deps.places.get(place).put({ path: stack ? paths.definition : paths.catalog, chunks: open() }, options),
   );
@@ -51,7 +52,10 @@ export async function finishBackup(
   const written = draft.definition?.refs.map(({ place }) => place) ?? [];
 
   const { data: manifest, failed } = await inEachPlace(deps, { places: written, stack, signal }, async (place) => {
-    if (place === IN_MESH) return joinData([]);
+    if (place === IN_MESH) {
+      checkQuota(run, withFailures(draft, run.failed));
+      return joinData([]);
+    }
     const { images, error } = await putImages(run, stack, place, needed);
     const lacking = error
       ? [backupFailure('images', { name: 'images' }, messageOfError(withoutAddresses(deps, stack, place, error)))]
@@ -72,14 +76,23 @@ export async function finishBackup(
   });
 
   const places = written.filter((place) => failed.every(({ name }) => name !== place));
-  const writeOf = (record: AnyBackup) => {
+  const finished = (record: AnyBackup) => {
     signal.throwIfAborted();
-    return backupWrite(deps.catalog.stackNames.byName(BackupRecord, toIds({ ...onlyIn(record, places), manifest })));
+    return deps.catalog.stackNames.byName(BackupRecord, toIds({ ...onlyIn(record, places), manifest }));
   };
-  await storeEach(deps, parts, writeOf);
-  await step.write(() => [
-    writeOf(withFailures({ ...draft, bundleIds }, [...run.failed, ...failed, ...imageFailures])),
-  ]);
+  await storeEach(deps, parts, (part) => backupWrite(finished(part)));
+  await step.write(() => {
+    const record = finished(withFailures({ ...draft, bundleIds }, [...run.failed, ...failed, ...imageFailures]));
+    const writes = [backupWrite(record)];
+    // Retention would delete the replaced backups only later, and leave the team over its quota until then.
+    return deps.steward.refusalOf(writes) ? [...writes, ...rotationWrites(deps.records, record)] : writes;
+  });
+}
+
+/** The hosts have checked each archive alone. @throws ShoalError quota-exceeded if the whole backup does not fit */
+function checkQuota({ deps: { steward, records } }: BackupRun, record: AnyBackup): void {
+  const refusal = steward.refusalOf([backupWrite(record), ...rotationWrites(records, record)]);
+  if (refusal !== undefined) throw new ShoalError(refusal.code, refusal.codedDetail);
 }
 
 /** Uploads the blobs that no earlier bundle has. Those that no host provides are left out, which is an `error`. */

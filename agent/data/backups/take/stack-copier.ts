@@ -169,11 +169,11 @@ export class StackCopier {
 
   /** @throws ShoalError if a stack's only place is the mesh, and that has no room */
   async #checkRoom(volumes: readonly PlannedVolume[]): Promise<void> {
-    const { deps, step, places, isDefault = false } = this.#run;
+    const { deps, step, places, isDefault = false, freedBytes = 0 } = this.#run;
     const { stack } = step.record;
     if (stack === undefined || places.some(isOffSite)) return;
     for (const [hostId, own] of Map.groupBy(volumes, ({ copy }) => copy.hostId)) {
-      const input = { stack, isDefault, sizeBytes: sumOf(own, ({ copy }) => copy.sizeBytes ?? 0) };
+      const input = { stack, isDefault, freedBytes, sizeBytes: sumOf(own, ({ copy }) => copy.sizeBytes ?? 0) };
       const error = await failureOf(
         step.onHost(deps.dataHosts.performerOf(hostId), checkRoomTask, input, { key: hostId, onProgress() {} }),
       );
@@ -200,7 +200,7 @@ export class StackCopier {
     { hostId, mode, volumes }: VolumeSet,
     together: { id: string; hostIds: HostId[] },
   ): Promise<CopiedVolumes | ShoalError> {
-    const { deps, step, id: backupId, places, command, isDefault = false, isStopped } = this.#run;
+    const { deps, step, id: backupId, places, command, isDefault = false, freedBytes = 0, isStopped } = this.#run;
     const { stack } = step.record;
     const wanted = volumes.map(({ stack, name, copy, volume }) => ({
       stack,
@@ -213,6 +213,7 @@ export class StackCopier {
       places,
       ...(stack && { stack }),
       isDefault,
+      freedBytes,
       hostId,
       mode,
       together,

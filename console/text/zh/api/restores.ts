@@ -12,6 +12,7 @@ export const restores = {
   'restores.event-image': '已从备份恢复 {repository} 的镜像',
   'restores.unchanged': '未更改任何卷。',
   'restores.transferred': '堆栈“{stack}”现在与备份所属的堆栈属于不同的团队。',
+  'restores.too-many': '一个团队最多可同时恢复 {max} 个堆栈。请在以下任一操作结束后重试：{ids}。',
   'restores.repeated': '本次恢复多次指定了卷“{volume}”。',
   'restores.database-shared':
     '{names} 也在使用数据库“{database}”，其数据也会被回滚。如需这样做，请添加 --allow-shared。如需保持不变，请添加 --skip {database}。',

@@ -14,9 +14,9 @@ import { TarIndexer } from './tar-index.ts';
 /** What a stack's first backup is assumed to shrink to. It is low, because a wrong refusal would never correct itself. */
 const FIRST_RATIO = 0.1;
 
-function ownerOf({ stack, isDefault, isOfMeshBackup }: PutOwner): ArchiveOwner {
+function ownerOf({ stack, isDefault, isOfMeshBackup, freedBytes = 0 }: PutOwner): ArchiveOwner {
   if (isDefault) return { stack, account: 'budget' };
-  return { stack, account: isOfMeshBackup ? 'none' : 'quota' };
+  return { stack, account: isOfMeshBackup ? 'none' : 'quota', freedBytes };
 }
 
 /** Implements `Places.checkRoom`. It assumes that the volumes compress as well as in the stack's last backup. */

@@ -2,14 +2,14 @@ import { limits } from '../../../../../protocol/limits.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
 import type { RestoreTarget } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
-import { RestoreInput } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
+import { isRestore, RestoreInput } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView, DecideContext, Refused, Verdict } from '../../../../foundation/catalog/core/verdict.ts';
 import { refuse, timestamp } from '../../../../foundation/catalog/core/verdict.ts';
 import { mayUseHost } from '../../../../foundation/hosts/core/hosts.ts';
-import { lockNameIn } from '../../../../foundation/operations/core/locks.ts';
+import { lockNameIn, runningOperationsOf } from '../../../../foundation/operations/core/locks.ts';
 import { operationType } from '../../../../foundation/operations/core/operation-type.ts';
 import { fullNameOf } from '../../../../stacks/deploys/core/stack-data.ts';
 import { splitContent } from '../../../../stacks/deploys/core/stacks.ts';
@@ -55,6 +55,15 @@ export function refuseTarget(view: CatalogView, restored: string, target: Restor
   return stack === restored && isInBin(view, stack) ? undefined : refuseStopped(view, stack);
 }
 
+/** A restore in place backs up the current data without waiting for a slot on the hosts, so each team gets only a few at once. */
+function refuseBusyTeam(view: CatalogView, stack: string): Refused | undefined {
+  const ids = runningOperationsOf(view)
+    .filter((other) => isRestore(other) && other.input.inPlace && isSameTeam(view, stack, other.stack))
+    .map(({ id }) => id);
+  const max = limits.stackDataOperationsPerTeam;
+  return ids.length < max ? undefined : refuse('in-progress', msg('restores.too-many', { max, ids }));
+}
+
 /** Starts the operation that replaces the data of all targets, or of none. Creates the stacks and volumes that do not exist. */
 export function startRestore(
   { kind: _, stack, content = '', ...input }: CommandOf<'backup.restore'>,
@@ -65,6 +74,8 @@ export function startRestore(
   const volumes = targets.map((target) => volumeOfTarget(view, target, timestamp(context)));
   const [refused = refuseWork(view, volumes)] = targets.flatMap((target) => refuseTarget(view, stack, target) ?? []);
   if (refused !== undefined) return refused;
+  const busy = inPlace && refuseBusyTeam(view, stack);
+  if (busy !== undefined) return busy;
   const repeated = targets.map(fullNameOf).find((name, index, all) => all.indexOf(name) < index);
   if (repeated !== undefined) return refuse('conflict', msg('restores.repeated', { volume: repeated }));
   const writes = volumes.map(volumeWrite);
@@ -89,7 +100,7 @@ export function startRestore(
   );
   if (!started.ok) return started;
   const chunks = splitContent(content).map((value, index) => ({
-    key: restoreChunkRecords.key(started.operation.id, index),
+    key: restoreChunkRecords.key(stack, started.operation.id, index),
     value,
   }));
   return { ...started, writes: [...chunks, ...started.writes] };

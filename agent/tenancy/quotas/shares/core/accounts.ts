@@ -55,7 +55,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('stacks apps versions files runs ticks routes vips secrets secretversions stackchunks', byStack),
   ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byStack),
   ...each('volumes volumecopies volumedeletions seeds databases', byStack),
-  ...each('backups drills backupschedules schedulestates', byStack),
+  ...each('backups drills backupschedules schedulestates restorechunks', byStack),
   ...each('previews pullrequests forges forgestatuses dblinks', byStack),
   ...each('floating', ([stack, app]) => account('stack', app && stack)),
   ...each('namespaces', ([name]) => account('namespace', name)),
@@ -83,7 +83,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ),
   ...each('authorities uploadedcerts meshkeys sshhostkey allowlists networkexceptions', byAdmins),
   ...each('buckets bucketobjects dnschallenges dnschecks dnssyncs', byAdmins),
-  ...each('backupstates backupdeletions meshbackups restorechunks', byAdmins),
+  ...each('backupstates backupdeletions meshbackups', byAdmins),
   // These are small, and there is one per user or route, or a fixed number.
   ...each('passwords certificates orders hiddenblobs floatingfailures cancellations', byAdmins),
   ...each('secondfactors codeattempts usedrecoverycodes lastsignins sessionorigins', byAdmins),

@@ -28,6 +28,7 @@ const ROUTINE_KINDS = new Set([
   'forgestatuses',
   'seeds',
   'backups',
+  'restorechunks',
   'volumecopies',
   'accesstokens',
   'memberships',
