@@ -6,6 +6,13 @@ export const restores = {
   'restores.left-out': 'The backup lacks the data of these, so it is not restored: {names}.',
   'restores.empty': 'These volumes are empty in the backup: {names}.',
   'restores.separate': 'These volumes were not copied at the same instant as the others: {names}.',
+  'restores.live': 'These volumes were read without a pause, so a database in them may be unusable: {names}.',
+  'restores.flawed':
+    'The backup of these volumes had an error, so their data may be incomplete: {names}. See it with: shoal backup show {backup}',
+  'restores.links-left-out':
+    'The apps get no link to these databases, which are deleted or belong to another team now: {names}. Link others with shoal db link.',
+  'restores.targets-left-out':
+    'The schedule of the stack no longer backs up to: {names}. A mesh admin can change that with: shoal backup schedule {stack} --to PLACE',
   'restores.other-owner': 'The stack belonged to another team when this backup was made.',
   'restores.was-copy': 'Stack "{stack}" was a fork or a preview. Restore it under a new name with --as.',
   'restores.manual-failover':

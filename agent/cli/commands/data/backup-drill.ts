@@ -67,7 +67,6 @@ async function drill(session: Session, flags: DrillFlags, [name]: readonly strin
   await followOperation(session, flags, response, 'drill passed');
   const result = (await fetchSchedule(api, stack)).drills.find(({ operationId }) => operationId === response.body.id);
   if (flags.detach || result === undefined) return;
-  printRemarks(session, result);
   session.info(`drill passed: backup ${result.backup} was healthy after ${durationOf(result)}`);
 }
 

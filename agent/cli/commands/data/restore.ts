@@ -84,7 +84,7 @@ async function restore(session: Session, flags: RestoreFlags, [name = '']: reado
   const [stack, request] = [parseName(name, 'stack'), requestOf(flags)];
   const plan = await planRestore(session, flags, stack, request);
   if (plan === undefined) return;
-  const consequence = consequenceOf(plan, request);
+  const consequence = consequenceOf(plan);
   const needsConfirmation = flags.as === undefined || plan.risks?.some((risk) => risk.needsConfirmation);
   if (!needsConfirmation || flags.yes || flags.confirm) session.info(consequence);
   if (needsConfirmation) await confirm(session, flags, stack, consequence);
@@ -116,23 +116,21 @@ function requestOf(flags: RestoreFlags): Request {
 }
 
 /** Says which backup a restore uses, and what is lost by it. */
-function consequenceOf(
-  { backup, takenAt, volumes, stoppedApps, risks = [] }: RestorePlan,
-  { skipBackup }: Request,
-): string {
+function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, risks = [] }: RestorePlan): string {
   const named = (isReplaced: boolean) =>
     volumes
       .filter((each) => each.isReplaced === isReplaced)
       .map((each) => (each.database ? `database ${each.stack}/${each.database}` : `volume ${volumeName(each)}`))
       .join(', ');
   const [replaced, created] = [named(true), named(false)];
+  const noUndo = notices.find(({ codedDetail }) => codedDetail?.code === 'restores.no-undo');
   const sentences = [
     `This restores backup ${backup} from ${pastTimeText(takenAt)}.`,
     created && `It fills ${created}.`,
     replaced && `Everything written since then is lost in ${replaced}.`,
     ...risks.map(({ needsConfirmation, detail }) => needsConfirmation && detail),
     stoppedApps.length > 0 && `It stops and starts ${stoppedApps.join(', ')}.`,
-    replaced && (skipBackup ? 'You cannot undo this.' : 'The current data is backed up first, so you can undo this.'),
+    replaced && (noUndo ? 'You cannot undo this.' : 'The current data is backed up first, so you can undo this.'),
   ];
   return printable(sentences.filter(Boolean).join('\n'));
 }
@@ -150,7 +148,7 @@ export async function planRestore(
   (dryRun || isRefused ? printPlan : printPlanAside)(session, plan);
   if (!dryRun && !isRefused) return plan;
   if (isRefused) session.exitCode = exitCodes.failed;
-  else if (plan.backup !== undefined) session.info(consequenceOf(plan, body));
+  else if (plan.backup !== undefined) session.info(consequenceOf(plan));
   session.info('nothing was changed');
   return undefined;
 }

@@ -57,7 +57,7 @@ import type { PlannedDatabase } from './plan-databases.ts';
 import { changedSecret, planDatabase, reportShared } from './plan-databases.ts';
 import type { SavedApps } from './plan-definition.ts';
 import { planSource, reviewOf, savedAppsOf } from './plan-definition.ts';
-import { reportData, reportDefinition, reportOtherDeploy } from './report-in-place.ts';
+import { reportData, reportDefinition, reportLostTargets, reportOtherDeploy } from './report-in-place.ts';
 import { encodeRestore } from './stored-changes.ts';
 
 /** Plans a restore on a draft of the catalog. The stack may run, be in the bin, or be gone. */
@@ -137,6 +137,7 @@ export class InPlacePlanner {
     reportData(deps, draft, stack, volumes, this.#request);
     if (definition && saved.records) reportDefinition(draft, stack, saved.records, definition, changes);
     else if (!into) reportOtherDeploy(draft, saved.backup);
+    if (saved.records && !into) reportLostTargets(draft, stack, saved.records, after.view);
     if (volumes.length === 0 && !definition?.running && !definition?.others.length)
       draft.report('error', msg('restores.no-data', { stack }));
     const databases = distinctApps(this.#databases.map(({ record }) => record));

@@ -19,6 +19,7 @@ import {
   imageCommandsOf,
   reportLacking,
   reportLosses,
+  reportLostLinks,
   reportUnprovable,
   selectSaved,
 } from './core/saved-stack.ts';
@@ -83,6 +84,7 @@ async function openBackup(
   const notices = [
     ...(isDrill ? reportUnprovable(saved, request) : reportLacking(records, saved, request)),
     ...(request.at || request.as ? [] : reportLosses(saved, candidates)),
+    ...reportLostLinks(records, saved, request),
     ...(request.into && saved.volumes.length !== 1 ? [notice('error', msg('restores.into-needs-one'))] : []),
   ];
   return { ...saved, notices: [...notices, ...saved.notices] };

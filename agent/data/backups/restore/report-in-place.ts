@@ -15,6 +15,8 @@ import { takenRoutesOf } from '../../../traffic/ingress/core/route-decisions.ts'
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
+import { isOffSite } from '../core/places.ts';
+import { scheduleOf } from '../schedules/core/schedules.ts';
 import type { RestoreChanges } from './core/changes.ts';
 import { includesApp, whyTargetStranded } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
@@ -48,6 +50,13 @@ export function reportData(
 export function reportOtherDeploy(draft: Draft, { stack, deploy }: BackupRecord): void {
   if (deploy && deploy.operationId !== currentDeployOf(draft.before, stack)?.operationId)
     draft.report('warning', msg('restores.other-deploy', { number: deploy.number }));
+}
+
+/** Warns of the targets that the saved schedule has, and that the schedule after the restore lacks. */
+export function reportLostTargets(draft: Draft, stack: string, old: CatalogView, after: CatalogView): void {
+  const { places } = scheduleOf(after, stack);
+  const lost = scheduleOf(old, stack).places.filter((place) => isOffSite(place) && !places.includes(place));
+  warn(draft, lost, (names) => msg('restores.targets-left-out', { names, stack }));
 }
 
 /** Reports how the restored stack will differ from the saved one. */

@@ -128,6 +128,7 @@ async function copyAndStore(
   const failed = await runCommands(deps, input, signal);
   const result: CopiedVolumes = { takenAt: timestamp({ nowMs: deps.clock.nowMs() }), pausedMs: 0, volumes: [], failed };
   const stop = mode === 'stop';
+  const isLive = mode === 'live';
   const orInPlace = (cause: unknown) => {
     const isTooLarge =
       cause instanceof ShoalError &&
@@ -159,12 +160,19 @@ async function copyAndStore(
       };
       try {
         const stored = await inEachPlace(deps, { ...input, signal }, (place) =>
-          deps.places.get(place).put({ volume, host, isLive: mode === 'live' }, options),
+          deps.places.get(place).put({ volume, host, isLive }, options),
         );
         // A copy that was replaced and deleted while it was read would look like a complete one.
         if (!input.volumes.some((each) => each.copyId === copyId) || !(copy || isCurrent(deps.records, volume)))
           throw new ShoalError('conflict', msg('volumes.not-here', { volume: keyOfVolume(volume) }));
-        result.volumes.push({ stack, name, isEmpty, ...(dataSince && { dataSince }), ...stored.data });
+        result.volumes.push({
+          stack,
+          name,
+          isEmpty,
+          ...(isLive && { isLive }),
+          ...(dataSince && { dataSince }),
+          ...stored.data,
+        });
         failed.push(...stored.failed.map((failure) => ({ key: keyOfVolume(volume), code: 'backup-partial', failure })));
       } catch (error) {
         signal.throwIfAborted();

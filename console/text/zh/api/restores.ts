@@ -4,6 +4,12 @@ export const restores = {
   'restores.left-out': '备份缺少以下数据，因此不会恢复：{names}。',
   'restores.empty': '这些卷在备份中是空的：{names}。',
   'restores.separate': '这些卷与其他卷不是在同一时刻复制的：{names}。',
+  'restores.live': '读取这些卷时没有暂停应用，其中的数据库可能无法使用：{names}。',
+  'restores.flawed': '备份这些卷时出现错误，其数据可能不完整：{names}。查看错误：shoal backup show {backup}',
+  'restores.links-left-out':
+    '这些数据库已被删除或现属于其他团队，应用不会关联到它们：{names}。请用 shoal db link 关联其他数据库。',
+  'restores.targets-left-out':
+    '该堆栈的计划不再备份到：{names}。网格管理员可以修改：shoal backup schedule {stack} --to PLACE',
   'restores.other-owner': '制作此备份时，该堆栈属于另一个团队。',
   'restores.was-copy': '堆栈“{stack}”曾是分叉或预览。请使用 --as 以新名称恢复。',
   'restores.manual-failover': '网格的成员少于三个，因此这些卷不再自动故障转移：{names}。',

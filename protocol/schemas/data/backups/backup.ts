@@ -48,6 +48,8 @@ const volume = {
   isEmpty: Type.Boolean(),
   /** True if it was not copied within the same pause as the rest of its stack. */
   isSeparate: Type.Optional(Type.Boolean()),
+  /** True if it was read while its apps could write to it. */
+  isLive: Type.Optional(Type.Boolean()),
   /** The database that was running on it. */
   database: Type.Optional(Type.Pick(DatabaseRecord, ['name', 'engine', 'version', 'image'])),
 };

@@ -31,7 +31,10 @@ it('runs drills, and shows a failure in status and doctor', async () => {
   expect(await cli('backup drill', { user: 'developer' })).not.toContain('shop');
   mesh.backupServer.fault = undefined;
   await cli('backup drill shop --schedule @yearly --secret API_TOKEN');
-  expect(await cli('backup drill shop')).toMatch(/proves little.*drill passed/s);
+  expect((await cli('backup drill shop')).match(/proves little|drill passed/g)).toEqual([
+    'proves little',
+    'drill passed',
+  ]);
   expect(await cli('backup drill shop --history')).toMatch(/secrets +API_TOKEN.*passed.*failed/s);
   expect(await cli('backup drill')).toMatch(/shop +@yearly.*passed/);
   const { id } = (await json('stack show shop')).lastBackup;

@@ -9,6 +9,8 @@ import { manifestRecords, tagRecords } from '../../../../images/registry/records
 import { databaseOf } from '../../../../stacks/deploys/core/database-parts.ts';
 import { selectParts, stackDataOf } from '../../../../stacks/deploys/core/stack-data.ts';
 import { currentCopy } from '../../../../storage/volumes/core/copies.ts';
+import { linkRecords } from '../../../../traffic/network/records.ts';
+import { readApp } from '../../../../workloads/apps/core/apps.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { lossesOf } from '../../core/last-with-data.ts';
 import { describeOmitted } from '../../core/omitted.ts';
@@ -107,7 +109,11 @@ export function selectSaved(
   ];
   const volumes = stored.filter(isSelected);
   const { unknown } = select([...only, ...skip]);
-  const flagged = (flag: 'isEmpty' | 'isSeparate') => volumes.filter((each) => each[flag]).map(nameOf);
+  const flagged = (flag: 'isEmpty' | 'isSeparate' | 'isLive') => volumes.filter((each) => each[flag]).map(nameOf);
+  // A volume is stored even if its backup command has failed.
+  const flawed = volumes.filter(({ stack, name }) =>
+    backup.failed.some((each) => each.kind === 'volume' && each.stack === stack && each.name === name),
+  );
   const notices = [
     ...noticeOf('error', unknown, (names) => msg('restores.unknown-parts', { names, backup: backup.id })),
     ...(hasSameOwner(view, backup) ? [] : [notice('warning', msg('restores.other-owner'))]),
@@ -115,6 +121,8 @@ export function selectSaved(
     ...describeOmitted(backup).map((detail) => ({ level: 'warning' as const, ...detail })),
     ...noticeOf('warning', flagged('isEmpty'), (names) => msg('restores.empty', { names })),
     ...noticeOf('warning', flagged('isSeparate'), (names) => msg('restores.separate', { names })),
+    ...noticeOf('warning', flagged('isLive'), (names) => msg('restores.live', { names })),
+    ...noticeOf('warning', flawed.map(nameOf), (names) => msg('restores.flawed', { names, backup: backup.id })),
   ];
   return { backup, records, volumes, missing, leftOut, notices };
 }
@@ -130,6 +138,22 @@ export function reportLacking(
   );
   const lacked = request.allowMissing ? [] : [...missing, ...empty.map(nameOf)];
   return noticeOf('error', lacked, (names) => msg('restores.lacks', { names }));
+}
+
+/** Reports the linked databases that the restored apps will lack: they have left the team, or are gone and not restored. */
+export function reportLostLinks(
+  view: CatalogView,
+  { backup: { stack }, records, volumes }: SavedStack,
+  { as, only, isDataOnly }: RestoreRequest,
+): StackNotice[] {
+  if (records === undefined || (!as && (isDataOnly || only?.length))) return [];
+  const willExist = ({ stack, name }: Named) =>
+    as || readApp(view, stack, name) || volumes.some((each) => each.stack === stack && each.database?.name === name);
+  const lost = records
+    .list(linkRecords.prefix(stack))
+    .map(({ value }) => value.database)
+    .filter((database) => !isSameTeam(view, stack, database.stack) || !willExist(database));
+  return noticeOf('warning', [...new Set(lost.map(nameOf))], (names) => msg('restores.links-left-out', { names }));
 }
 
 /** Reports why healthy apps would not prove a backup. Most of them start happily on an empty volume. */

@@ -1,0 +1,62 @@
+import { expect, it } from 'vitest';
+import { scheduleKeyOf } from '../../../../../agent/data/backups/schedules/records.ts';
+import { composeOf, startStackCli } from '../../../../framework/stack-cli.ts';
+import { Databases } from '../../databases/scenario.ts';
+import { filesOf } from '../../forks/fork-scenario.ts';
+import { putTarget } from '../scenario.ts';
+
+const { mesh, cli, fails, pushImage } = await startStackCli(3, { localImages: ['postgres:17'] });
+
+async function deploy(stack: string, user = 'root'): Promise<void> {
+  await pushImage(`${stack}/web`, stack);
+  const files = composeOf('volumes: [data:/data]', { top: 'volumes: { data: {} }', image: `${stack}/web` });
+  await cli(`stack deploy ${stack}`, { files, user });
+  filesOf(mesh, `${stack}/web`).set('row', 'a');
+}
+
+it('warns of data that was read live, or after its backup command had failed', async () => {
+  await deploy('cache');
+  await cli('backup create cache --live');
+  expect(await cli('restore cache --dry-run')).toMatch(/without a pause.*cache\/data/);
+  await fails('backup create cache --exec false');
+  expect(await cli('restore cache --dry-run')).toMatch(/had an error.*cache\/data/);
+  await cli('backup create cache');
+  expect(await cli('restore cache --dry-run')).not.toContain('warning');
+});
+
+it('tells a developer that a restored schedule lacks its target', async () => {
+  await cli('team transfer namespace blog blue');
+  await deploy('blog', 'developer');
+  await putTarget(mesh, mesh.host(1));
+  await cli('backup schedule blog --to mesh --to main');
+  await cli('backup create blog');
+  await cli('stack rm blog --purge --volumes --yes');
+  await mesh.until('the schedule is gone', () => !mesh.host(1).services.catalog.get(scheduleKeyOf('blog')));
+  expect(await cli('restore blog --dry-run')).not.toContain('warning');
+  expect(await cli('restore blog --yes', { user: 'developer' })).toContain('no longer backs up to: main');
+});
+
+it('names a linked database that is gone or has left the team', async () => {
+  await deploy('shop');
+  await new Databases(mesh).create();
+  await cli('db link team/db shop');
+  await cli('backup create shop');
+  await cli('db unlink team/db shop');
+  await cli('db rm team/db --yes');
+  const warning = /no link to.*team\/db/;
+  expect(await cli('restore shop --dry-run')).not.toMatch(warning);
+  expect(await cli('restore shop --skip team/db --dry-run')).toMatch(warning);
+  await cli('stack transfer team blue --force --yes');
+  expect(await cli('restore shop --dry-run')).toMatch(warning);
+  expect(await cli('restore shop --as copy --dry-run')).toMatch(warning);
+});
+
+it('promises no undo for a volume whose host is lost', async () => {
+  await cli(`volume create lost/data --host ${mesh.host(3).name}`);
+  await deploy('lost');
+  await cli('backup create lost');
+  expect(await cli('restore lost --dry-run')).toContain('you can undo this');
+  mesh.kill(3);
+  await mesh.until('the loss', () => mesh.host(1).platform.volumes.list('lost')[0]?.status === 'unreachable');
+  expect(await cli('restore lost --dry-run')).toContain('You cannot undo this');
+});
