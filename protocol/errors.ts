@@ -47,7 +47,7 @@ export const errors = {
     retryable: false,
     title: 'The upstream registry denied access or does not have the image',
   },
-  'upstream-unavailable': { status: 503, exit: 1, retryable: true, title: 'The upstream registry is not responding' },
+  'upstream-unavailable': { status: 503, exit: 1, retryable: true, title: 'An external server is not responding' },
   'not-delivered': { status: 409, exit: 4, retryable: false, title: 'Delivery failed' },
   'git-unavailable': { status: 503, exit: 1, retryable: true, title: 'The git server cannot be reached' },
   'container-exited': { status: 409, exit: 1, retryable: false, title: 'The container exited' },

@@ -113,7 +113,7 @@ const NEXT_STEPS: Partial<Record<ErrorCode, string>> = {
   'catalog-full':
     'shoal image ls   (then remove images, or set a retention rule: shoal image set REPOSITORY --keep-last N)',
   'upstream-denied': 'shoal image upstream set HOST --username USER --password-file FILE',
-  'upstream-unavailable': 'shoal image upstream ls   (or try again later)',
+  'upstream-unavailable': 'try again later, or check its address: shoal image upstream ls, shoal backup target ls',
   internal: "try again; see the agent's log for details",
 };
 

@@ -1286,7 +1286,7 @@ export const problemTitles: Readonly<Record<ErrorCode, string>> = {
   'upstream-denied': '其他镜像仓库拒绝登录',
   'not-delivered': '发送失败',
   'git-unavailable': '无法连接到 Git 服务器',
-  'upstream-unavailable': '其他镜像仓库没有响应',
+  'upstream-unavailable': '外部服务器没有响应',
   'container-exited': '容器退出而未持续运行',
   'container-interrupted': '容器被中断',
   'container-unhealthy': '容器未能变为健康',
