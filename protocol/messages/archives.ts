@@ -15,7 +15,8 @@ export const archives = {
   'archives.no-space':
     'Not enough hosts have space for the data. Raise SHOAL_IMAGES_QUOTA, or delete backups or images.',
   'archives.no-host': 'No member that this stack may use is up, so the mesh cannot store its data. Check the hosts.',
-  'archives.not-replicated': 'Could not copy the data to a second host. Check the hosts and try again.',
+  'archives.not-replicated':
+    'Could not copy the data to a second host. Check the hosts and try again. Last error: {reason}',
   'archives.over-budget':
     'The backup does not fit in the disk budget of default backups on {host}, where {left} is left for this stack. Delete old backups, give the stack its own schedule, or ask a mesh admin to raise the budget.',
   'archives.disk-low': 'The default backup would leave too little disk space on {host}. Free some space there.',

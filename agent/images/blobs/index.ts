@@ -75,6 +75,10 @@ export function createBlobsModule(deps: BlobsModuleDeps) {
   const privateBlobs = new PrivateBlobs({ ...common, replication, swarm, lookups: () => extensions.all(keptBlobs) });
   const replicas = new ReplicaReconciler({ ...common, localIndex, replication, privateBlobs });
   new WorkerReads({ ...common, records, localIndex, swarm, pieceArrived, rules: () => extensions.all(workerReadRule) });
+  const onStored = (digest: Digest, sizeBytes: number): void => {
+    localIndex.stored(digest, sizeBytes);
+    swarm.stored(digest);
+  };
   const onRemoved = (digest: Digest): void => {
     localIndex.removed(digest);
     swarm.removed(digest);
@@ -104,7 +108,7 @@ export function createBlobsModule(deps: BlobsModuleDeps) {
     // Before the runtime starts, so that the first host record already reports the blob store.
     async init() {
       stopListening = blobs.onEvent((event) => {
-        if (event.type === 'stored') return localIndex.stored(event.digest, event.sizeBytes);
+        if (event.type === 'stored') return onStored(event.digest, event.sizeBytes);
         onRemoved(event.digest);
         replicas.wake();
       });

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { ShoalError } from '../../../protocol/errors.ts';
+import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -107,8 +107,9 @@ export class ArchiveStore {
 function explain(cause: unknown): never {
   const code = cause instanceof ShoalError ? cause.code : undefined;
   if (code === 'not-stored') throw new ShoalError('disk-full', msg('archives.no-space'), { cause });
-  if (code === 'not-replicated') throw new ShoalError(code, msg('archives.not-replicated'), { cause });
-  throw cause;
+  if (code !== 'not-replicated') throw cause;
+  const { reason = messageOfError(cause) } = messageOfError(cause).params;
+  throw new ShoalError(code, msg('archives.not-replicated', { reason }), { cause });
 }
 
 /** Compresses and encrypts a stream with a new key, and passes it to `store`. @throws ShoalError too-large */

@@ -155,6 +155,14 @@ export class Swarm {
     this.#step({ type: 'gone', peer });
   }
 
+  /** Called when a blob is complete in this host's store. An upload can overtake its download, which would hide the blob from peers. */
+  stored(digest: Digest): void {
+    const download = this.#downloads.get(digest);
+    if (download?.isOpen !== true || download.have.isFull) return;
+    this.#settle(digest, download);
+    this.#leave(download);
+  }
+
   /** Called when a blob is removed from this host's store. Fails its download, if there is one. */
   removed(digest: Digest): void {
     const download = this.#downloads.get(digest);

@@ -12,7 +12,7 @@ export const archives = {
   'archives.too-large': '网格最多可存储一个卷的 {max}。请使用备份目标。',
   'archives.no-space': '有足够空间存放数据的主机不足。请调高 SHOAL_IMAGES_QUOTA，或删除备份或镜像。',
   'archives.no-host': '该堆栈可使用的成员均未运行，网格无法存储其数据。请检查主机。',
-  'archives.not-replicated': '无法将数据复制到第二台主机。请检查主机后重试。',
+  'archives.not-replicated': '无法将数据复制到第二台主机。请检查主机后重试。最后的错误：{reason}',
   'archives.over-budget':
     '备份超出了 {host} 上默认备份的磁盘预算，该堆栈在那里还剩 {left}。请删除旧备份、为堆栈设置自己的计划，或请网格管理员提高预算。',
   'archives.disk-low': '默认备份会使 {host} 的磁盘空间不足。请释放该主机的空间。',

@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it, vi } from 'vitest';
 import { createApi } from '../../../../agent/daemon/api.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
+import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import { backupRecords } from '../../../../agent/storage/archives/records.ts';
 import { filesOfArchive, tarOfFiles } from '../../../../agent/storage/volumes/volume-files-fake.ts';
 import { limits } from '../../../../protocol/limits.ts';
@@ -40,6 +41,17 @@ const withBackup = (play: (mesh: MemoryMesh, host: MemoryHost) => Promise<void>,
     await mesh.until('three replicas', () => holders(mesh).length === 3);
     await play(mesh, host);
   });
+
+it('a backup is replicated if its host takes long to sync it, and begins to download its own replica meanwhile', () =>
+  withBackup(async (mesh, { layers }) => {
+    const finishUpload = layers.finishUpload.bind(layers);
+    vi.spyOn(layers, 'finishUpload').mockImplementation(async (id, digest) => {
+      while (layers.stat(digest) === undefined) await pause(mesh.clock, 100, signal);
+      return finishUpload(id, digest);
+    });
+    expect(await problemOf(mesh, take)).toBeUndefined();
+    await mesh.until('three replicas', () => holders(mesh).length === 3);
+  }));
 
 it('a backup is handed over in a drain, and replicated again after a host is lost', () =>
   withBackup(async (mesh, host) => {
