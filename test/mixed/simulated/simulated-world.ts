@@ -51,6 +51,7 @@ export class SimulatedWorld implements World {
       hosts,
       latencyMs,
       memoryBytes: 4 * 1024 ** 3,
+      hasDiskMeters: true,
       workers: Array.from({ length: workers }, (_, index) => hosts - index),
       zones: zones > 1 ? Array.from({ length: hosts }, (_, index) => `zone-${index % zones}`) : [],
       build: (adapters) =>
@@ -260,7 +261,7 @@ export class SimulatedWorld implements World {
     const host = this.#host(fault.host);
     await this.#changing.get(host);
     const own = this.#faultsOf(host.id);
-    const { engine, disk, volumeFiles } = host;
+    const { engine, disk, diskMeter, volumeFiles } = host;
     const boot = () => this.#change(host, () => this.#boot(host));
     switch (fault.kind) {
       case 'power-cut':
@@ -286,7 +287,9 @@ export class SimulatedWorld implements World {
         return async () => own.thaw();
       case 'full-disk':
         [disk.isFull, volumeFiles.freeBytes] = [true, 0];
+        diskMeter.uses.set('filler', { bytes: diskMeter.total.bytes });
         return async () => {
+          diskMeter.uses.delete('filler');
           [disk.isFull, volumeFiles.freeBytes] = [false, Number.POSITIVE_INFINITY];
         };
       case 'lose-messages':
