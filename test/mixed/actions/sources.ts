@@ -159,12 +159,13 @@ export const sourceActions: Readonly<Record<string, Action>> = {
     const [volumes, sourceOnly] = [turn.maybe('volumes', true), turn.dice.chance('source only', 0.2) || undefined];
     const purge = turn.dice.chance('purge', 0.3) || undefined;
     // The bin keeps all data. A stack that another user is deleting skips it.
-    const isAtOnce = purge || sourceOnly || fork || status === 'removing' || !turn.run.mesh.isSettled;
+    const isAtOnce = purge || sourceOnly || status === 'removing' || !turn.run.mesh.isSettled;
     return {
       command: `stack rm ${stack}${flags({ volumes, purge, 'source-only': sourceOnly })}`,
       request: { params: { stack }, query: { volumes, purge, sourceOnly } },
       stops: [`${stack}/*`],
-      discards: volumes && isAtOnce ? [`${stack}/*`] : [],
+      // A fork's data always goes with it.
+      discards: fork || (volumes && isAtOnce) ? [`${stack}/*`] : [],
     };
   }),
   'undelete-stack': sends('undeleteStack', { features: [], weight: 2, follows: ['remove-stack'] }, async (turn) => {
