@@ -1,14 +1,14 @@
 import type { RestorePlan } from '../../../protocol/schemas/data/backups/restore.ts';
 import type { Run } from '../run.ts';
-import { storeOf } from '../test-app.ts';
+import { DATABASE, storeOf } from '../test-app.ts';
 
 /** The file to which apps append their rows. */
 export const ROWS_PATH = '/rows';
 
-/** Returns the volumes of a plan that the ledger follows. It leaves out those that a database has retired. */
+/** Returns the volumes of a plan that the ledger follows. It leaves out those that a database has retired, and the databases that a fork has renamed. */
 export const followedVolumes = (plan: RestorePlan | undefined) =>
   (plan?.volumes ?? []).flatMap((volume) =>
-    volume.database || storeOf(volume.name) === volume.name
+    volume.database === DATABASE || storeOf(volume.name) === volume.name
       ? { ...volume, store: `${volume.stack}/${storeOf(volume.name)}` }
       : [],
   );
