@@ -17,9 +17,9 @@ export const backingUp = {
     'Only a mesh admin can choose a backup target. Use the mesh, or the places of the schedule.',
   'backing-up.too-many': 'A stack can have at most {max} manual or uploaded backups. Delete some first.',
   'backing-up.too-many-offsite':
-    'A stack can have at most {max} manual off-site backups. Ask a mesh admin to delete some, or back up with "--to mesh".',
+    'A stack can have at most {max} manual off-site backups. Ask a mesh admin to delete some, or use "shoal backup create --to mesh".',
   'backing-up.too-many-volumes':
-    'The backup of a stack can have at most {max} volumes. Select some with "--only", leave some out with "shoal volume set --no-backup", or split the stack.',
+    'The backup of a stack can have at most {max} volumes. Select some with "shoal backup create --only", leave some out with "shoal volume set --no-backup", or split the stack.',
   'backing-up.too-large':
     'Stack "{stack}" has too many volumes for one backup to these places. Use fewer places, or split the stack.',
   'backing-up.use-stop-or-live':

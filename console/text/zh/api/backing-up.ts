@@ -16,9 +16,9 @@ export const backingUp: Record<keyof typeof english, string> = {
   'backing-up.admin-chooses': '只有网格管理员才能选择备份目标。请使用网格，或计划中的位置。',
   'backing-up.too-many': '一个堆栈最多只能有 {max} 个手动或上传的备份。请先删除一些。',
   'backing-up.too-many-offsite':
-    '一个堆栈最多只能有 {max} 个手动异地备份。请让网格管理员删除一些，或使用“--to mesh”备份。',
+    '一个堆栈最多只能有 {max} 个手动异地备份。请让网格管理员删除一些，或使用 "shoal backup create --to mesh" 备份。',
   'backing-up.too-many-volumes':
-    '一个堆栈的备份最多只能包含 {max} 个卷。请用“--only”选择部分卷，用“shoal volume set --no-backup”排除一些卷，或拆分堆栈。',
+    '一个堆栈的备份最多只能包含 {max} 个卷。请用 "shoal backup create --only" 选择部分卷，用 "shoal volume set --no-backup" 排除一些卷，或拆分堆栈。',
   'backing-up.too-large': '堆栈“{stack}”的卷太多，无法一次备份到这些位置。请减少位置，或拆分堆栈。',
   'backing-up.use-stop-or-live':
     '{reason}也可以用 "shoal volume set --backup-mode stop" 让备份停止应用。"live" 模式会在应用写入的同时读取文件。',
