@@ -53,12 +53,17 @@ const recordEntry = (record: CatalogRecord) =>
 const headerOf = ({ clock }: BackupsDeps) =>
   ({ type: 'shoal-backup', version: DATA_FORMAT, createdAt: timestamp({ nowMs: clock.nowMs() }) }) as const;
 
-/** Lists the linked databases that are in other stacks. */
-const otherDatabasesOf = (view: CatalogView, stack: string) =>
-  linksOf(view, stack).flatMap(({ database }) => (database.stack === stack ? [] : database));
+type Volumes = readonly { readonly stack: string; readonly database?: { readonly name: string } }[];
+
+/** Lists a backup's databases in other stacks. The backup before a restore can have one that is no longer linked. */
+const otherDatabasesOf = (view: CatalogView, stack: string, volumes: Volumes) =>
+  [
+    ...linksOf(view, stack).map(({ database }) => database),
+    ...volumes.flatMap((each) => (each.database ? { stack: each.stack, name: each.database.name } : [])),
+  ].filter((database) => database.stack !== stack);
 
 /** Returns the archive of a stack, its linked databases and its images, as they are at this instant. */
-export function stackDefinition(deps: BackupsDeps, stack: string): Uint8Array[] {
+export function stackDefinition(deps: BackupsDeps, stack: string, volumes: Volumes): Uint8Array[] {
   const { catalog, records } = deps;
   const keysOf = (kinds: readonly AnyRecordKind[], path: string) =>
     kinds.flatMap(({ name }) => [`${name}/${path}`, ...keysUnder(records, `${name}/${path}/` as KeyPrefix<unknown>)]);
@@ -67,7 +72,7 @@ export function stackDefinition(deps: BackupsDeps, stack: string): Uint8Array[] 
     ...deployedVersions(records, stack).flatMap(({ spec }) =>
       (spec.networks ?? []).map(({ name }) => networkRecords.key(name)),
     ),
-    ...otherDatabasesOf(records, stack).flatMap((each) => [
+    ...otherDatabasesOf(records, stack, volumes).flatMap((each) => [
       ...keysOf(dataKinds, each.stack),
       ...keysOf(appKinds, `${each.stack}/${each.name}`),
     ]),
@@ -173,7 +178,7 @@ export type SavedDefinition = CatalogView & { readonly saved: CatalogView };
 /** Reads a stack, its linked databases and its images from a backup. The caller must have checked who may read it. */
 export async function readDefinition(
   { places, catalog }: { readonly places: Places; readonly catalog: Catalog },
-  { stack, definition, images }: BackupRecord,
+  { stack, definition, images, volumes }: BackupRecord,
   signal: AbortSignal,
 ): Promise<SavedDefinition> {
   const current = catalogViewOf(catalog);
@@ -185,7 +190,7 @@ export async function readDefinition(
         ? path[0] === stack
         : kind === networkRecords || images.some(({ repository }) => repository === path.slice(0, -1).join('/')),
     );
-    const others = otherDatabasesOf(withSaved(current, own), stack);
+    const others = otherDatabasesOf(withSaved(current, own), stack, volumes);
     const isOfDatabase = ([owner, name]: readonly string[], kind: AnyRecordKind) =>
       others.some((each) => each.stack === owner && (each.name === name || dataKinds.some((data) => data === kind)));
     return others.length > 0 ? [...own, ...(await scan(databaseKinds, isOfDatabase))] : own;

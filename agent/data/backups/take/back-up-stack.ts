@@ -5,6 +5,7 @@ import { dropWrites } from '../../../storage/archives/core/drop-writes.ts';
 import { backupRecords } from '../../../storage/archives/records.ts';
 import { isAllOrNothing } from '../core/operations.ts';
 import { storedDataOf, withFailures } from '../core/places.ts';
+import { planStackBackup } from '../core/plan-backup.ts';
 import { stackDefinition } from '../definition.ts';
 import { freedBytesOf } from '../schedules/core/rotation.ts';
 import { type BackupRun, recordFieldsOf } from './backup-run.ts';
@@ -19,7 +20,7 @@ export async function backUpStack(order: BackupRun, stack: string): Promise<void
   if (isRecorded()) return;
   let archive: Uint8Array[] = [];
   const [copied] = await new StackCopier(run).copy([stack], () => {
-    archive = stackDefinition(deps, stack);
+    archive = stackDefinition(deps, stack, planStackBackup(deps.records, stack, run).volumes);
   });
   if (copied === undefined) throw new ShoalError('cancelled', msg('stacks.not-found', { stack }));
   let { record } = copied;

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { backupIdOf } from '../../../../protocol/ids.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
 import { filesOf, services } from '../forks/fork-scenario.ts';
 import { withBackups } from './stack-scenario.ts';
@@ -139,4 +140,14 @@ it('hides the backups of a name from its next team', () =>
     for (const request of [{}, { backup }, { backup, as: 'copy' }])
       await expect(site.command(request, blue)).rejects.toThrow('There is no such backup');
     await expect(site.command()).rejects.toThrow('There is no such backup');
+  }));
+
+it('undoes the restore of a database in another stack that was no longer linked', () =>
+  withBackups({ hosts: 2 }, async (site, shop) => {
+    await site.backUp();
+    await shop.db.unlink('team/db', 'shop');
+    site.write('b');
+    const id = await shop.begin(await site.command());
+    expect([await shop.problemOf(id), site.rows()]).toEqual([undefined, ['a', 'a']]);
+    expect([await site.restore({ backup: backupIdOf(id) }), site.rows()]).toEqual([undefined, ['b', 'b']]);
   }));
