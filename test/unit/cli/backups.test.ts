@@ -76,7 +76,7 @@ test.each(['', '2', '2 months ago', '2027-02-30', '2027-13-01', '2027-01-05 noon
 
 test.each([
   ['restore shop', /lost in database shop\/db.*mounts \/etc.*stops and starts web.*can undo/s],
-  ['restore shop --no-undo --json', /cannot undo/],
+  ['restore shop --json', /lost in database/],
   ['restore shop --as copy --quiet', /mounts \/etc/],
   ['restore shop/db --yes', /shoal restore shop --only db/],
   ['restore shop --ttl 1d --yes', /need --as/],

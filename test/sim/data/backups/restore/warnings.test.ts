@@ -56,6 +56,7 @@ it('promises no undo for a volume whose host is lost', async () => {
   await deploy('lost');
   await cli('backup create lost');
   expect(await cli('restore lost --dry-run')).toContain('you can undo this');
+  expect(await cli('restore lost --no-undo --dry-run')).toContain('You cannot undo this');
   mesh.kill(3);
   await mesh.until('the loss', () => mesh.host(1).platform.volumes.list('lost')[0]?.status === 'unreachable');
   expect(await cli('restore lost --dry-run')).toContain('You cannot undo this');
