@@ -80,7 +80,7 @@ it('needs no space for a copy with reflinks, and refuses one if the disk is low'
   await fill('first', 20);
   await shoal('backup create big');
   await fill('second', 5);
-  expect((await attempt('backup create big')).err).toMatch(/reserved for the apps.*--stop.*--live/s);
+  expect((await attempt('backup create big')).err).toMatch(/reserved for the apps.*--backup-mode stop.*"live"/s);
   await expectNoLeftovers(h2);
 });
 
@@ -106,11 +106,15 @@ it.each(['STOP', 'KILL'])('resumes the app if the agent gets SIG%s during the pa
   if (signal === 'KILL') await h1.stop('agent', 'KILL');
   else expect(await stateOf()).toBe('paused');
   await waitFor('the end of the pause', async () => (await stateOf()) === 'running');
+  const resumedMs = Date.now();
   if (signal === 'KILL') await h1.start('agent');
   else process.kill(pid, 'SIGCONT');
   expect(await shoal(`ps ${stack} --json`)).toContain('"ready": true');
-  expect((await attempt(`op watch ${id}`)).exitCode).not.toBe(0);
-  expect(await shoal(`backup ls ${stack}`)).not.toContain('complete');
+  // The interrupted copy is never used. If the steward has noticed that the host was down, it asks for a new one.
+  const { exitCode } = await attempt(`op watch ${id}`);
+  const backups: Backup[] = JSON.parse(await shoal(`backup ls ${stack} --json`));
+  const complete = backups.filter(({ state }) => state === 'complete');
+  expect(complete.map(({ takenAt }) => Date.parse(takenAt) > resumedMs)).toEqual(exitCode === 0 ? [true] : []);
   await expectNoLeftovers(h1);
   await shoal(`app rm ${stack}/app --yes`);
 });

@@ -142,7 +142,7 @@ it('follows a transfer, and leaves targets to the mesh admins', () =>
     await site.idle();
     mesh.backupServer.fault = 'down';
     const problem = await site.ended((await mesh.run(1, take, red)).operationId ?? '');
-    expect(problem).toMatch(/^Backup target "main" failed(?!.*s3\.test)/);
+    expect(problem).toMatch(/^"main" cannot be reached(?!.*s3\.test)/);
 
     await deployed(mesh, 1, { kind: 'stack.delete', stack: 'shop', volumes: true, others: 'remove' });
     await site.idle();
