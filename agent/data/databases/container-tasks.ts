@@ -12,7 +12,7 @@ import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../.
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
 import { drain, peek, through } from './byte-streams.ts';
-import { DUMP_EDGE_BYTES, formatOf, type Task, taskCommandOf } from './scripts.ts';
+import { DUMP_EDGE_BYTES, formatOf, taskCommandOf } from './scripts.ts';
 
 /** Concurrent dumps and loads on one host. */
 const TASKS_MAX = 16;
@@ -20,7 +20,8 @@ const ERROR_TEXT_BYTES = 1_024;
 const ZLIB_CHUNK_BYTES = 64 * 1_024;
 
 const TaskRequest = Type.Object({
-  direction: Type.Union([Type.Literal('dump'), Type.Literal('load')]),
+  /** A list is a command, whose input and output pass unchanged. */
+  task: Type.Union([Type.Literal('dump'), Type.Literal('load'), Type.Array(Type.String(), { minItems: 1 })]),
   containerId: ContainerIdSchema,
   engine: DatabaseEngine,
   tenant: Type.Optional(Tenant),
@@ -29,7 +30,7 @@ type TaskRequest = Type.Static<typeof TaskRequest>;
 const taskStream = defineStream('databases.task', { request: TaskRequest, timeoutMs: 30_000, toWorkers: true });
 
 /** A database server's container. */
-export const Server = Type.Object({ ...Type.Omit(TaskRequest, ['direction']).properties, hostId: HostIdSchema });
+export const Server = Type.Object({ ...Type.Omit(TaskRequest, ['task']).properties, hostId: HostIdSchema });
 export type Server = Type.Static<typeof Server>;
 
 export interface ContainerTasksDeps {
@@ -60,14 +61,14 @@ export class ContainerTasks {
     return drain(this.#run(server, 'load', dump, signal));
   }
 
-  async *#run(
-    { hostId, ...server }: Server,
-    direction: 'dump' | 'load',
-    input: Bytes | undefined,
-    signal: AbortSignal,
-  ) {
+  /** Runs a command in a server's container, and yields its output. @throws ShoalError container-exited unless it exits with 0 */
+  exec(server: Server, command: readonly string[], input: Bytes | undefined, signal: AbortSignal): Bytes {
+    return this.#run(server, [...command], input, signal);
+  }
+
+  async *#run({ hostId, ...server }: Server, task: TaskRequest['task'], input: Bytes | undefined, signal: AbortSignal) {
     const { calls } = this.#deps;
-    const request = { ...server, direction };
+    const request = { ...server, task };
     if (hostId === calls.hostId) yield* this.#runLocal(request, input, signal);
     else yield* exchangeBytes(await calls.open(hostId, taskStream, request, signal), input, signal);
   }
@@ -79,9 +80,10 @@ export class ContainerTasks {
     // An abandoned generator never reaches `finally`.
     untilDone.addEventListener('abort', this.#limit.take(request.tenant).release);
     try {
-      if (request.direction === 'load' && input !== undefined) return await this.#load(request, input, untilDone);
+      if (Array.isArray(request.task)) return yield* this.#exec(request, request.task, input ?? [], untilDone);
+      if (request.task === 'load' && input !== undefined) return await this.#load(request, input, untilDone);
       const gzip = createGzip({ level: 1, chunkSize: ZLIB_CHUNK_BYTES });
-      yield* through(this.#exec(request, 'dump', [], untilDone), gzip);
+      yield* through(this.#exec(request, taskCommandOf(request.engine, 'dump'), [], untilDone), gzip);
     } finally {
       done.abort();
     }
@@ -91,13 +93,14 @@ export class ContainerTasks {
     const { head, all } = await peek(gunzip(input), DUMP_EDGE_BYTES);
     if (head.length === 0) throw new ShoalError('invalid-request', msg('databases.empty-dump'));
     const { task, ending } = formatOf(request.engine, head.toString('latin1', 0, DUMP_EDGE_BYTES));
-    await drain(this.#exec(request, task, ending === undefined ? all : endingWith(all, ending), signal));
+    const command = taskCommandOf(request.engine, task);
+    await drain(this.#exec(request, command, ending === undefined ? all : endingWith(all, ending), signal));
   }
 
   /** Yields the output of a script. @throws ShoalError if the script or its input fails */
   async *#exec(
-    { containerId, engine }: TaskRequest,
-    task: Task,
+    { containerId }: TaskRequest,
+    command: readonly string[],
     input: Bytes | readonly Uint8Array[],
     signal: AbortSignal,
   ) {
@@ -105,7 +108,6 @@ export class ContainerTasks {
     const engineId = findLocalContainer(containerId)?.engineId;
     if (engineId === undefined)
       throw new ShoalError('not-found', msg('runtime.container-not-on-host', { host, container: containerId }));
-    const command = taskCommandOf(engine, task);
     const exec = await this.#deps.engine.exec(engineId, { command, tty: false, cols: 0, rows: 0 }, signal);
     let isRunning = true;
     const kill = () => void (isRunning && exec.kill().catch(ignore));

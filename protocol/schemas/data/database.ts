@@ -47,6 +47,8 @@ export const DatabaseRecord = Type.Object({
   passwordSecret: SecretName,
   /** The volumes that imports and upgrades have replaced, oldest first. */
   keptVolumes: Type.Array(DatabaseData, { maxItems: KEPT_VOLUMES_MAX }),
+  /** Present while it runs as three replicas under Patroni. `volume` is then per replica, and `image` is the base of theirs. */
+  ha: Type.Optional(Type.Object({})),
   createdAt: Timestamp,
 });
 export type DatabaseRecord = Type.Static<typeof DatabaseRecord>;
@@ -60,6 +62,7 @@ export const Database = Type.Object(
     }),
     operationId: Type.Optional(OperationIdSchema),
     host: Type.String({ description: 'The DNS name for the apps of its stack.' }),
+    readHost: Type.Optional(Type.String({ description: 'With high availability, the DNS name of the standbys.' })),
     port: Type.Integer(),
     containerId: Type.Optional(ContainerIdSchema),
     shellCommand: Type.Array(Type.String(), {
@@ -71,7 +74,7 @@ export const Database = Type.Object(
 export type Database = Type.Static<typeof Database>;
 
 export const DatabaseConnection = Type.Object(
-  { url: Type.String(), password: Type.String() },
+  { url: Type.String(), readUrl: Type.Optional(Type.String()), password: Type.String() },
   { $id: 'DatabaseConnection' },
 );
 export type DatabaseConnection = Type.Static<typeof DatabaseConnection>;
