@@ -5,7 +5,7 @@ import type { RoleSpec } from './schemas/workloads/version.ts';
 import { duration, integer, isMapping, like, type Reader, textOf, withoutUndefined } from './setting-reader.ts';
 
 export const roleCheckKinds = ['http', 'tcp', 'command'] as const;
-const SETTINGS = [...roleCheckKinds, 'shared', 'interval', 'timeout', 'retries'];
+const SETTINGS = [...roleCheckKinds, 'shared', 'default', 'interval', 'timeout', 'retries'];
 
 export type ReadRole =
   | { readonly ok: true; readonly role: RoleSpec }
@@ -52,6 +52,7 @@ export function readRole(name: string, settings: unknown): ReadRole {
     tcp: tcpPort === undefined ? undefined : { port: tcpPort },
     command: isList ? command.map(String) : read('command', shell),
     shared: read('shared', flag) || undefined,
+    default: read('default', flag) || undefined,
     intervalMs: read('interval', duration),
     timeoutMs: read('timeout', duration),
     retries: read('retries', integer(1, 100)),

@@ -927,6 +927,7 @@ export const en = {
   'replicaRole.remove': 'Remove role',
   'replicaRole.routeHint': 'Traffic goes only to the replicas with this role',
   'replicaRole.shared': 'Several replicas may have this role',
+  'replicaRole.default': "The app's own name leads only to this role",
   'repository.delete': 'Delete repository',
   'repository.deleteDescription': 'This deletes the repository and all its images.',
   'repository.deleteTitle': 'Delete {name}?',

@@ -3,6 +3,7 @@ export const roles = {
   'roles.name-invalid':
     '"{name}" is not a role name. Use up to 31 lowercase letters, digits and hyphens, starting with a letter. "tasks" and "none" are reserved.',
   'roles.one-check': 'A role needs exactly one of http, tcp and command.',
+  'roles.one-default': 'Only one role can be the default, and it cannot be shared. Remove "default" from this role.',
   'roles.setting-unknown': 'A role has no setting "{setting}". Use one of: {known}.',
   'roles.flag-invalid':
     '"{text}" is not a role check. Write NAME=http:PORT/PATH, NAME=tcp:PORT or NAME=command:COMMAND.',

@@ -5,6 +5,7 @@ import { appRecords } from '../../workloads/apps/records.ts';
 import type { NetworkApi } from './api.ts';
 import { deployedAttachments } from './core/desired-state.ts';
 import { exceptionsOf } from './core/egress-policy.ts';
+import { inRole } from './core/network-state.ts';
 import { listNetworks } from './core/networks.ts';
 import type { NetworkDiagnostics } from './network-diagnostics.ts';
 import type { NetworkHandle } from './network-extension.ts';
@@ -27,9 +28,12 @@ export function createNetworkApi(
       ...(allocation?.appUid === app.uid ? { address: allocation.address } : {}),
       networks: [...deployedAttachments(catalog, app)],
       ...(routed?.isDnsrr && { endpointMode: 'dnsrr' }),
-      endpoints: [...(routed?.endpoints ?? [])],
+      endpoints: [...(inRole(routed)?.endpoints ?? [])],
       ...(routed?.roles && {
-        roles: routed.roles.map(({ isShared: _, ...role }) => ({ ...role, endpoints: [...role.endpoints] })),
+        roles: routed.roles.map(({ isShared: _, isDefault: _isDefault, ...role }) => ({
+          ...role,
+          endpoints: [...role.endpoints],
+        })),
       }),
       ...exceptionsOf(catalog, { stack, app: name, appUid: app.uid }),
     };

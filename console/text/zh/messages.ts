@@ -908,6 +908,7 @@ export const zh: Messages = {
   'replicaRole.remove': '移除角色',
   'replicaRole.routeHint': '流量只发往具有此角色的副本',
   'replicaRole.shared': '多个副本可同时具有此角色',
+  'replicaRole.default': '应用自身的名称只指向此角色',
   'repository.delete': '删除仓库',
   'repository.deleteDescription': '连同其全部镜像。',
   'repository.deleteTitle': '删除 {name}？',

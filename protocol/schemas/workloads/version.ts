@@ -151,6 +151,9 @@ const RoleSpec = Type.Object(
     name: RoleName,
     ...Type.Pick(HealthSpec, ['command', 'http', 'tcp']).properties,
     shared: Type.Optional(Type.Boolean({ description: 'Several replicas may have the role at once.' })),
+    default: Type.Optional(
+      Type.Boolean({ description: "The app's own names, and routes without a role, lead only to this role." }),
+    ),
     intervalMs: Type.Optional(Type.Integer({ minimum: 250, maximum: 60_000, description: 'Default: 1 s.' })),
     timeoutMs: Type.Optional(Type.Integer({ minimum: 100, maximum: 30_000, description: 'Default: 2 s.' })),
     retries: Type.Optional(

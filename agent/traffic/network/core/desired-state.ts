@@ -193,9 +193,15 @@ export function networkAppSpecOf(
 ): NetworkAppSpec {
   const address = addressOf();
   const roles =
-    deployedRoles(catalog, app)?.map(({ name, shared }) => {
+    deployedRoles(catalog, app)?.map(({ name, shared, default: isDefault }) => {
       const own = addressOf(name);
-      return { name, ...(own && { address: own }), ...(shared && { isShared: true }), endpoints: [] };
+      return {
+        name,
+        ...(own && { address: own }),
+        ...(shared && { isShared: true }),
+        ...(isDefault && { isDefault }),
+        endpoints: [],
+      };
     }) ?? before?.roles;
   const specs = app.deployments.flatMap(({ version }) => readVersion(catalog, app, version)?.spec ?? []);
   return {

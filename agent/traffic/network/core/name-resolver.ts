@@ -6,6 +6,7 @@ import { defaultHostname, replicaName } from '../../../workloads/runtime/core/ho
 import { byId, keyOf, splitState } from './network-model.ts';
 import {
   type AppNetworkState,
+  defaultRoleOf,
   inRole,
   type NetworkApp,
   type NetworkContainer,
@@ -224,7 +225,9 @@ export class NameResolver {
 
   #addressesOf(match: Match, client: Client): readonly string[] {
     const { app, prefix } = match;
-    if (prefix === undefined && app.address !== undefined && !app.isDnsrr && !isOwnName(match, client))
+    // Only connections to the app address are reset when the role moves.
+    const isDirect = app.isDnsrr && defaultRoleOf(app) === undefined;
+    if (prefix === undefined && app.address !== undefined && !isDirect && !isOwnName(match, client))
       return [app.address];
     if (prefix !== undefined && prefix !== 'tasks' && !isReplicaNumber(prefix))
       return [inRole(app, prefix)?.address ?? []].flat();

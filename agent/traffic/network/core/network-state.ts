@@ -182,10 +182,15 @@ export interface NetworkApp {
 export interface AppRole extends Pick<NetworkApp, 'address' | 'endpoints'> {
   readonly name: string;
   readonly isShared?: boolean;
+  /** The app's own names and address, and its routes without a role, lead only to this role. */
+  readonly isDefault?: boolean;
 }
 
-/** Narrows an app to one of its roles, if one is given. A role that it does not declare has no address and no endpoints. */
-export function inRole(app: NetworkApp | undefined, name: string | undefined): NetworkApp | undefined {
+export const defaultRoleOf = (app: NetworkApp | undefined): AppRole | undefined =>
+  app?.roles?.find(({ isDefault }) => isDefault);
+
+/** Narrows an app to one of its roles, or else to its default role. A role that it does not declare has no address and no endpoints. */
+export function inRole(app: NetworkApp | undefined, name = defaultRoleOf(app)?.name): NetworkApp | undefined {
   if (app === undefined || name === undefined) return app;
   const { address, endpoints = [] } = app.roles?.find((role) => role.name === name) ?? {};
   return { stack: app.stack, app: app.app, networks: app.networks, ...(address && { address }), endpoints };

@@ -6,6 +6,7 @@ import { natRules } from './nat-rules.ts';
 import {
   type AppNetworkState,
   BRIDGE,
+  defaultRoleOf,
   inRole,
   type NetworkApp,
   type NetworkContainer,
@@ -40,7 +41,7 @@ export const activeEndpoints = (app: NetworkApp | undefined): NetworkApp['endpoi
 
 /** Returns the endpoints that get new connections through the app's name or address. */
 export const namedEndpoints = (app: NetworkApp): NetworkApp['endpoints'] =>
-  app.unreadyEndpoints ?? activeEndpoints(app);
+  defaultRoleOf(app)?.endpoints ?? app.unreadyEndpoints ?? activeEndpoints(app);
 
 /** Indexes the apps by `stack/app`. */
 export const appsByKey = (state: NetworkState): ReadonlyMap<string, NetworkApp> =>

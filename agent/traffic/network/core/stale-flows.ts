@@ -1,6 +1,6 @@
 import { contains, gatewayOf } from '../../../../protocol/ipv4.ts';
 import { address, cidr, port } from './literals.ts';
-import { inRole, type NetworkState } from './network-state.ts';
+import { defaultRoleOf, inRole, type NetworkApp, type NetworkState } from './network-state.ts';
 import { activeEndpoints, appsByKey, namedEndpoints } from './ruleset.ts';
 
 /** The connections that must not outlive a change of state. The rules see only the first packet of a connection. */
@@ -41,11 +41,17 @@ export function staleFlows(before: NetworkState, after: NetworkState): StaleFlow
   return { filters: [...new Set(filters)], subnets, ...(resets.length > 0 && { resets }) };
 }
 
+/** The address of an app that has or gets a default role counts as a role without a name. */
+function rolesOf(app: NetworkApp, next: NetworkApp | undefined) {
+  const own = { name: undefined, address: app.address, isShared: false, endpoints: namedEndpoints(app) };
+  return [...(app.roles ?? []), ...((defaultRoleOf(app) ?? defaultRoleOf(next)) ? [own] : [])];
+}
+
 function staleRoleFlows(before: NetworkState, after: NetworkState) {
   const [resets, filters]: [string[], string[]] = [[], []];
   const apps = appsByKey(after);
-  for (const [key, { roles = [] }] of appsByKey(before))
-    for (const { name, address: own, isShared, endpoints } of roles) {
+  for (const [key, app] of appsByKey(before))
+    for (const { name, address: own, isShared, endpoints } of rolesOf(app, apps.get(key))) {
       const kept = inRole(apps.get(key), name)?.endpoints.map((endpoint) => endpoint.address) ?? [];
       const forwards = before.portForwards.filter(({ appKey, role }) => appKey === key && role === name);
       for (const old of endpoints.filter((endpoint) => !kept.includes(endpoint.address))) {

@@ -204,6 +204,8 @@ function validateRoles({ roles = [], networkMode }: VersionSpec): FieldError[] {
     const pointer = `/spec/roles/${index}`;
     if (roles.findIndex(({ name }) => name === role.name) < index)
       return { pointer: `${pointer}/name`, detail: msg('apps.field-duplicate', { value: role.name }) };
+    if (role.default && (role.shared || roles.findIndex((each) => each.default) < index))
+      return { pointer: `${pointer}/default`, detail: msg('roles.one-default') };
     const kinds = roleCheckKinds.filter((kind) => role[kind] !== undefined);
     return kinds.length === 1 ? [] : { pointer, detail: msg('roles.one-check') };
   });

@@ -13,6 +13,7 @@ export interface RoleDraft {
   readonly path: string;
   readonly command: string;
   readonly isShared: boolean;
+  readonly isDefault: boolean;
   readonly interval: string;
   /** Its settings without a form field are preserved. */
   readonly before: RoleSpec;
@@ -26,13 +27,14 @@ export const roleDraftOf = (role: RoleSpec, key: string): RoleDraft => ({
   path: role.http?.path ?? '',
   command: role.command?.join('\n') ?? '',
   isShared: role.shared === true,
+  isDefault: role.default === true,
   interval: role.intervalMs === undefined ? '' : writeDuration(role.intervalMs),
   before: role,
 });
 
 /** Text that cannot be parsed becomes 0, which the schema refuses at that field. */
 export function roleOf(draft: RoleDraft): RoleSpec {
-  const { http, tcp: _tcp, command, shared: _shared, intervalMs: _interval, ...kept } = draft.before;
+  const { http, tcp: _tcp, command, shared: _shared, default: _default, intervalMs: _interval, ...kept } = draft.before;
   const port = parseInteger(draft.port) ?? 0;
   const checks = {
     http: { http: { ...withoutUndefined({ ...http, path: draft.path.trim() || undefined }), port } },
@@ -45,6 +47,7 @@ export function roleOf(draft: RoleDraft): RoleSpec {
     name: draft.name.trim(),
     ...checks[draft.kind],
     ...(draft.isShared && { shared: true }),
+    ...(draft.isDefault && { default: true }),
     ...(draft.interval.trim() !== '' && { intervalMs: parseDurationOrSeconds(draft.interval) ?? 0 }),
   };
 }

@@ -90,6 +90,11 @@ function OneRole({ draft, errorOf, onChange, onRemove }: OneRoleProps) {
         isChecked={draft.isShared}
         onCheck={(isShared) => onChange({ isShared })}
       />
+      <CheckField
+        label={t('replicaRole.default')}
+        isChecked={draft.isDefault}
+        onCheck={(isDefault) => onChange({ isDefault })}
+      />
       <button type="button" class="quiet" onClick={onRemove}>
         {t('replicaRole.remove')}
       </button>

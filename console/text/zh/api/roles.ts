@@ -2,6 +2,7 @@ export const roles = {
   'roles.name-invalid':
     '“{name}”不是有效的角色名。请使用最多 31 个小写字母、数字和连字符，并以字母开头。“tasks”和“none”是保留名称。',
   'roles.one-check': '角色必须且只能设置 http、tcp 和 command 中的一项。',
+  'roles.one-default': '只能有一个默认角色，且它不能是共享角色。请移除此角色的 "default"。',
   'roles.setting-unknown': '角色没有“{setting}”这项设置。可用的设置：{known}。',
   'roles.flag-invalid':
     '“{text}”不是有效的角色检查。请写成 NAME=http:PORT/PATH、NAME=tcp:PORT 或 NAME=command:COMMAND。',

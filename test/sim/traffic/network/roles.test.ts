@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Exec } from '../../../../agent/foundation/docker/engine.ts';
 import { NameResolver } from '../../../../agent/traffic/network/core/name-resolver.ts';
+import { namedEndpoints } from '../../../../agent/traffic/network/core/ruleset.ts';
+import { staleFlows } from '../../../../agent/traffic/network/core/stale-flows.ts';
 import { appAddressRecords } from '../../../../agent/traffic/network/records.ts';
 import { gatewayOf } from '../../../../protocol/ipv4.ts';
 import { msg, verbatim } from '../../../../protocol/messages/message.ts';
@@ -187,6 +189,31 @@ describe('the name of a role', () => {
       await mesh.advance(10_000);
       expect(mesh.host(1).platform.containers(db)[0]?.roles).toMatchObject([{ name: 'true' }]);
       expect(unfinished.size).toBeLessThanOrEqual(1);
+    }));
+});
+
+describe('a default role', () => {
+  const withDefault = roles.map((role) => ({ ...role, default: !role.shared }));
+
+  it('gets all traffic of the app address and of routes, and resets it when it moves', () =>
+    onMesh({ hosts: 3 }, async (mesh) => {
+      const { on, promote } = await database(mesh, 3, { roles: withDefault });
+      const state = () => mesh.host(2).dataplane.state ?? expect.fail();
+      const app = () => state().apps[0] ?? expect.fail();
+      const proxied = () => mesh.host(2).proxy.state?.routes[0]?.backend.endpoints.map(({ address }) => address);
+      await mesh.run(1, { kind: 'route.put', ...db, host: 'db.test', targetPort: 80 });
+      expect(namedEndpoints(app())).toEqual([]);
+      await promote(on(1));
+      const before = state();
+      await promote(on(3));
+      expect(namedEndpoints(app())).toMatchObject([{ address: on(3).address }]);
+      expect(staleFlows(before, state()).resets).toContain(
+        `-p tcp --orig-dst ${app().address} --reply-src ${on(1).address}`,
+      );
+      await mesh.until('the route', () => proxied()?.join() === on(3).address);
+
+      const shared = roles.map((role) => ({ ...role, default: true }));
+      await expect(mesh.run(1, deployOf('db', 3, { roles: shared }))).rejects.toThrow('Only one role');
     }));
 });
 

@@ -6,6 +6,7 @@ import { shortIdOf } from '../../../../../protocol/schemas/traffic/nat-paths.ts'
 import type { NetworkAttachment } from '../../../../../protocol/schemas/traffic/network.ts';
 import type { App, Deployment } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
+import { withoutUndefined } from '../../../../../protocol/setting-reader.ts';
 import { unknownCapacity } from '../../../../../protocol/unknown-capacity.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { allowListRecords, ownerRecords } from '../../../../foundation/access/records.ts';
@@ -156,7 +157,12 @@ function redactedVersion(scope: WorkerScope, version: Version): Version {
     ...(endpointMode && { endpointMode }),
     ...(compose && { compose }),
     ...(zoneRouting === false && { zoneRouting }),
-    ...(roles && { roles: roles.map(({ name, shared }) => ({ name, ...(shared && { shared }) })) }),
+    ...(roles && {
+      roles: roles.map(({ name, shared, default: isDefault }) => ({
+        name,
+        ...withoutUndefined({ shared, default: isDefault }),
+      })),
+    }),
   };
   const hidden = { memoryBytes: 0, specHash: HIDDEN, createdBy: HIDDEN };
   return { stack, app, appUid, number, id: versionIdOf(version), spec, createdAt, ...hidden };
