@@ -91,6 +91,19 @@ const texts = {
   'to.volume': { en: 'Into another volume', zh: '恢复到另一个卷' },
   into: { en: 'Volume that gets the data', zh: '接收数据的卷' },
   parts: { en: 'Volumes and databases', zh: '卷和数据库' },
+  'to.table': { en: 'One table: copy it into the live database', zh: '单个表：复制到运行中的数据库' },
+  onlyDatabase: { en: 'Database', zh: '数据库' },
+  withApps: { en: 'All, with the apps of the stack', zh: '全部，包括堆栈的应用' },
+  table: { en: 'Table', zh: '表' },
+  tableHint: { en: 'Such as orders or sales.Orders. Case matters.', zh: '例如 orders 或 sales.Orders，区分大小写。' },
+  tableCreated: {
+    en: '{name} does not exist in {database}, and is created.',
+    zh: '{database} 中没有 {name}，将创建它。',
+  },
+  tableReplaced: {
+    en: '{name} exists in {database}. All its rows are replaced, and kept in the schema shoal_replaced.',
+    zh: '{database} 中已有 {name}。它的所有行将被替换，并保存在模式 shoal_replaced 中。',
+  },
   onePart: { en: 'Select exactly one volume.', zh: '请只选择一个卷。' },
   isDataOnly: {
     en: 'Data only: keep the current apps, variables, secrets and routes',

@@ -22,6 +22,7 @@ export const operationKinds = {
   'operation-kinds.stack-remove': 'removal of stack {stack}',
   'operation-kinds.stack-rename': 'rename of stack {stack} to {name}',
   'operation-kinds.stack-rollback': 'rollback of stack {stack}',
+  'operation-kinds.table-restore': 'restore of a table of stack {stack}',
   'operation-kinds.volume-create': 'creation of volume {volume}',
   'operation-kinds.volume-failover': 'failover of volume {volume}',
   'operation-kinds.volume-move': 'move of volume {volume} from {from} to {to}',

@@ -27,6 +27,7 @@ export const steps = {
   'steps.copy-live': 'Copy the data to {name} while the apps run',
   'steps.copy-settings': 'Copy the backup settings and the standby to volume {name}',
   'steps.create-key': 'Create a key, and send it to the members',
+  'steps.copy-table': 'Copy the table into the live database',
   'steps.copy-stack': 'Copy the secrets, data and databases',
   'steps.create-volume': 'Create volume {name}',
   'steps.delete-app': 'Delete app {name}',

@@ -14,9 +14,11 @@ export function parsePastTime(text: string, nowMs = Date.now()): string {
     .replace(/^yesterday$/, '1d')
     .replace(/ ago$/, '')
     .replace(/(\d+) ?w(eeks?)?\b/, (_, weeks) => `${weeks * 7}d`)
-    .replaceAll(/(second|minute|min|hour|day)s?/g, (unit) => unit.charAt(0));
+    .replaceAll(/(second|sec|minute|min|hour|day)s?/g, (unit) => unit.charAt(0));
   const [, day, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ](.+))?$/.exec(text) ?? [];
-  const at = new Date(day === undefined ? nowMs - (parseDuration(duration) ?? Number.NaN) : `${day}T${time}`);
+  // PostgreSQL writes a zone as `+00` in results, and as ` UTC` in its log.
+  const zoned = time.replace(/ UTC$/, 'Z').replace(/ ?([+-]\d\d)$/, '$1:00');
+  const at = new Date(day === undefined ? nowMs - (parseDuration(duration) ?? Number.NaN) : `${day}T${zoned}`);
   // Date reads February 30 as a day in March.
   if (at.getTime() >= 0 && (day === undefined || new Date(day).toISOString().startsWith(day))) return at.toISOString();
   throw usageError(`invalid time '${text}': expected a value such as '2 hours ago', 3d or '2027-01-31 12:00'`);

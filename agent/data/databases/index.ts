@@ -52,7 +52,7 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     upgrade: upgradeDatabase(deps),
     remove: removeDatabase(deps),
   };
-  return { api, services: api, adds };
+  return { api, services: { ...api, databaseTasks: deps.tasks }, adds };
 }
 
 export type DatabasesServices = ReturnType<typeof createDatabasesModule>['services'];

@@ -13,6 +13,8 @@ export interface StoredStack {
   /** Bring back what the stack needs and the mesh no longer has, such as images. They run first. */
   readonly objects?: readonly Command[];
   readonly spareBytes?: number;
+  /** The fork gets the databases whose data is in `backup`, and nothing else of the stack. */
+  readonly hasOnlyDatabases?: boolean;
 }
 
 /** A request, with what only the agent itself can give. */

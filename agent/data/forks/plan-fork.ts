@@ -113,15 +113,19 @@ export async function planFork(
   const { name: stack, stored, lift = [], ttlMs, healthyDeadlineMs, isDataOnly, drill } = options;
   const { secretValues, clock } = deps;
   const old = { ...deps, records: stored?.records ?? deps.records };
-  const running = readRunningStack(old, source);
+  const only = stored?.hasOnlyDatabases ? stored.backup.volumes : undefined;
+  const running = readRunningStack(old, source, only !== undefined);
   const team = checkRequest(deps, source, options);
   const names = running.document.apps.map(({ name }) => name);
-  const links = copiedLinksOf(old.records, source, stack).filter(({ app }) => app === undefined || names.includes(app));
+  const allLinks = copiedLinksOf(old.records, source, stack);
+  const links = only ? [] : allLinks.filter(({ app }) => app === undefined || names.includes(app));
   // The apps of a stack need no link to use its own databases.
   const unlinked = (isDataOnly ? [] : old.records.list(databaseRecords.prefix(source)))
     .filter(({ value }) => deployedVersionOf(old.records, value))
     .map(({ value: { name } }) => ({ database: { stack, name }, source: { stack: source, name } }));
-  const pairs = [...links, ...unlinked];
+  const isChosen = ({ source: id }: Pick<CopiedLink, 'source'>) =>
+    only?.some((each) => each.stack === id.stack && each.database?.name === id.name);
+  const pairs = only ? [...allLinks, ...unlinked].filter(isChosen) : [...links, ...unlinked];
   const passwordOf = (database: CopiedLink['source']) =>
     decode(readSecret(old, database.stack, passwordSecretOf(database.name)));
   const listed = options.secrets ?? [];
@@ -173,17 +177,20 @@ export async function planFork(
     ...facts,
     withheldSecrets: namesOf(isDataOnly ? [] : copied.filter.withheld),
     databaseSecrets: namesOf(copied.filter.forDatabases),
-    emptyVolumes: namesOf(uncopied),
+    emptyVolumes: namesOf(only ? [] : uncopied),
   };
   const notices = [
     ...(running.deploy ? [notice('note', msg('forks.copying', { source, number: running.deploy }))] : []),
     ...copied.notices,
     ...base.notices,
     ...reportOrigin(fork, options.allowMissing === true),
-    ...reportOthers(old.records, source, names, pairs),
+    ...(only ? [] : reportOthers(old.records, source, names, pairs)),
     ...definition.notices,
   ];
-  const filled = volumes.map(({ volume, sizeBytes }) => ({ stack, name: volume.volume, sizeBytes, isReplaced: false }));
+  const filled = volumes.map(({ volume, sizeBytes }) => {
+    const database = databases.copies.get(volume.from)?.drafted.app.name;
+    return { stack, name: volume.volume, ...(database && { database }), sizeBytes, isReplaced: false };
+  });
   const plan = { apps: [], seeds: [], fork, notices, volumes: filled, stoppedApps: [] };
   if (definition.document === undefined) return { plan, command: () => Promise.reject(invalid(notices)) };
 

@@ -80,16 +80,22 @@ function withMountsOf({ localMounts: _, ...app }: StackApp, planned: StackApp): 
 /**
  * Reads the deploy that a stack runs, and what has changed since. `deps.records` may be another catalog than the current one.
  *
+ * @param isEmpty reads it as if it had no source and no apps
  * @throws ShoalError not-found, not-ready
  */
-export function readRunningStack(deps: StacksDeps, stack: string) {
+export function readRunningStack(deps: StacksDeps, stack: string, isEmpty = false) {
   const { records } = deps;
-  const deploy = currentDeployOf(records, stack);
+  const deploy = isEmpty ? undefined : currentDeployOf(records, stack);
   const hasOwnApps = inventoryOf(records, stack).apps.length === 0 && records.list(appRecords.prefix(stack)).length > 0;
-  if (!hasOwnApps) existingStack(deps, stack);
-  if (deploy === undefined && !hasOwnApps) throw new ShoalError('not-found', msg('stacks.no-good-deploy', { stack }));
+  if (!hasOwnApps && !isEmpty) existingStack(deps, stack);
+  if (deploy === undefined && !hasOwnApps && !isEmpty)
+    throw new ShoalError('not-found', msg('stacks.no-good-deploy', { stack }));
   const changes = deploy && readChanges(deps, stack, deploy.operationId);
-  const document = changes ? declaredDocumentOf(changes) : documentOfApps(records, stack);
+  const document: PinnedDocument = changes
+    ? declaredDocumentOf(changes)
+    : isEmpty
+      ? { apps: [] }
+      : documentOfApps(records, stack);
   const input = {
     ...reviewInputOf(deps, stack),
     readFile: (app: string, sha256: string) => readAppFile(deps, stack, app, sha256),

@@ -18,7 +18,9 @@ export const ForkOrigin = Type.Object({
   limits: forkLimitList(
     '`cron`: cron jobs start no runs. `network`: no connection leaves the fork. `url`: only team members can open its URLs.',
   ),
-  drill: Type.Optional(Type.String({ ...OperationIdSchema, description: 'The drill that removes this fork.' })),
+  drill: Type.Optional(
+    Type.String({ ...OperationIdSchema, description: 'The drill or table restore that removes this fork.' }),
+  ),
   withheldSecrets: forkNameList('The secrets and variables that got a random value.'),
   databaseSecrets: forkNameList("The secrets and variables that were copied because they open the fork's databases."),
   emptyVolumes: forkNameList('The volumes and host paths whose data was not copied.'),

@@ -181,6 +181,13 @@ export const backupActions: Readonly<Record<string, Action>> = {
     const backup = await chooseBackup(turn);
     return backup && restoreAs(turn, backup.stack, { backup: backup.id });
   }),
+  'restore-table': sends('restoreStack', { features: ['backups', 'databases'], weight: 1 }, async (turn) => {
+    const backup = await chooseBackup(turn, ({ volumes }) => volumes.some(({ database }) => database));
+    if (backup === undefined) return;
+    const { stack, id } = backup;
+    const { request } = await planRestore(turn.client, stack, { backup: id, table: 'prices', replaceTable: true });
+    return { command: `restore ${stack} --backup ${id} --table prices`, request };
+  }),
   drill: sends('restoreStack', { ...backups, weight: 1 }, async (turn) => {
     const { name: stack } = (await turn.stack()) ?? {};
     if (stack === undefined) return;

@@ -3,6 +3,7 @@ import type { Clock } from '../../../agent/foundation/lib/clock.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
+import { isTableTask, tableTask } from '../../framework/table-task.ts';
 import { pulling } from '../../sim/images/registry/image-scenario.ts';
 
 const PULL_MS = 400;
@@ -45,6 +46,7 @@ export function simulateDocker(host: MemoryHost, clock: Clock): void {
     const container = await engine.inspect(engineId, signal);
     if (container?.state !== 'running') throw new ShoalError('conflict', messageOfError('it is not running'));
     const isRunning = () => engine.containers.some((each) => each.engineId === engineId && each.state === 'running');
+    if (isTableTask(command)) return tableTask(command, filesOf(host, container) ?? new Map());
     return databaseTask(
       filesOf(host, container) ?? new Map(),
       command.join().includes('exec pg_dumpall'),

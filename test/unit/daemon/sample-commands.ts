@@ -76,6 +76,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'image.push', repository, manifest },
   { kind: 'image.push', repository, manifest, tag: '1' },
   { kind: 'image.restore', repository, manifest, backup: { stack: 'shop', id: backup } },
+  { kind: 'table.restore', stack: 'web', table: 't', isReplaced: false, copy: 'copy', source: {} },
   { kind: 'drill.start', stack: 'web' },
   { kind: 'image.untag', repository, tag: '1' },
   { kind: 'image.delete', repository, digest },

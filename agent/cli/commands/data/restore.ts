@@ -32,6 +32,7 @@ interface RestoreFlags extends RunFlags, ConfirmFlags, BackupChoiceFlags, ForkFl
   readonly only?: string[];
   readonly skip?: string[];
   readonly into?: { readonly stack: string; readonly volume: string };
+  readonly table?: string;
   readonly host?: string;
   readonly dataOnly?: boolean;
   readonly allowShared?: boolean;
@@ -43,13 +44,14 @@ interface RestoreFlags extends RunFlags, ConfirmFlags, BackupChoiceFlags, ForkFl
 const HELP: ShortHelp = {
   examples: [
     "shoal restore shop --at '2 hours ago'",
-    'shoal restore shop --only db --dry-run',
+    "shoal restore shop --at '10 minutes ago' --table orders",
     'shoal restore shop --at yesterday --as shop-old --ttl 1d',
   ],
   flags: {
     at: 'Use the last backup before this time',
     backup: "Use one of 'shoal backup ls STACK' (default: the latest)",
     only: 'Restore only this volume, database or app',
+    table: 'Copy only this table back into the live database',
     as: 'Restore into a new fork, and leave the stack as it is',
     'data-only': 'Keep the current apps, variables, secrets and routes',
     'dry-run': 'Show what would be lost without restoring',
@@ -65,6 +67,7 @@ function addRestore(program: Command, handle: Handle): void {
     .addOption(repeatable('--only <name>', 'Restore only the data of this volume, database or app'))
     .addOption(repeatable('--skip <name>', 'Leave the data of this volume, database or app as it is'))
     .addOption(option('--into <stack/volume>', 'Put the one volume of --only into this volume', parseVolumeName))
+    .option('--table <name>', 'Copy only this [SCHEMA.]TABLE back into the live PostgreSQL database')
     .option('--host <host>', 'Host for the data (default: the current host, if it is alive)')
     .option('--data-only', 'Keep the current apps, variables, secrets and routes')
     .option('--allow-shared', 'Also restore the databases that other stacks use')
@@ -85,12 +88,14 @@ async function restore(session: Session, flags: RestoreFlags, [name = '']: reado
   const plan = await planRestore(session, flags, stack, request);
   if (plan === undefined) return;
   const consequence = consequenceOf(plan);
-  const needsConfirmation = flags.as === undefined || plan.risks?.some((risk) => risk.needsConfirmation);
+  const replaceTable = plan.table?.isReplaced;
+  const needsConfirmation =
+    (replaceTable ?? flags.as === undefined) || plan.risks?.some((risk) => risk.needsConfirmation);
   if (!needsConfirmation || flags.yes || flags.confirm) session.info(consequence);
   if (needsConfirmation) await confirm(session, flags, stack, consequence);
   // A backup that has finished since the plan must not take the place of the confirmed one.
   const confirmed = { backup: plan.backup, at: undefined, acceptedRisks: plan.risks?.map(({ id }) => id) };
-  await startRestore(session, flags, stack, { ...request, ...confirmed }, plan);
+  await startRestore(session, flags, stack, { ...request, ...confirmed, replaceTable }, plan);
 }
 
 function requestOf(flags: RestoreFlags): Request {
@@ -107,6 +112,7 @@ function requestOf(flags: RestoreFlags): Request {
     skip,
     into: into && { stack: into.stack, name: into.volume },
     host,
+    table: flags.table,
     isDataOnly: flags.dataOnly,
     allowShared,
     allowMissing,
@@ -116,7 +122,7 @@ function requestOf(flags: RestoreFlags): Request {
 }
 
 /** Says which backup a restore uses, and what is lost by it. */
-function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, risks = [] }: RestorePlan): string {
+function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, table, risks = [] }: RestorePlan): string {
   const named = (isReplaced: boolean) =>
     volumes
       .filter((each) => each.isReplaced === isReplaced)
@@ -126,7 +132,9 @@ function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, risks =
   const noUndo = notices.find(({ codedDetail }) => codedDetail?.code === 'restores.no-undo');
   const sentences = [
     `This restores backup ${backup} from ${pastTimeText(takenAt)}.`,
-    created && `It fills ${created}.`,
+    table ? `It changes only table ${table.name} of database ${table.database}.` : created && `It fills ${created}.`,
+    table?.isReplaced === false && 'That table does not exist now, and is created.',
+    table?.isReplaced && 'That table exists: all its rows are replaced, and kept in the schema shoal_replaced.',
     replaced && `Everything written since then is lost in ${replaced}.`,
     ...risks.map(({ needsConfirmation, detail }) => needsConfirmation && detail),
     stoppedApps.length > 0 && `It stops and starts ${stoppedApps.join(', ')}.`,
@@ -167,6 +175,8 @@ export async function startRestore(
   if (flags.detach || session.options.json || body.as === undefined) return;
   const copy = await api.call('getStack', { params: { stack: body.as } });
   session.lines(stackUrlLines(copy, session.paint));
+  for (const { database } of plan?.volumes ?? [])
+    if (database) session.info(`to connect to the copy of the database: shoal db shell ${copy.name}/${database}`);
   if (copy.fork?.limits.length)
     session.info(`${limitsText(copy.fork)}; to change that: shoal stack set ${copy.name} --lift LIMIT`);
   if (copy.expiresAt !== undefined) session.info(`the fork will be removed at ${copy.expiresAt}`);

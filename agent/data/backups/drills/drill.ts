@@ -4,7 +4,6 @@ import type { BackupRecord } from '../../../../protocol/schemas/data/backups/bac
 import type { DrillInput, DrillResult } from '../../../../protocol/schemas/data/backups/schedule.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
-import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { outsidePauseOf } from '../../../foundation/hosts/core/outside-pause.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
@@ -13,14 +12,12 @@ import { defineOperation } from '../../../foundation/operations/operation-kind.t
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
 import { failureOf, NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
 import { inventoryOf } from '../../../stacks/deploys/core/inventory.ts';
-import { DRILL_ACTOR_ID } from '../../../stacks/deploys/core/stack-actor.ts';
-import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
-import { deployStateOf, forkOf, readStack } from '../../../workloads/apps/core/stacks.ts';
+import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { HEALTHY_DEADLINE_MS } from '../../../workloads/runtime/core/startup.ts';
-import { forkActorOf } from '../../forks/core/forks.ts';
 import { backupsOf } from '../core/backups.ts';
 import { isOffSite } from '../core/places.ts';
 import type { RestoresApi } from '../restore/api.ts';
+import { drillActorOf, removeCopy, startCopy } from '../restore/temporary-fork.ts';
 import { schedulesUsing } from '../schedules/core/schedules.ts';
 import type { SchedulesDeps } from '../schedules/deps.ts';
 import { drillOperation, drillsInTurn, runningDrillsOf } from './core/decisions.ts';
@@ -32,12 +29,6 @@ const DRILL_HOURS_MAX = 12;
 
 export type DrillsDeps = SchedulesDeps & { readonly platform: RestoresApi };
 type Input = DrillInput & { readonly copy: string };
-
-/** Removes copies, also after their stack has got another owner. */
-export const drillAdmin: Actor = { id: DRILL_ACTOR_ID, role: 'admin' };
-
-/** A drill has the rights of its stack's team, so that team's quotas and grants apply. */
-const drillActorOf = (view: CatalogView, stack: string): Actor => ({ ...forkActorOf(view, stack), id: DRILL_ACTOR_ID });
 
 /** Returns the backup that a drill proves. By default that is the latest one in the place where the schedule keeps them. @throws ShoalError not-found */
 export function backupToProve(view: CatalogView, stack: string, { backup, place }: DrillInput): BackupRecord {
@@ -72,7 +63,7 @@ export const defineDrill = (deps: DrillsDeps) =>
       });
       const turn = await op.step('wait-for-drills', (step) => awaitTurn(deps, op, step));
       found.backup = turn.backup;
-      const remove = (step: StepScope) => removeCopy(deps, step, copy);
+      const remove = (step: StepScope) => removeCopy(records, step, copy);
       op.undo(`remove-copy ${copy}`, remove);
       Object.assign(found, await op.step(`prove-backup ${copy}`, (step) => prove(deps, op, step, turn)));
       await op.commit();
@@ -92,12 +83,8 @@ async function prove(deps: DrillsDeps, op: Op<Input>, step: StepScope, turn: { b
   const { copy, ...options } = op.input;
   const record = backupToProve(records, op.stack, turn);
   const defaults = { place: record.places.find(isOffSite) ?? IN_MESH, healthyDeadlineMs: HEALTHY_DEADLINE_MS };
-  const request = { ...defaults, ...options, backup: record.id, as: copy, drill: op.record.id };
-  // An earlier steward may have started the restore.
-  const id =
-    forkOf(records, copy)?.drill === op.record.id
-      ? deployStateOf(records, copy)?.operationId
-      : await step.send(await platform.restores.command(op.stack, request, { actor: step.actor, signal: step.signal }));
+  const request = { ...defaults, ...options, backup: record.id, as: copy };
+  const id = await startCopy(records, platform.restores, step, request);
   await step.join(id, () => {
     if (outsidePauseOf(records) || !canDrill(records, op.stack))
       throw new ShoalError('cancelled', msg('apps.cancelled'));
@@ -115,12 +102,4 @@ async function prove(deps: DrillsDeps, op: Op<Input>, step: StepScope, turn: { b
   for (const notice of notices) op.note(notice);
   const restoreMs = Math.max(0, Math.round(elapsedMs(clock, turn.startedMs)));
   return { restoreMs, notices: notices.map((notice) => toDetail(notice, 512)) };
-}
-
-/** Only a stack that a drill has created is removed, never a user's with the same name. */
-async function removeCopy({ records }: DrillsDeps, step: StepScope, stack: string): Promise<void> {
-  const isGone = () => forkOf(records, stack)?.drill === undefined;
-  if (!isGone()) await step.send({ kind: 'stack.delete', stack, volumes: true }, { actor: drillAdmin });
-  const hasEnded = () => isGone() || runningOperationOf(records, stack) === undefined;
-  await step.wait(() => undefined, hasEnded, { timeoutMs: HOUR_MS });
 }

@@ -9,10 +9,11 @@ import type { Result } from '../../../foundation/lib/controllers/controller.ts';
 import type { Implementations } from '../../../foundation/lib/extensions.ts';
 import { operationKind } from '../../../foundation/operations/extension-points.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
+import { drillAdmin } from '../restore/temporary-fork.ts';
 import { scheduleKeyOf, scheduleRecords, stackIn } from '../schedules/records.ts';
-import { drillOperation, isCopyName, runningDrillsOf, sourceOfLeftover, startDrill } from './core/decisions.ts';
+import { hasCopy, isCopyName, runningDrillsOf, sourceOfLeftover, startDrill } from './core/decisions.ts';
 import { nextDrillMs } from './core/results.ts';
-import { backupToProve, type DrillsDeps, defineDrill, drillAdmin } from './drill.ts';
+import { backupToProve, type DrillsDeps, defineDrill } from './drill.ts';
 import { findFailedDrills, findMissedDrills } from './problems.ts';
 import { DRILLS_STEWARD_KEY, drillRecords } from './records.ts';
 
@@ -33,7 +34,7 @@ export const drillsModule = {
   adds: { problemCheck, timedProblemCheck, backupExists: commandCheck('drill.start'), drill: operationKind('drill') },
 };
 
-/** Starts the drills that are due, and removes the copies that drills have left, as after a partition. */
+/** Starts the drills that are due, and removes the copies that drills and table restores have left, as after a partition. */
 function runDrills({ controllers, catalog, records, runningOperations, commands, runner, clock }: DrillsDeps): void {
   const isWanted = (stack: string) => isCopyName(stack) || records.get(scheduleKeyOf(stack))?.drill !== undefined;
   controllers.define({
@@ -43,7 +44,7 @@ function runDrills({ controllers, catalog, records, runningOperations, commands,
       watchRecords(catalog, [scheduleRecords, stackRecords], (key) =>
         records.get(scheduleKeyOf(stackIn(key)))?.drill ? [stackIn(key)] : [],
       ),
-      runningOperations.watch(drillOperation.is, ({ state }) => (state === 'running' ? [] : 'all')),
+      runningOperations.watch(hasCopy, ({ state }) => (state === 'running' ? [] : 'all')),
     ],
     keys: () => catalog.keys(stackRecords.prefix()).map(stackIn).filter(isWanted),
     stewardKey: () => DRILLS_STEWARD_KEY,

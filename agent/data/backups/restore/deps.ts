@@ -3,11 +3,13 @@ import type { Blobs } from '../../../images/blobs/blobs.ts';
 import type { BlobsServices } from '../../../images/blobs/index.ts';
 import type { DeploysModuleDeps } from '../../../stacks/deploys/deps.ts';
 import type { VolumesApi } from '../../../storage/volumes/api.ts';
+import type { DatabasesServices } from '../../databases/index.ts';
 import type { ForksApi } from '../../forks/api.ts';
 import type { BackupsModuleDeps } from '../deps.ts';
 
 export type RestoreModuleDeps = DeploysModuleDeps &
   BackupsModuleDeps &
+  DatabasesServices &
   BlobsServices & { readonly blobs: Blobs; readonly platform: ForksApi & VolumesApi };
 
 export type RestoreDeps = RestoreModuleDeps & { readonly records: CatalogView };

@@ -15,6 +15,8 @@ import { repositoryRecords } from '../../../images/registry/records.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
 import { restoreHolding, runningRestoreOf } from '../../../workloads/apps/core/restore-holds.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
+import { tableOperation } from '../drills/core/decisions.ts';
+import { DRILLS_STEWARD_KEY } from '../drills/records.ts';
 import type { RestoresApi } from './api.ts';
 import { startRestore } from './core/start-restore.ts';
 import type { RestoreModuleDeps } from './deps.ts';
@@ -22,11 +24,12 @@ import { restoreChunkRecords } from './records.ts';
 import { restoreImage } from './restore-image.ts';
 import { restoreRoutes } from './routes.ts';
 import { defineRestore } from './run-restore.ts';
+import { defineTableRestore } from './table/restore-table.ts';
 
 /** Each plan reads an archive, and may run restic. */
 const PLANS_MAX = 4;
 
-/** Both trust their content. Whatever builds them must check that the caller may read that backup. */
+/** They trust their content. Whatever builds them must check that the caller may read that backup. */
 const commands = [
   defineCommand('backup.restore', {
     resource: ({ stack }) => ({ type: 'stack', stack }),
@@ -41,6 +44,17 @@ const commands = [
       message: msg('restores.event-restore', { stack, count: volumes.length }),
       stack,
     }),
+  }),
+  defineCommand('table.restore', {
+    action: 'backup.restore',
+    resource: ({ stack }) => ({ type: 'stack', stack }),
+    stewardKey: () => DRILLS_STEWARD_KEY,
+    references: ({ stack }) => [stackRecords.key(stack)],
+    decide({ kind: _, stack, ...input }, view, context) {
+      const [title, locks] = [msg('operation-kinds.table-restore', { stack }), [tableOperation.kind]];
+      return tableOperation.start({ stack, subject: { type: 'stack' }, title, locks, input }, view, context);
+    },
+    event: ({ stack, table }) => ({ kind: 'backup.restore', message: msg('tables.event', { stack, table }), stack }),
   }),
   defineCommand('image.restore', {
     action: 'image.push',
@@ -59,6 +73,7 @@ export const restoreModule = {
   routes: [restoreRoutes],
   adds: {
     restore: operationKind('restore'),
+    restoreTable: operationKind('table-restore'),
     restoreImage: commandHandler('image.restore'),
     stackNotRestoring: commandCheck('stack.deploy', 'stack.delete', 'stack.undelete', 'stack.rename'),
     appNotRestoring: commandCheck('app.deploy', 'app.rollback', 'app.restart', 'app.scale', 'app.undeploy'),
@@ -88,6 +103,7 @@ export function createRestoreModule(base: RestoreModuleDeps) {
   };
   const adds: Implementations<typeof restoreModule.adds> = {
     restore: defineRestore(deps),
+    restoreTable: defineTableRestore(deps, restores),
     restoreImage: (command, context) => restoreImage(deps, command, context),
     stackNotRestoring: (command) => checkIsOwn(command, runningRestoreOf(records, command.stack)),
     appNotRestoring: (command) => checkIsOwn(command, restoreHolding(records, command.stack, command.app)),

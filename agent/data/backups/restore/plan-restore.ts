@@ -27,6 +27,7 @@ import type { RestoreDeps } from './deps.ts';
 import { needsOfUpload } from './plan-definition.ts';
 import type { PlannedRestore } from './plan-in-place.ts';
 import { InPlacePlanner } from './plan-in-place.ts';
+import { planTable } from './table/plan-table.ts';
 
 /** A drill leaves this much of a host's disk to production. */
 const SPARE_BYTES = 1024 ** 3;
@@ -35,6 +36,12 @@ const SPARE_BYTES = 1024 ** 3;
 const FORK_ONLY = { secrets: '--secret', lift: '--lift', ttlMs: '--ttl' } as const;
 const IN_PLACE_ONLY = { into: '--into', host: '--host', isDataOnly: '--data-only' } as const;
 const STORED_ONLY = { backup: '--backup', place: '--from', only: '--only', skip: '--skip' } as const;
+const NOT_FOR_TABLES = {
+  as: '--as',
+  skip: '--skip',
+  allowMissing: '--allow-missing',
+  skipBackup: '--no-undo',
+} as const;
 
 /** @throws ShoalError invalid-request if an option would have no effect */
 function checkOptions(request: RestoreRequest): void {
@@ -48,6 +55,10 @@ function checkOptions(request: RestoreRequest): void {
     if (flags.length > 0) throw new ShoalError('invalid-request', describe(flags));
   };
   const isNow = request.at === 'now';
+  if (request.table)
+    refuseAny({ ...IN_PLACE_ONLY, ...NOT_FOR_TABLES }, (flags) =>
+      msg('restores.not-with', { flags, other: '--table' }),
+    );
   if (request.as) refuseAny(IN_PLACE_ONLY, (flags) => msg('restores.not-with', { flags, other: '--as' }));
   else refuseAny({ ...FORK_ONLY, ...(isNow && { at: '--at now' }) }, (flags) => msg('restores.needs-as', { flags }));
   if (request.at)
@@ -80,7 +91,8 @@ async function openBackup(
   };
   const old = backup.definition && (await readDefinition(deps, backup, context.signal));
   const saved = selectSaved(records, backup, old, request);
-  const isDrill = request.drill !== undefined || request.isDrill;
+  // The fork of a table restore has the same mark, and only one database.
+  const isDrill = (request.drill !== undefined && !request.only) || request.isDrill;
   const notices = [
     ...(isDrill ? reportUnprovable(saved, request) : reportLacking(records, saved, request)),
     ...(request.at || request.as ? [] : reportLosses(saved, candidates)),
@@ -91,12 +103,23 @@ async function openBackup(
 }
 
 /** Returns what a fork of a saved stack is made from. @throws ShoalError conflict */
-function storedStackOf({ records: view }: RestoreDeps, saved: SavedStack, { drill }: RestoreOptions): StoredStack {
+function storedStackOf(
+  { records: view }: RestoreDeps,
+  saved: SavedStack,
+  { drill, only = [] }: RestoreOptions,
+): StoredStack {
   const { records, backup, volumes } = saved;
   if (records === undefined) throw new ShoalError('conflict', msg('restores.no-definition', { backup: backup.id }));
   // A copy changes no tag.
   const objects = imageCommandsOf(view, saved).map(({ tag: _, ...command }) => command);
-  return { records, backup: { ...backup, volumes: [...volumes] }, objects, ...(drill && { spareBytes: SPARE_BYTES }) };
+  const hasOnlyDatabases = only.length > 0 && volumes.length > 0 && volumes.every(({ database }) => database);
+  return {
+    records,
+    backup: { ...backup, volumes: [...volumes] },
+    objects,
+    hasOnlyDatabases,
+    ...(drill && { spareBytes: SPARE_BYTES }),
+  };
 }
 
 function forkOptionsOf(name: string, request: RestoreOptions, stored?: StoredStack): ForkOptions {
@@ -111,6 +134,7 @@ function forkOptionsOf(name: string, request: RestoreOptions, stored?: StoredSta
 
 /** Plans any restore. It changes nothing. */
 async function prepare(deps: RestoreDeps, stack: string, request: RestoreOptions, context: PlanContext) {
+  if (request.table) return planTable(deps, stack, request, context, (fork) => planRestore(deps, stack, fork, context));
   const saved = request.at === 'now' ? undefined : await openBackup(deps, stack, request, context);
   const { plan, ...planned }: PlannedRestore =
     saved && request.as === undefined
@@ -157,6 +181,6 @@ export async function restoreCommand(
   if (refused?.code === 'in-progress' && plan.notices.some(isError))
     throw new ShoalError(refused.code, refused.codedDetail);
   if (plan.notices.some(isError)) throw new ShoalError('conflict', invalid(plan.notices).codedMessage);
-  checkAccepted(plan.risks, request);
+  checkAccepted(plan.risks ?? [], request);
   return command();
 }

@@ -52,7 +52,12 @@ export function RestoreDialog({ stack, backup, only }: Props) {
   const body = restoreRequestOf(draft, allParts);
   const request = {
     params: { stack },
-    body: { ...body, acceptedRisks, ...(backup ? { backup: backup.id } : { at: 'now' }) },
+    body: {
+      ...body,
+      acceptedRisks,
+      replaceTable: plan?.table?.isReplaced,
+      ...(backup ? { backup: backup.id } : { at: 'now' }),
+    },
     timeoutMs,
   };
   const title = backup
@@ -71,7 +76,7 @@ export function RestoreDialog({ stack, backup, only }: Props) {
       </ActionDialog>
     );
   const isRefused = plan.notices.some(({ level }) => level === 'error');
-  const mustConfirm = draft.to !== 'fork' && !isRefused;
+  const mustConfirm = (plan.table?.isReplaced ?? draft.to !== 'fork') && !isRefused;
   const canUndo =
     !draft.skipBackup && !plan.notices.some(({ codedDetail }) => codedDetail?.code === 'restores.no-undo');
   const name = body?.into?.name ?? stack;
@@ -104,22 +109,41 @@ interface FieldsProps extends Props {
 function RestoreFields({ stack, backup, draft, change }: FieldsProps) {
   const { to, parts, as, ttl } = draft;
   const volumes = useVolumes().value?.map(volumeName) ?? [];
-  const field = (key: 'as' | 'ttl' | 'into') => ({
+  const field = (key: 'as' | 'ttl' | 'into' | 'table') => ({
     value: draft[key],
     onText: (value: string) => change({ [key]: value }),
   });
   const flag = (key: 'isDataOnly' | 'allowShared' | 'skipBackup') => (
     <CheckField label={text(key)} isChecked={draft[key]} onCheck={(isOn) => change({ [key]: isOn })} />
   );
-  const destinations = (['stack', 'fork', 'volume'] as const).map((value) => ({ value, label: text(`to.${value}`) }));
+  const stored = backup?.volumes.filter(({ database }) => database?.engine === 'postgres') ?? [];
+  const databases = backup ? partsOf({ ...backup, volumes: stored }) : [];
+  const isInPlace = to === 'stack' || to === 'volume';
+  const choose = (to: string) =>
+    change({
+      to,
+      database: to === 'table' ? (databases.find((each) => parts.includes(each)) ?? databases[0] ?? '') : '',
+    });
+  const destinations = (['stack', 'fork', 'volume', 'table'] as const)
+    .filter((value) => value !== 'table' || databases.length > 0)
+    .map((value) => ({ value, label: text(`to.${value}`) }));
   return (
     <>
       {backup ? (
-        <ChoiceField label={text('destination')} value={to} choices={destinations} onChoice={(to) => change({ to })} />
+        <ChoiceField label={text('destination')} value={to} choices={destinations} onChoice={choose} />
       ) : (
         <p>{forkText('description')}</p>
       )}
-      {backup?.volumes[0] && (
+      {!isInPlace && databases.length > 0 && (
+        <ChoiceField
+          label={text('onlyDatabase')}
+          value={draft.database}
+          choices={[...(to === 'fork' ? [{ value: '', label: text('withApps') }] : []), ...asChoices(databases)]}
+          onChoice={(database) => change({ database })}
+        />
+      )}
+      {to === 'table' && <TextField label={text('table')} hint={text('tableHint')} {...field('table')} />}
+      {backup?.volumes[0] && !draft.database && (
         <CheckList
           label={text('parts')}
           choices={asChoices(partsOf(backup))}
@@ -160,10 +184,10 @@ function RestoreFields({ stack, backup, draft, change }: FieldsProps) {
       <Collapsible title={text('options')} summary="" hasError={!isOptionalDuration(draft.deadline)}>
         <div class="column">
           <SourceField places={backup?.places ?? []} value={draft.place} onChange={(place) => change({ place })} />
-          {to !== 'fork' && <HostField value={draft.host} onChoice={(host) => change({ host })} />}
+          {isInPlace && <HostField value={draft.host} onChoice={(host) => change({ host })} />}
           <DrillFields forkOf={to === 'fork' ? stack : undefined} value={draft} onChange={change} />
-          {to !== 'fork' && flag('allowShared')}
-          {to !== 'fork' && flag('skipBackup')}
+          {isInPlace && flag('allowShared')}
+          {isInPlace && flag('skipBackup')}
         </div>
       </Collapsible>
     </>
@@ -171,10 +195,16 @@ function RestoreFields({ stack, backup, draft, change }: FieldsProps) {
 }
 
 function PlanView({ plan }: { readonly plan: RestorePlan }) {
+  const { table } = plan;
   const current = useVolumes().value ?? [];
   return (
     <>
-      {plan.volumes.map(({ stack, name, database = name, sizeBytes, isReplaced }) => (
+      {table && (
+        <Status tone={table.isReplaced ? 'warn' : 'ok'}>
+          {text(table.isReplaced ? 'tableReplaced' : 'tableCreated', { name: table.name, database: table.database })}
+        </Status>
+      )}
+      {(table ? [] : plan.volumes).map(({ stack, name, database = name, sizeBytes, isReplaced }) => (
         <div key={`${stack}/${name}`} class="wrap">
           <strong>{`${stack}/${database}`}</strong> <span class="muted small">{formatBytes(sizeBytes)}</span>
           <p>

@@ -49,11 +49,14 @@ export const isOptionalDuration = (text: string): boolean => text === '' || pars
 
 export const blankRestore = {
   ...drillDraftOf(),
-  /** `stack`, `fork` or `volume`. */
+  /** `stack`, `fork`, `volume` or `table`. */
   to: 'stack',
   parts: [] as readonly string[],
   as: '',
   into: '',
+  table: '',
+  /** The database of the table, or the only one that a fork gets. */
+  database: '',
   host: '',
   place: '',
   ttl: '',
@@ -72,13 +75,16 @@ export function restoreRequestOf(
   const { to, as, ttl, isDataOnly, allowShared, skipBackup } = draft;
   const only = [...draft.parts];
   const skip = allParts.filter((part) => !only.includes(part));
-  if (!isOptionalDuration(draft.deadline) || (allParts.length > 0 && only.length === 0)) return undefined;
+  if (!isOptionalDuration(draft.deadline) || (allParts.length > 0 && only.length === 0 && !draft.database))
+    return undefined;
   const { secrets, ...options } = drillOptionsOf(draft);
   const common = { ...options, place: draft.place || undefined };
+  const chosen = draft.database ? { only: [draft.database] } : undefined;
+  if (to === 'table') return draft.table ? { ...common, ...chosen, table: draft.table } : undefined;
   if (to === 'fork') {
     const lift = FORK_LIMITS.filter((limit) => !draft.limits.includes(limit));
     return isName(as) && isOptionalDuration(ttl)
-      ? { ...common, as, skip, secrets, lift, ttlMs: parseDuration(ttl) ?? 0 }
+      ? { ...common, as, ...(chosen ?? { skip }), secrets, lift, ttlMs: parseDuration(ttl) ?? 0 }
       : undefined;
   }
   const replacing = { ...common, host: draft.host || undefined, allowShared, skipBackup };

@@ -13,7 +13,7 @@ export const operationTitle = ({ title }: Operation): string =>
 export function Subject({ operation }: { readonly operation: Operation }) {
   const { type, name = '' } = operation.subject;
   const stack = ('stack' in operation && operation.stack) || '';
-  if (['backup', 'drill'].includes(operation.kind))
+  if (['backup', 'drill', 'table-restore'].includes(operation.kind))
     return <a href={linkTo(['settings'], { tab: 'backups', stack })}>{stack || t('nav.backups')}</a>;
   switch (type) {
     case 'mesh':

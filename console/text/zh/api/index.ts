@@ -92,6 +92,7 @@ import { standbys } from './standbys.ts';
 import { steps } from './steps.ts';
 import { stoppedStacks } from './stopped-stacks.ts';
 import { storage } from './storage.ts';
+import { tables } from './tables.ts';
 import { teams } from './teams.ts';
 import { templates } from './templates.ts';
 import { terminal } from './terminal.ts';
@@ -200,6 +201,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...steps,
   ...stoppedStacks,
   ...storage,
+  ...tables,
   ...teams,
   ...templates,
   ...terminal,

@@ -23,6 +23,7 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.stack-remove': '移除堆栈 {stack}',
   'operation-kinds.stack-rename': '将堆栈 {stack} 重命名为 {name}',
   'operation-kinds.stack-rollback': '回滚堆栈 {stack}',
+  'operation-kinds.table-restore': '恢复堆栈 {stack} 的一个表',
   'operation-kinds.volume-create': '创建卷 {volume}',
   'operation-kinds.volume-failover': '卷 {volume} 的故障转移',
   'operation-kinds.volume-move': '将卷 {volume} 从 {from} 迁移到 {to}',

@@ -25,6 +25,7 @@ export const steps: Record<keyof typeof english, string> = {
   'steps.copy-live': '在应用运行期间将数据复制到 {name}',
   'steps.copy-settings': '将备份设置和备用副本复制到卷 {name}',
   'steps.create-key': '创建密钥并发送给成员',
+  'steps.copy-table': '将表复制到运行中的数据库',
   'steps.copy-stack': '复制密钥、数据和数据库',
   'steps.create-volume': '创建卷 {name}',
   'steps.delete-app': '删除应用 {name}',

@@ -6,6 +6,7 @@ import { command } from '../../foundation/request.ts';
 import { imagePushFields } from '../../images/image-requests.ts';
 import { deployOptions } from '../../stacks/stack-options.ts';
 import { VolumeCopy, VolumeRecord } from '../../storage/volume.ts';
+import { TableRestore } from './restore.ts';
 import { BackupId, StoredData } from './stored-data.ts';
 
 /** One volume that a restore fills. */
@@ -52,5 +53,6 @@ export const isRestore = (operation: OperationRecord | undefined): operation is 
 export const restoreCommands = [
   /** `content` has the encrypted changes of a restore in place. */
   command('backup.restore', { stack: Name, ...RestoreInput.properties, content: Type.Optional(Type.String()) }),
+  command('table.restore', { stack: Name, ...TableRestore.properties }),
   command('image.restore', { ...imagePushFields, backup: Type.Object({ stack: Name, id: BackupId }) }),
 ] as const;

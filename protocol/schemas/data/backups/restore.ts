@@ -26,6 +26,10 @@ export const RestoreRequest = requestBody('RestoreRequest', {
     Type.Object({ stack: Name, name: VolumeName }, { description: 'Put the one volume of `only` into this volume.' }),
   ),
   host: Type.Optional(Type.String({ minLength: 1, maxLength: 128, description: 'The host that gets the volumes.' })),
+  table: Type.Optional(
+    Type.String({ minLength: 1, maxLength: 256, description: 'Copy only `[SCHEMA.]TABLE` into the live PostgreSQL.' }),
+  ),
+  replaceTable: flag('Replace the rows of `table` if it exists.'),
   isDataOnly: flag('Keep the current apps, variables, secrets and routes.'),
   allowShared: flag('Also restore the databases that other stacks use.'),
   allowMissing: flag('Go on without the data that the backup lacks.'),
@@ -37,6 +41,15 @@ export const RestoreRequest = requestBody('RestoreRequest', {
   ...Type.Pick(Type.Object(deployOptions), ['ttlMs', 'healthyDeadlineMs']).properties,
 });
 export type RestoreRequest = Type.Static<typeof RestoreRequest>;
+
+/** The input of a table restore. `source` is the request for `copy`, its temporary fork. */
+export const TableRestore = Type.Object({
+  table: Type.String({ maxLength: 512 }),
+  isReplaced: Type.Boolean(),
+  copy: Name,
+  source: Type.Object(RestoreRequest.properties),
+});
+export type TableRestore = Type.Static<typeof TableRestore>;
 
 export const RestorePlan = Type.Object(
   {
@@ -53,6 +66,8 @@ export const RestorePlan = Type.Object(
         isReplaced: Type.Boolean({ description: 'It has data now, and loses what was written since `takenAt`.' }),
       }),
     ),
+    /** With it, `volumes` has that of the temporary fork. */
+    table: Type.Optional(Type.Object({ name: Type.String(), database: Type.String(), isReplaced: Type.Boolean() })),
     stoppedApps: Type.Array(AppName, { description: 'They are stopped while the current data is backed up.' }),
   },
   { $id: 'RestorePlan', description: 'The restore is refused if a notice is an error.' },

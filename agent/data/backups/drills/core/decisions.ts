@@ -1,8 +1,10 @@
 import Type from 'typebox';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
+import { TableRestore } from '../../../../../protocol/schemas/data/backups/restore.ts';
 import { DrillInput } from '../../../../../protocol/schemas/data/backups/schedule.ts';
 import { Name } from '../../../../../protocol/schemas/foundation/common.ts';
+import type { OperationRecord } from '../../../../../protocol/schemas/foundation/operation.ts';
 import {
   type CatalogView,
   type DecideContext,
@@ -23,6 +25,12 @@ const DRILLS_AT_ONCE = 2;
 
 export const drillOperation = operationType('drill', Type.Object({ ...DrillInput.properties, copy: Name }));
 
+export const tableOperation = operationType('table-restore', TableRestore);
+
+/** Checks whether an operation makes a temporary fork. */
+export const hasCopy = (operation: OperationRecord | undefined) =>
+  drillOperation.is(operation) || tableOperation.is(operation);
+
 /** Lists the drills that run or wait, oldest first. */
 export const runningDrillsOf = (view: CatalogView) =>
   runningOperationsOf(view)
@@ -30,19 +38,21 @@ export const runningDrillsOf = (view: CatalogView) =>
     .sort((a, b) => compareText(a.id, b.id));
 
 /** All drills of a stack use one name, because a team keeps each name that it has used. Another team cannot guess it. */
-function copyNameOf(view: CatalogView, stack: string): string {
+export function copyNameOf(view: CatalogView, stack: string, purpose: 'drill' | 'table'): string {
   const { stackCreatedAt, owner } = backupOriginOf(view, stack);
   const hash = hashHex([stack, stackCreatedAt, owner?.createdAt].join(' '));
-  return `${stack.slice(0, 24).replace(/-+$/, '')}-drill-${hash.slice(0, 8)}`;
+  return `${stack.slice(0, 24).replace(/-+$/, '')}-${purpose}-${hash.slice(0, 8)}`;
 }
 
-/** Checks whether a stack, which may be gone, has the name of a drill's copy. */
-export const isCopyName = (name: string): boolean => /-drill-[0-9a-f]{8}$/.test(name);
+/** Checks whether a stack, which may be gone, has the name of a temporary fork. */
+export const isCopyName = (name: string): boolean => /-(drill|table)-[0-9a-f]{8}$/.test(name);
 
-/** Returns the stack of which a drill has made this copy, if that drill has ended. */
+/** Returns the stack of which an operation has made this copy, if that operation has ended. */
 export function sourceOfLeftover(view: CatalogView, copy: string): string | undefined {
   const { drill, source } = forkOf(view, copy) ?? {};
-  return drill && runningDrillsOf(view).every(({ input }) => input.copy !== copy) ? source : undefined;
+  return drill && !runningOperationsOf(view).some((each) => hasCopy(each) && each.input.copy === copy)
+    ? source
+    : undefined;
 }
 
 export function startDrill(
@@ -52,7 +62,7 @@ export function startDrill(
 ): Verdict {
   if (!canDrill(view, stack)) return refuse('not-found', msg('stacks.not-found', { stack }));
   const { schedule: __, ...saved } = view.get(scheduleKeyOf(stack))?.drill ?? {};
-  const input = { ...saved, ...given, copy: copyNameOf(view, stack) };
+  const input = { ...saved, ...given, copy: copyNameOf(view, stack, 'drill') };
   const title = msg('operation-kinds.drill', { stack });
   return drillOperation.start({ stack, subject: { type: 'stack' }, title, locks: ['drill'], input }, view, context);
 }
