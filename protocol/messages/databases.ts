@@ -23,6 +23,13 @@ export const databases = {
     '{database} is a database with data of {engine} {version}, and the tag of {image} does not name that version. To move to a new one, use `shoal db upgrade {database}`.',
   'databases.other-mount':
     '{database} is a database, so it must mount all of its volume {volume} at {path} as the only writer, and must not set PGDATA. To return to a kept volume, remove it and use `shoal db create --volume`.',
+  'databases.password-managed':
+    'This secret is the password of database {database}. To change it in the server and its apps, run `shoal db rotate-password {database}`.',
+  'databases.password-changed':
+    'The password has changed. An app whose restart has failed may still have the old one, so restart it with `shoal restart`.',
+  'databases.event-rotate': 'A rotation of the password of database {database} was started',
+  'databases.no-response': 'The database did not respond within {duration}. Check its load and its logs.',
+  'databases.bad-stats': 'The statistics of the database cannot be read. Check that its image has the usual psql.',
   'databases.password-in-use':
     'This secret is the password of database {database}. It is deleted with the data, by `shoal db rm {database} --volumes`.',
   'databases.not-waiting': 'Operation {id} is not waiting for a dump. Check it with `shoal op show {id}`.',

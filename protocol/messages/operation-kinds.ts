@@ -6,6 +6,7 @@ export const operationKinds = {
   'operation-kinds.collect': 'image garbage collection on {count} {count|host|hosts}',
   'operation-kinds.database-import': 'import into database {database}',
   'operation-kinds.database-upgrade': 'upgrade of database {database} to {image}',
+  'operation-kinds.database-rotate': 'password rotation of database {database}',
   'operation-kinds.database-remove': 'removal of database {database}',
   'operation-kinds.drill': 'drill of stack {stack}',
   'operation-kinds.preheat': 'preheat of {image} on {count} {count|host|hosts}',

@@ -10,6 +10,15 @@ export const roles = {
   'roles.needs-network': 'Roles need a network. Remove them, or the network mode "none".',
   'roles.undeclared':
     '{app} does not declare the role "{role}". Deploy it with a check for that role, or use another role.',
+  'roles.wait-operation': 'operation {id} to end, because the replicas of {app} stop one at a time',
+  'roles.wait-replicas':
+    '{count} other {count|replica|replicas} of {app} to be healthy and out of maintenance, because they stop one at a time',
+  'roles.wait-handover': '{name} to hand over to another replica',
+  'roles.wait-role': 'a replica of {app} to have the role {role}',
+  'roles.waiting': 'waiting for {what}',
+  'roles.kept-running': '{name} keeps running. Before you drain this host again, wait for {what}',
+  'roles.stuck-volumes':
+    'its volumes are on this host. A primary hands over to another replica. At the deadline this replica stops until the host is uncordoned, if all others are healthy. To move it to a spare host instead, run shoal host drain --move-volumes',
   'roles.gained': '{name} now has the role {role}.',
   'roles.lost': '{name} no longer has the role {role}.',
   'roles.conflict':

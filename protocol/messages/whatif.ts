@@ -36,6 +36,14 @@ export const whatif = {
   'whatif.move-peer': 'Move {app} to {host}.',
   'whatif.add-peer-host':
     'Give each a host of its own: add one if needed, and remove constraints and shared volumes that keep them together.',
+  'whatif.replicate': 'Run it on three hosts with synchronous replication, which loses no commit.',
+  'whatif.promotes': 'a standby becomes the primary, and no acknowledged commit is lost',
+  'whatif.reconnect': 'Make sure that its clients reconnect.',
+  'whatif.no-quorum': 'it needs two healthy replicas, and a single standby may lack the latest commits',
+  'whatif.spread-replicas':
+    'Keep three healthy replicas on hosts that do not fail together. See them with: shoal db show {database}',
+  'whatif.replica-waits': 'the other two have every commit, and writes may pause briefly',
+  'whatif.keep-spare': 'Keep a spare host, on which the replica is rebuilt if its own is gone for good.',
   'whatif.no-standby': 'volume {volume} has no standby',
   'whatif.manual-failover': 'volume {volume} fails over only when you run shoal volume failover',
   'whatif.failover-needs-majority': 'the failover of volume {volume} needs a majority of the members, and none is left',

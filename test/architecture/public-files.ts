@@ -11,7 +11,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/command-spec core/delete-versions core/deploy/lifecycle core/deploy/displacing core/deploy/version-volumes core/deployments
     core/drains core/extra-containers core/file-chunks core/file-copies core/file-paths core/files core/stacks core/stopped-stacks core/messages core/modes core/operations
     core/restore-pause core/rollout/data-stop-reason core/rollout/policy core/rollout/probation core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
-    problems cron/tick-votes routes/resolve-image
+    core/planned-stops problems cron/tick-votes routes/resolve-image
     core/restore-holds`,
   'foundation/audit': 'audit-log core/attempt',
   'data/backups': 'drills/core/decisions core/operations',

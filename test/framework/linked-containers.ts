@@ -1,5 +1,6 @@
 import { NameResolver } from '../../agent/traffic/network/core/name-resolver.ts';
 import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
+import { answerRoutine } from './database-execs.ts';
 import type { MemoryMesh } from './memory-mesh.ts';
 // It is loaded on demand, which would take real time while the virtual clock runs.
 import '../../agent/stacks/deploys/source/load-request.ts';
@@ -12,6 +13,8 @@ export function watchContainers(mesh: MemoryMesh) {
   const nameOf = (labels: Readonly<Record<string, string>>) => `${labels[labelKeys.stack]}/${labels[labelKeys.app]}`;
   const settings = { isDatabaseBroken: false };
   for (const { engine } of mesh.hosts) {
+    const exec = engine.exec.bind(engine);
+    engine.exec = async (id, request, signal) => answerRoutine(request) ?? exec(id, request, signal);
     const create = engine.create.bind(engine);
     engine.create = (request, signal) => {
       const databases = mesh.running[0]?.platform.databases.list(request.labels[labelKeys.stack]) ?? [];

@@ -3,6 +3,7 @@ import type {
   Database,
   DatabaseConnection,
   DatabaseRequest,
+  DatabaseStats,
   DatabaseUpgradeRequest,
 } from '../../../protocol/schemas/data/database.ts';
 import type { CommandContext, CommandResult } from '../../foundation/catalog/api.ts';
@@ -21,6 +22,8 @@ export interface DatabasesApi {
      * @throws ShoalError already-exists if its app exists, and the errors of a deploy
      */
     create(stack: string, request: DatabaseRequest, context: CommandContext): Promise<CommandResult>;
+    /** Returns the size, and for PostgreSQL the connections and replicas. @throws ShoalError not-found */
+    stats(stack: string, name: string, actor: CommandContext['actor']): Promise<DatabaseStats>;
     /** Returns the password. The caller checks permissions. @throws ShoalError not-found */
     connection(stack: string, name: string, signal: AbortSignal): Promise<DatabaseConnection>;
     /** Resolves the image of an upgrade. @throws ShoalError not-found, invalid-request, image-not-found */

@@ -8,6 +8,7 @@ import { databaseRecords } from '../../storage/volumes/records.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
+import { startRotation } from './passwords/core/rotation.ts';
 
 interface OnDatabase {
   readonly stack: string;
@@ -25,7 +26,7 @@ const onDatabase = {
 };
 
 const eventOf =
-  (kind: string, code: `databases.event-${'create' | 'delete' | 'import' | 'upgrade'}`) =>
+  (kind: string, code: `databases.event-${'create' | 'delete' | 'rotate' | 'import' | 'upgrade'}`) =>
   ({ stack, database }: OnDatabase) => ({
     kind,
     message: msg(code, { database: `${stack}/${database}` }),
@@ -38,6 +39,20 @@ export const databaseCommands = [
     ...onDatabase,
     decide: createDatabase,
     event: eventOf('database.created', 'databases.event-create'),
+  }),
+  defineCommand('database.rotate', {
+    route: {
+      id: 'rotateDatabasePassword',
+      at: 'POST /v1/stacks/:stack/databases/:database/rotate-password',
+      on: 'stack',
+      tag: 'databases',
+      description: 'Generates a password, sets it in the server, and restarts the apps that use it.',
+      body: NoRequest,
+      returns: { 202: Operation },
+    },
+    ...onDatabase,
+    decide: startRotation,
+    event: eventOf('database.rotate', 'databases.event-rotate'),
   }),
   defineCommand('database.delete', {
     route: {

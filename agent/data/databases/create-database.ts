@@ -24,6 +24,8 @@ import type { DatabasesDeps } from './deps.ts';
 
 const PASSWORD_BYTES = 24;
 
+export const newPassword = (): Buffer => Buffer.from(randomBytes(PASSWORD_BYTES).toString('hex'));
+
 /** Returns the image that a request asks for, if any. @throws ShoalError invalid-request */
 export function requestedImage(engine: DatabaseEngine, { version, image }: DatabaseUpgradeRequest): string | undefined {
   if (version === undefined) return image;
@@ -47,7 +49,7 @@ export async function createDatabase(
     ...(autoFailover !== undefined && { autoFailover }),
   };
   const { actor, signal, idempotencyKey } = context;
-  const password = Buffer.from(randomBytes(PASSWORD_BYTES).toString('hex'));
+  const password = newPassword();
   const command: CommandOf<'database.create'> = {
     kind: 'database.create',
     stack,

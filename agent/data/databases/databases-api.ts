@@ -16,6 +16,7 @@ import { createDatabase, requestedImage } from './create-database.ts';
 import type { DatabasesDeps } from './deps.ts';
 import { shellCommandOf } from './scripts.ts';
 import { readyContainerOf, serverOf } from './server-of.ts';
+import { createStatsReader } from './stats-reader.ts';
 
 /** More than the header, which zlib may write before the script has any output. */
 const GZIP_START_BYTES = 11;
@@ -28,6 +29,7 @@ export function createDatabasesApi(deps: DatabasesDeps): DatabasesApi {
       throw new ShoalError('not-found', msg('databases.not-found', { database: `${stack}/${name}` }));
     return record;
   };
+  const readStats = createStatsReader(deps);
   const databases: DatabasesApi['databases'] = {
     list: (stack) =>
       records
@@ -38,6 +40,7 @@ export function createDatabasesApi(deps: DatabasesDeps): DatabasesApi {
       const record = readDatabase(records, stack, name);
       return record && present(deps, record);
     },
+    stats: (stack, name, actor) => readStats(find(stack, name), actor),
     create: (...args) => createDatabase(deps, ...args),
     async connection(stack, name, signal) {
       const record = find(stack, name);

@@ -9,6 +9,8 @@ import { ContainerTasks } from './container-tasks.ts';
 import { appCommands, checkApp, checkSecret, checkVersion, checkVolume } from './core/check-app.ts';
 import { createDatabasesApi } from './databases-api.ts';
 import type { DatabasesDeps, DatabasesModuleDeps } from './deps.ts';
+import { rotatePassword } from './passwords/rotate-password.ts';
+import { ServerPasswords } from './passwords/server-passwords.ts';
 import { removeDatabase } from './remove-database.ts';
 import { importDatabase, upgradeDatabase } from './replace-data.ts';
 import { databaseRoutes } from './routes.ts';
@@ -21,6 +23,8 @@ export const databasesModule = {
     appNotManaged: commandCheck(...appCommands),
     volumeNotManaged: commandCheck('volume.update', 'volume.delete', 'volume.reset'),
     versionNotNeeded: commandCheck('version.delete'),
+    passwordNotManaged: commandCheck('secret.set'),
+    rotate: operationKind('database-rotate'),
     secretNotManaged: commandCheck('secret.delete'),
     import: operationKind('database-import'),
     upgrade: operationKind('database-upgrade'),
@@ -39,6 +43,7 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     uploads: new Uploads(base),
   };
   const api = createDatabasesApi(deps);
+  const passwords = new ServerPasswords(deps);
   const isOwn = (command: Command) =>
     deps.ownCommands.has(command) ||
     deps.senderOf(command)?.subject.type === 'database' ||
@@ -47,6 +52,8 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     appNotManaged: (command) => isOwn(command) || checkApp(records, command),
     volumeNotManaged: (command) => isOwn(command) || checkVolume(records, command),
     versionNotNeeded: (command) => checkVersion(records, command),
+    passwordNotManaged: (command) => isOwn(command) || passwords.checkSecret(command),
+    rotate: rotatePassword(deps, passwords),
     secretNotManaged: (command) => checkSecret(records, command),
     import: importDatabase(deps),
     upgrade: upgradeDatabase(deps),

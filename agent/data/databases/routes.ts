@@ -7,6 +7,7 @@ import {
   DatabaseConnection,
   DatabaseName,
   DatabaseRequest,
+  DatabaseStats,
   DatabaseUpgradeRequest,
 } from '../../../protocol/schemas/data/database.ts';
 import { Name, OperationIdSchema } from '../../../protocol/schemas/foundation/common.ts';
@@ -71,6 +72,15 @@ export const databaseRoutes = defineRoutes<DatabasesPlatform>('databases', (api,
       if (found !== undefined) return found;
       throw new ShoalError('not-found', msg('databases.not-found', { database: `${stack}/${database}` }));
     },
+  });
+
+  api.get(`${path}/stats`, {
+    id: 'getDatabaseStats',
+    needs: ['read', 'stack'],
+    summary: "Get a database's size, connections and replication lag",
+    params,
+    returns: DatabaseStats,
+    handle: (request) => platform.databases.stats(request.params.stack, request.params.database, actorOf(request)),
   });
 
   api.get(`${path}/connection`, {

@@ -10,6 +10,7 @@ import type { OperationKind } from '../../foundation/operations/operation-kind.t
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
+import { mustHandOver, whyMustKeepRunning } from '../../workloads/apps/core/planned-stops.ts';
 import { drainProgress } from './core/drain-progress.ts';
 import { reboot, STEWARD_KEY, type Stage, stepOf, whySkipped } from './core/reboot-run.ts';
 import type { RebootsDeps } from './deps.ts';
@@ -106,7 +107,7 @@ class HostTurn {
     const { view } = this.#deps;
     const machine = await this.#ask();
     if (view.isWorker(this.#host.id) && this.#isDown) throw skipped('offline');
-    const waitsFor = this.#drainBlocker(elapsedMs) ?? this.#meshBlocker();
+    const waitsFor = this.#drainBlocker(elapsedMs) ?? this.#meshBlocker() ?? this.#replicaBlocker();
     // Until a new steward has the host's record, the host looks empty.
     if (waitsFor !== undefined || machine === undefined || view.recordOf(this.#host.id) === undefined)
       return { waitsFor: waitsFor ?? msg('reboots.wait-response') };
@@ -123,7 +124,7 @@ class HostTurn {
     if (this.#op.record.cancelRequested || (this.#op.input.onlyIfNeeded && !machine.needsReboot)) return DONE;
     // An operator may have uncordoned the host during the upgrade, or another member may have failed.
     this.#drainBlocker(elapsedMs);
-    const waitsFor = this.#meshBlocker();
+    const waitsFor = this.#meshBlocker() ?? this.#replicaBlocker();
     return waitsFor ? { waitsFor } : { result: machine.bootId };
   }
 
@@ -205,6 +206,18 @@ class HostTurn {
       .filter((host) => findStep(steps, stepOf(host))?.state !== 'skipped');
     if (failed.length === 0) return whyMeshIsBusy(this.#deps, view.isMember(this.#host.id));
     return msg('reboots.wait-members', { hosts: failed.slice(0, 5).map(({ name }) => name) });
+  }
+
+  /** Returns why an app with a primary cannot spare its replica on the host yet. */
+  #replicaBlocker(): Message | undefined {
+    const { view, records } = this.#deps;
+    const all = view.containers();
+    for (const each of all.filter(({ hostId }) => hostId === this.#host.id)) {
+      const isHandingOver = each.phase === 'stopping' || mustHandOver(records, each, all);
+      const why = whyMustKeepRunning(records, each, all);
+      if (why || isHandingOver) return why ?? msg('roles.wait-handover', { name: each.name });
+    }
+    return undefined;
   }
 
   get #isDown(): boolean {

@@ -1,5 +1,6 @@
 import { endedOf } from '../../../protocol/ended-replicas.ts';
 import { imagesOf } from '../../../protocol/extra-containers.ts';
+import { isPrimary } from '../../../protocol/held-roles.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { App, Deployment } from '../../../protocol/schemas/workloads/app.ts';
 import { isAsleep } from '../../../protocol/sleep.ts';
@@ -8,6 +9,7 @@ import { ownerOf } from '../../foundation/access/core/access.ts';
 import { readCluster } from '../../foundation/hosts/core/clusters.ts';
 import { isGone, isReachable, type MeshConditions } from '../../foundation/hosts/core/placed-container.ts';
 import { readVolume } from '../../storage/volumes/core/copies.ts';
+import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { isExclusive, isSoleWriter, replicaMounts, volumeNameOf } from '../../storage/volumes/core/mounts.ts';
 import { peersOf, type Relations, relationsOf, tiedTo } from '../../storage/volumes/core/related-apps.ts';
 import { appsOf, brokenRuleOf, databaseKeyOf } from '../../traffic/network/core/database-links.ts';
@@ -65,6 +67,12 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
   const fencing = remote.filter(
     (mount) => isExclusive(records, stack, mount) && readVolume(records, stack, mount.name)?.failover !== true,
   );
+  const { engine, ha, volume } = readDatabase(records, stack, app.name) ?? {};
+  const postgres = {
+    isReplicated: ha !== undefined,
+    volume: `${stack}/${volume}`,
+    primaryHost: running.find(isPrimary)?.hostId,
+  };
   return [
     {
       key: `${stack}/${app.name}`,
@@ -72,6 +80,7 @@ function workloadOf(deps: WhatIfDeps, app: App, deployment: Deployment, { mustLe
       team: ownerOf(records, 'stack', stack),
       deployment,
       isIdle,
+      ...(engine === 'postgres' && { postgres }),
       isPreview: previewParentOf(records, stack) !== undefined,
       selector,
       requirement: requirementOf(app, deployment, version, selector, placement.pluginsOf(app, version)),

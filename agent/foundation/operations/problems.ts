@@ -13,7 +13,7 @@ import { resourceOfOperation } from './resource-of-operation.ts';
 /** The kind of problem that a failed operation is. Any other is an `operation.failed`. */
 const problemsByKind: readonly (readonly [RegExp, ProblemKind])[] = [
   [/^(deploy|upgrade|restart|rollback)$/, 'deploy.failed'],
-  [/^(backup|drain|reboot|volume-move|restore|database-upgrade)$/, 'maintenance.failed'],
+  [/^(backup|drain|reboot|volume-move|restore|database-rotate|database-upgrade)$/, 'maintenance.failed'],
 ];
 
 /** Checks whether a stack's history, a job, a backup target, a schedule or a parent reports the failure of an operation. */

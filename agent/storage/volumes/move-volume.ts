@@ -2,12 +2,15 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
+import type { StepScope } from '../../foundation/operations/step-scope.ts';
+import { replicasLock, whyMustKeepRunning } from '../../workloads/apps/core/planned-stops.ts';
 import type { VolumesContext } from './context.ts';
 import { copiesMadeBy, copiesOf, expiry, hasTakenEffect, KEEP_REPLACED_MS } from './core/copies.ts';
+import { isContainerOf } from './core/mounts.ts';
 import type { VolumeMove } from './core/operations.ts';
 import { volumeMove } from './core/operations.ts';
 import { type MoveSource, notStarted } from './move-source.ts';
-import { defineVolumeOperation, failureOn, waitForApps } from './volume-steps.ts';
+import { activeUsesOf, defineVolumeOperation, failureOn, waitForApps } from './volume-steps.ts';
 import { defineVolumeTask } from './volume-task.ts';
 import type { VolumeTasks } from './volume-tasks.ts';
 
@@ -35,6 +38,8 @@ export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source:
       const { hostName, toHostId, toHostName } = op.input;
       await onHost(`check-target ${toHostName}`, checkTask);
       await onHost(`copy-live ${toHostName}`, copyTask);
+      if (move.locks?.some((lock) => lock.startsWith(replicasLock(''))))
+        await op.step('wait-for-replicas', (step) => waitForReplicas(context, step, move));
       await onHost(`stop-and-hand-over ${toHostName}`, handOverTask);
       await waitForApps(context, steps, {
         hostId: toHostId,
@@ -49,6 +54,21 @@ export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source:
       });
     },
   });
+}
+
+/** Waits until the apps with a primary can spare the replicas that the move stops. */
+async function waitForReplicas(context: VolumesContext, step: StepScope, move: VolumeMove): Promise<void> {
+  const { records, view } = context;
+  const blocker = () => {
+    if (view.recordOf(move.hostId) === undefined) return msg('catalog.not-synced');
+    const [what] = activeUsesOf(context, move).flatMap((use) => {
+      const all = view.containersOf(move.stack, use.app.name);
+      const own = all.filter((each) => isContainerOf(use, each));
+      return own.flatMap((each) => whyMustKeepRunning(records, each, all, { moveId: move.id }) ?? []);
+    });
+    return what && msg('roles.waiting', { what });
+  };
+  await step.wait(blocker, () => blocker() === undefined);
 }
 
 /** A new steward may not know of the switch yet. @throws ShoalError create-failed if the target has given its copies back */

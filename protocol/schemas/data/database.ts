@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import { AppName, ContainerIdSchema, Name, OperationIdSchema, Timestamp } from '../foundation/common.ts';
 import { Health } from '../foundation/health.ts';
+import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { Platforms, ResolvedImageName } from '../images/image.ts';
 import { standbySettings } from '../storage/volume.ts';
@@ -79,6 +80,30 @@ export const DatabaseConnection = Type.Object(
 );
 export type DatabaseConnection = Type.Static<typeof DatabaseConnection>;
 
+const ReplicaStats = Type.Object({
+  name: Type.String(),
+  hostName: Type.String(),
+  role: Type.Enum(['primary', 'synchronous', 'asynchronous', 'disconnected']),
+  lagBytes: Type.Optional(Type.Integer({ description: 'The log that a standby has yet to replay.' })),
+  lagMs: Type.Optional(Type.Integer()),
+});
+
+export const DatabaseStats = Type.Object(
+  {
+    sizeBytes: Type.Optional(
+      Type.Integer({
+        description: "The size of PostgreSQL's databases, or else the last measured size of the volume.",
+      }),
+    ),
+    connections: Type.Optional(Type.Integer()),
+    maxConnections: Type.Optional(Type.Integer()),
+    replicas: Type.Array(ReplicaStats, { description: 'Empty without high availability.' }),
+    problem: Type.Optional(detailOf(2_048)),
+  },
+  { $id: 'DatabaseStats' },
+);
+export type DatabaseStats = Type.Static<typeof DatabaseStats>;
+
 const choice = { version: Type.Optional(version), image: Type.Optional(image) };
 
 export const DatabaseRequest = requestBody(
@@ -122,6 +147,7 @@ export const databaseCommands = [
     volume: Type.Optional(AppName),
     encryptedPassword: SecretVersionRecord.properties.encrypted,
   }),
+  databaseCommand('database.rotate', {}),
   databaseCommand('database.delete', { volumes: Type.Optional(Type.Boolean()) }),
   databaseCommand('database.import', {}),
   databaseCommand('database.upgrade', { image, ...databaseImagePin }),

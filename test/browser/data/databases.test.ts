@@ -4,6 +4,7 @@ import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
+import { answerRoutine } from '../../framework/database-execs.ts';
 import { databaseImages, watchContainers } from '../../framework/linked-containers.ts';
 import { type ServedMesh, serveMesh } from '../../framework/served-mesh.ts';
 import { context } from '../../sim/stacks/deploys/stack-scenario.ts';
@@ -25,6 +26,8 @@ beforeAll(async () => {
   const exec = engine.exec.bind(engine);
   // A dump prints one word, a load reads its input, and the shell stays open.
   engine.exec = async (id, request, signal) => {
+    const routine = answerRoutine(request);
+    if (routine !== undefined) return routine;
     commands.push(request.command.join(' '));
     const isDump = request.command.join().includes('exec pg_dumpall');
     const process = await exec(id, { ...request, command: isDump ? ['rows'] : ['cat'] }, signal);
@@ -141,6 +144,26 @@ it('downloads a dump, imports one, and upgrades', async () => {
   await shows('now runs postgres:18 on the volume db-data-3');
   await check('upgrade');
   expect(containers.canReach('shop/web', 'shop/db')).toBe(true);
+});
+
+it('shows its connections, and rotates its password', async () => {
+  const before = containers.envOf('shop/web').DATABASE_URL;
+  await open('databases/shop/db');
+  await shows('3 / 100');
+  await button('Rotate password').click();
+  await check('rotate');
+  await submit('Rotate password');
+  await shows('Restart shop/web');
+  await open('databases/shop/db');
+  await button('Rotate password').waitFor();
+  await expect
+    .poll(() => served.mesh.host(1).platform.databases.get('shop', 'db')?.status, { timeout: 30_000 })
+    .toBe('active');
+  await button('Show connection string').click();
+  const after = await field('Connection string').inputValue();
+  expect(after).not.toBe(before);
+  expect(containers.envOf('shop/web').DATABASE_URL).toBe(after);
+  await submit('Close');
 });
 
 it('removes it only once it is unlinked', async () => {

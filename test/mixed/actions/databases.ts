@@ -83,6 +83,17 @@ export const databaseActions: Readonly<Record<string, Action>> = {
       };
     },
   ),
+  'rotate-password': sends('rotateDatabasePassword', { ...databases, weight: 1 }, async (turn) => {
+    const database = await turn.database();
+    if (database === undefined) return;
+    const { path, params, stack } = database;
+    const links = (await turn.client.list('listDatabaseLinks')).filter((link) => link.database.stack === stack);
+    return {
+      command: `db rotate-password ${path}`,
+      request: { params },
+      stops: links.map((link) => `${link.stack}/*`),
+    };
+  }),
   'link-database': sends('linkDatabase', { ...databases, weight: 2, isOpening: true }, async (turn) => {
     const [database, target] = [
       await turn.database(),

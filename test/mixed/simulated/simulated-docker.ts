@@ -2,6 +2,7 @@ import type { EngineContainer, Exec } from '../../../agent/foundation/docker/eng
 import type { Clock } from '../../../agent/foundation/lib/clock.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import { answerRoutine } from '../../framework/database-execs.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
 import { isTableTask, tableTask } from '../../framework/table-task.ts';
 import { pulling } from '../../sim/images/registry/image-scenario.ts';
@@ -45,6 +46,8 @@ export function simulateDocker(host: MemoryHost, clock: Clock): void {
   engine.exec = async (engineId, { command }, signal) => {
     const container = await engine.inspect(engineId, signal);
     if (container?.state !== 'running') throw new ShoalError('conflict', messageOfError('it is not running'));
+    const routine = answerRoutine({ command });
+    if (routine !== undefined) return routine;
     const isRunning = () => engine.containers.some((each) => each.engineId === engineId && each.state === 'running');
     if (isTableTask(command)) return tableTask(command, filesOf(host, container) ?? new Map());
     return databaseTask(

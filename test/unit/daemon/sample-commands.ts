@@ -266,6 +266,7 @@ export const sampleCommands: readonly AnyCommand[] = [
     image: 'postgres:18',
     encryptedPassword: 'A',
   },
+  { kind: 'database.rotate', stack: 'web', database: 'db' },
   { kind: 'database.delete', stack: 'web', database: 'db' },
   { kind: 'database.import', stack: 'web', database: 'db' },
   { kind: 'database.upgrade', stack: 'web', database: 'db', image: 'postgres:19' },

@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander';
 import { databaseEngines } from '../../../../protocol/database-engines.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
-import type { Database, DatabaseEngine } from '../../../../protocol/schemas/data/database.ts';
+import type { Database, DatabaseEngine, DatabaseStats } from '../../../../protocol/schemas/data/database.ts';
 import { CliError } from '../../cli-error.ts';
 import { fetchLastBackup } from '../../client/backups.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
@@ -13,11 +13,11 @@ import { parseDatabase, parseMemory, parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { lastBackupText } from '../../view/backups.ts';
 import { linkedTargetsOf } from '../../view/database-links.ts';
-import { formatAge } from '../../view/format.ts';
+import { formatAge, formatBytes } from '../../view/format.ts';
 import { fetchProblems, problemLines } from '../../view/problems.ts';
-import { fieldLines, tableLines } from '../../view/table.ts';
-import { execIn } from '../inspection/exec.ts';
+import { type Column, fieldLines, tableLines } from '../../view/table.ts';
 import { type StandbyFlags, standbyOfFlags, withStandbyFlags } from '../storage/volume-standbys.ts';
+import { addAccessCommands } from './db-access.ts';
 import { addDumpCommands } from './db-dumps.ts';
 import { addLinkCommands } from './db-links.ts';
 
@@ -60,10 +60,12 @@ function addDb(program: Command, handle: Handle): void {
     .option('--volume <name>', 'Start a removed database on one of its kept volumes');
   handle(withImageFlags(withStandbyFlags(create)), createDatabase);
   handle(db.command('ls').description('List databases').argument('[stack]'), listDatabases);
-  const show = onDatabase('show', "Show a database's address, volumes and links");
+  const show = onDatabase('show', "Show a database's address, size, replicas and links");
+  show.addOption(
+    new Option('--read-url', 'Like --url, for the standbys of a highly available database').conflicts('url'),
+  );
   handle(show.option('--url', 'Print only the connection string, which contains the password'), showDatabase);
-  const shell = onDatabase('shell', "Open the engine's own client, signed in");
-  handle(shell.argument('[arguments...]', "The client's arguments, after --"), openShell);
+  addAccessCommands(onDatabase, handle);
   addLinkCommands(db, handle);
   addDumpCommands(db, handle);
   const upgrade = onDatabase('upgrade', 'Move to a new major version by dump and import, and keep the old volume');
@@ -111,22 +113,38 @@ async function listDatabases(session: Session, _flags: object, [text]: readonly 
   );
 }
 
+const replicaColumns: readonly Column<DatabaseStats['replicas'][number]>[] = [
+  { title: 'REPLICA', cell: ({ name }) => name },
+  { title: 'HOST', cell: ({ hostName }) => hostName },
+  { title: 'ROLE', cell: ({ role }) => role },
+  {
+    title: 'LAG',
+    cell: ({ lagBytes, lagMs }) => (lagBytes === undefined ? undefined : `${formatBytes(lagBytes)}, ${lagMs} ms`),
+  },
+];
+
 async function showDatabase(
   session: Session,
-  flags: { readonly url?: boolean },
+  flags: { readonly url?: boolean; readonly readUrl?: boolean },
   args: readonly string[],
 ): Promise<void> {
   const params = parseDatabase(positionals(args)[0]);
   const api = await session.api();
-  if (flags.url === true) {
+  if (flags.url || flags.readUrl) {
     const connection = await api.call('getDatabaseConnection', { params });
-    return session.options.json === true ? session.json(connection) : session.lines([connection.url]);
+    const url = flags.readUrl ? connection.readUrl : connection.url;
+    if (url === undefined)
+      throw new CliError(exitCodes.conflict, `${args[0]} has no standbys to read from`, {
+        next: `shoal db show ${args[0]} --url`,
+      });
+    return session.options.json === true ? session.json(connection) : session.lines([url]);
   }
   const database = await api.call('getDatabase', { params });
   const links = (await api.list('listDatabaseLinks')).filter((link) => nameOf(link.database) === nameOf(database));
   const problems = await fetchProblems(api, { stack: database.stack, app: database.name });
+  const stats = await api.call('getDatabaseStats', { params });
   const lastBackup = await fetchLastBackup(api, database.stack, database.name);
-  if (session.options.json === true) return session.json({ ...database, links, problems, lastBackup });
+  if (session.options.json === true) return session.json({ ...database, stats, links, problems, lastBackup });
   const { engine, version, health, keptVolumes } = database;
   const fields = [
     ['database', nameOf(database)],
@@ -134,9 +152,12 @@ async function showDatabase(
     ['state', health],
     ['note', noteOf(database)],
     ['address', `${database.host}:${database.port}`],
+    ['read address', database.readHost && `${database.readHost}:${database.port}`],
     ['user', database.user],
     ['password', `in the secret ${database.stack}/${database.passwordSecret}`],
     ['database name', database.databaseName],
+    ['size', stats.sizeBytes === undefined ? undefined : formatBytes(stats.sizeBytes)],
+    ['connections', stats.maxConnections ? `${stats.connections} of ${stats.maxConnections}` : stats.problem?.detail],
     ['volume', database.volume],
     ['last backup', lastBackupText(lastBackup)],
     ['linked to', linkedTargetsOf(links) || undefined],
@@ -152,19 +173,9 @@ async function showDatabase(
   session.lines([
     ...problemLines(problems, session.paint),
     ...fieldLines(fields, session.paint),
+    ...(stats.replicas.length === 0 ? [] : ['', ...tableLines(replicaColumns, stats.replicas, session.paint)]),
     ...(keptVolumes.length === 0 ? [] : ['', ...kept]),
   ]);
-}
-
-async function openShell(session: Session, _flags: object, [text = '', ...args]: readonly string[]): Promise<void> {
-  const params = parseDatabase(text);
-  const { containerId, health, shellCommand } = await (await session.api()).call('getDatabase', { params });
-  if (containerId === undefined)
-    throw new CliError(exitCodes.conflict, `database ${text} has no reachable container; its state is ${health}`, {
-      next: `shoal db show ${text}`,
-    });
-  const tty = session.io.in.isTTY === true && session.io.out.isTty;
-  await execIn(session, containerId, [...shellCommand, ...args], { interactive: true, tty });
 }
 
 async function upgradeDatabase(

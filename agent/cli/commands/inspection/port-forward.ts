@@ -53,21 +53,30 @@ async function portForward(
   await findContainer(session, target);
   await untilInterrupt(session, async () => {
     for (const { localPort, port } of mappings) {
-      const server = createServer(
-        { allowHalfOpen: true, noDelay: true },
-        (socket) => void forward(session, socket, target, port),
-      );
-      await once(server.listen({ host: address, port: localPort, signal }), 'listening').catch((error: unknown) => {
-        throw new CliError(exitCodes.failed, `cannot listen on ${address}:${localPort}: ${systemReason(error)}`, {
-          next: `shoal container port-forward ${target} :${port}`,
-        });
-      });
-      const bound = (server.address() as AddressInfo).port;
+      const next = `shoal container port-forward ${target} :${port}`;
+      const bound = await listenFor(session, { address, localPort, port, next }, () => findContainer(session, target));
       if (session.options.json === true) session.jsonLine({ address, localPort: bound, port });
       else session.print(`forwarding ${address}:${bound} to port ${port} of ${target}`);
     }
     if (!signal.aborted) await once(signal, 'abort');
   });
+}
+
+/** Forwards a local port to the container that `find` returns, until the session ends. Returns that port. */
+export async function listenFor(
+  session: Session,
+  { address, localPort, port, next }: ReturnType<typeof parsePorts> & Record<'address' | 'next', string>,
+  find: () => Promise<string>,
+): Promise<number> {
+  const { signal } = session;
+  const server = createServer(
+    { allowHalfOpen: true, noDelay: true },
+    (socket) => void forward(session, socket, find, port),
+  );
+  await once(server.listen({ host: address, port: localPort, signal }), 'listening').catch((error: unknown) => {
+    throw new CliError(exitCodes.failed, `cannot listen on ${address}:${localPort}: ${systemReason(error)}`, { next });
+  });
+  return (server.address() as AddressInfo).port;
 }
 
 async function findContainer(session: Session, target: string): Promise<string> {
@@ -96,7 +105,7 @@ async function openTunnel(transport: Transport, path: string): Promise<Duplex> {
   });
 }
 
-async function forward(session: Session, socket: Socket, target: string, port: number): Promise<void> {
+async function forward(session: Session, socket: Socket, find: () => Promise<string>, port: number): Promise<void> {
   const { signal } = session;
   addAbortSignal(
     signal,
@@ -104,7 +113,7 @@ async function forward(session: Session, socket: Socket, target: string, port: n
   );
   try {
     // Looking the container up for each connection follows a rollout, and fails over to another member.
-    const container = await findContainer(session, target);
+    const container = await find();
     const { path } = buildRequest('forwardPort', { params: { container }, query: { port } });
     joinStreams(socket, addAbortSignal(signal, await openTunnel((await session.api()).transport, path)));
   } catch (error) {

@@ -57,7 +57,10 @@ export function planDatabase(
     draft.report('error', msg('databases.app-exists', { database }));
   const keptVolumes = current?.engine === engine ? current.keptVolumes : [];
   const record = { ...base, volume, version, image, keptVolumes, createdAt: (current ?? base).createdAt };
+  // A restore must not bring back a password that was rotated. MariaDB and MongoDB cannot be opened without that of their data.
+  const keepsPassword = current?.createdAt === saved?.createdAt && engine !== 'mariadb' && engine !== 'mongodb';
   const encryptedPassword =
+    !keepsPassword &&
     old &&
     saved &&
     changedSecret(deps, old, { stack: saved.stack, name: saved.passwordSecret }, { stack, name: passwordSecret });

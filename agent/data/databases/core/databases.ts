@@ -81,7 +81,7 @@ function nextVolumeName(view: CatalogView, { stack, name }: DatabaseId, before: 
   }
 }
 
-const refuseUnknown = ({ stack, database }: { readonly stack: string; readonly database: string }): Refused =>
+export const refuseUnknown = ({ stack, database }: { readonly stack: string; readonly database: string }): Refused =>
   refuse('not-found', msg('databases.not-found', { database: `${stack}/${database}` }));
 
 export const refuseBusy = (view: CatalogView, { stack, name }: DatabaseId): Refused | undefined =>
@@ -155,7 +155,7 @@ export function createDatabase(
 }
 
 /** Returns what all operations on a database state. */
-const onDatabase = ({ stack, name }: DatabaseId) => ({
+export const onDatabase = ({ stack, name }: DatabaseId) => ({
   stack,
   subject: { type: 'database', name } as const,
   locks: [databaseLock(name)],

@@ -53,6 +53,7 @@ function failOver(
   bids: Bids,
 ): Outage | Omit<Attempt, 'count'> {
   const { key, failover } = volume;
+  if (workload.postgres?.isReplicated) return waits(msg('whatif.replica-waits'), { text: msg('whatif.keep-spare') });
   // A peer that returns with older data can make its cluster lose acknowledged writes.
   if (workload.peers?.length && !failover?.isAutomatic)
     return waits(msg('whatif.peer-waits', { volume: key }), {

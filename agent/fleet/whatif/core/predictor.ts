@@ -3,6 +3,7 @@ import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { formatDuration } from '../../../../protocol/units.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { Bids } from './bids.ts';
+import { replicatedOutage, replicationRemedy, survivingReplicasOf } from './databases.ts';
 import { findOutages, isStopped, type Stopped } from './outages.ts';
 import * as remedies from './remedies.ts';
 import type { Finding, LocalVolume, MeshState, Outage, PublicName, Scenario, Workload } from './state.ts';
@@ -178,11 +179,18 @@ export class Predictor {
       : state.workloads;
     const findings: Finding[] = [];
     const outages = new Map<string, Outage>();
-    const stopped = yield* findOutages(scenario, affected, this.#bids);
+    const stopped = (yield* findOutages(scenario, affected, this.#bids)).map((each) => {
+      const remedy = replicationRemedy(each.workload, scenario, this.#bids);
+      return remedy ? { ...each, outage: { ...each.outage, remedy } } : each;
+    });
     for (const [app, own] of Map.groupBy(stopped, ({ workload }) => workload.key)) {
       const ready = (this.#byApp.get(app) ?? []).flatMap(({ replicas }) => replicas.filter(({ isReady }) => isReady));
-      const [outage] = own.map((each) => each.outage).sort(byLength);
-      const stops = outage !== undefined && ready.length > 0 && ready.every((each) => isStopped(each, scenario));
+      const [replicated] = own.flatMap(({ workload }) => replicatedOutage(workload, scenario) ?? []);
+      const outage = replicated ?? own.map((each) => each.outage).sort(byLength)[0];
+      const stops =
+        outage !== undefined &&
+        ready.length > 0 &&
+        (replicated !== undefined || ready.every((each) => isStopped(each, scenario)));
       if (stops) {
         outages.set(app, outage);
         const message = msg('whatif.app-stops', { app, length: lengthOf(outage), reason: outage.reason });
@@ -198,8 +206,14 @@ export class Predictor {
       const users = affected.filter(({ replicas }) =>
         replicas.some((r) => r.volumes.some(({ key }) => key === volume.key)),
       );
-      const canMove = users.every((user) => survivors.some((host) => this.#bids.of(user, host).slots > 0));
-      findings.push(volumeFinding(volume, canMove && !users.some(({ peers }) => peers?.length), scenario));
+      // The other replicas have the data. If all are lost, one finding stands for all of their volumes.
+      const database = users.find(({ postgres }) => postgres?.isReplicated);
+      if (database && (survivingReplicasOf(database, scenario) > 0 || volume.key !== database.postgres?.volume))
+        continue;
+      const [remedy] = users.flatMap((user) => replicationRemedy(user, scenario, this.#bids) ?? []);
+      const canMove = !database && users.every((user) => survivors.some((host) => this.#bids.of(user, host).slots > 0));
+      const finding = volumeFinding(volume, canMove && !users.some(({ peers }) => peers?.length), scenario);
+      findings.push({ ...finding, ...(remedy && { remedy }) });
       yield;
     }
     for (const { key, app } of scenario.hasMajority || survivors.length === 0 ? [] : affected) {

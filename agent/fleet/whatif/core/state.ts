@@ -50,6 +50,12 @@ export interface Workload {
   readonly peers?: readonly string[];
   /** The apps of its stack whose host its replicas prefer. */
   readonly tied?: readonly string[];
+  /** Present for a PostgreSQL database of `shoal db`. `volume` is the one that its backups name, as `stack/name`. */
+  readonly postgres?: {
+    readonly isReplicated: boolean;
+    readonly volume: string;
+    readonly primaryHost?: HostId | undefined;
+  };
   /** A preview displaces nothing. */
   readonly isPreview?: boolean;
   readonly selector: readonly Constraint[];

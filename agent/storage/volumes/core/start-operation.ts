@@ -44,13 +44,15 @@ interface Start<Input> {
   /** The host that does the work. */
   readonly hostId: HostId;
   readonly title: Message;
+  /** The locks that it needs besides those of its volumes. */
+  readonly locks?: readonly string[];
   readonly input: Omit<Input, keyof OnVolumes>;
 }
 
 /** Starts an operation on local volumes of one stack, unless one of them is busy. It writes the volumes, which may be new. */
 export function startOperation<Input extends OnVolumes>(
   type: VolumeOperationType<Input>,
-  { volumes, hostId, title, ...own }: Start<NoInfer<Input>>,
+  { volumes, hostId, title, locks = [], ...own }: Start<NoInfer<Input>>,
   view: CatalogView,
   context: DecideContext,
 ): Verdict {
@@ -60,6 +62,11 @@ export function startOperation<Input extends OnVolumes>(
   const fields = { stack, subject: { type: 'volume', name }, hostId, title, input } as const;
   const started =
     refuseWork(view, volumes) ??
-    type.start({ ...fields, locks: names.map(volumeLockOf) }, view, context, ...volumes.map(volumeWrite));
+    type.start(
+      { ...fields, locks: [...names.map(volumeLockOf), ...locks] },
+      view,
+      context,
+      ...volumes.map(volumeWrite),
+    );
   return started.ok ? { ...started, primaryKey: volumeRecords.key(stack, name) } : started;
 }

@@ -11,6 +11,7 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
+import { hasPrimary, replicasLock } from '../../../workloads/apps/core/planned-stops.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { deletionRecords, volumeRecords } from '../records.ts';
 import { copiesOf, copyWrite, currentCopy, readVolume, volumeWrite } from './copies.ts';
@@ -135,7 +136,11 @@ export function moveVolume(
     from: copy.hostName,
     to: input.toHostName,
   });
-  return startOperation(volumeMove, { volumes, hostId, title, input }, view, context);
+  const uses = usesOfAll(view, stack, linkedVolumes(view, stack, name)).filter(({ version }) =>
+    hasPrimary(version.spec),
+  );
+  const locks = [...new Set(uses.map(({ app }) => replicasLock(app.name)))];
+  return startOperation(volumeMove, { volumes, hostId, title, input, locks }, view, context);
 }
 
 export function resetVolume(

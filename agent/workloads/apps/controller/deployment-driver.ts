@@ -21,6 +21,7 @@ import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
 import type { VersionVolumes, WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { readMoveOperation } from '../core/drains.ts';
 import { rolloutPolicyOf } from '../core/modes.ts';
+import { hasPrimary } from '../core/planned-stops.ts';
 import { dataStopReason } from '../core/rollout/data-stop-reason.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
 import { probationFailure, startProbation } from '../core/rollout/probation.ts';
@@ -235,7 +236,8 @@ export class DeploymentDriver {
     const { view, catalog } = this.#deps;
     const drainId = view.host(container.hostId)?.drainedBy;
     const isMoving = drainId !== undefined && readMoveOperation(catalogViewOf(catalog), drainId)?.moveVolumes === true;
-    const onHost = isMoving ? msg('apps.stuck-volumes-moving') : msg('apps.stuck-volumes');
+    const staying = hasPrimary(state.version?.spec) ? msg('roles.stuck-volumes') : msg('apps.stuck-volumes');
+    const onHost = isMoving ? msg('apps.stuck-volumes-moving') : staying;
     const fallback = volumeHost === undefined ? msg('apps.stuck-no-failover') : onHost;
     const reason =
       volumeRefusal === undefined || container.hostStatus === 'alive' ? fallback : fromDetail(volumeRefusal);

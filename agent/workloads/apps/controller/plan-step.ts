@@ -6,6 +6,7 @@ import { writableFilesOf } from '../../runtime/core/changed-files.ts';
 import { planBlueGreen } from '../core/deploy/blue-green.ts';
 import { type Pins, type PlaceAction, type Plan, type PlanInput, planDeployment } from '../core/deploy/plan.ts';
 import type { Pace } from '../core/deploy/replacements.ts';
+import { hasPrimary } from '../core/planned-stops.ts';
 import { dataStopReason } from '../core/rollout/data-stop-reason.ts';
 import type { ResolvedPolicy } from '../core/rollout/policy.ts';
 import { isBlockedByOldContainers, mustKeepOld } from '../core/rollout/rollout.ts';
@@ -40,6 +41,7 @@ export function planStep(state: PlannedState, { areMovesStuck = false, nowMs, ..
     stopFirst,
     isReverting: rollout?.reverting !== undefined,
     areMovesStuck,
+    needsRunning: hasPrimary(version?.spec),
   };
   const input = {
     app,
@@ -51,7 +53,7 @@ export function planStep(state: PlannedState, { areMovesStuck = false, nowMs, ..
     hasWritableFiles: writableFilesOf(version?.spec ?? {}).length > 0,
     usesSlots: version !== undefined && usesSlots(version.spec),
     pins: state.roster,
-    opensUnreadyFirst: version?.spec.compose === true,
+    opensUnreadyFirst: version?.spec.compose === true || hasPrimary(version?.spec),
   };
   const removingOld = { ...input, pace: { ...pace, mustKeepOld: false } };
   if (rollout === undefined) return planDeployment(removingOld);

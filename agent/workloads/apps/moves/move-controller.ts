@@ -31,8 +31,12 @@ import {
   type MoveDecision,
   type ObservedContainer,
 } from '../core/moves/evaluate-moves.ts';
+import { mustHandOver, whyMustKeepRunning } from '../core/planned-stops.ts';
 import { appRecords, stuckRecords } from '../records.ts';
 import { type ObserveMovesDeps, observeMoves } from './observe-moves.ts';
+
+/** A host has reported a restart by then. */
+const REPORT_MS = 12_000;
 
 export interface MoveControllerDeps
   extends WithVolumePlacement,
@@ -54,6 +58,8 @@ export class MoveController {
   readonly #deps: MoveControllerDeps;
   readonly #controller: Controller;
   readonly #intents: RecordIndex<HostIntent>;
+  /** The primaries that were told to restart, while their hosts may not have reported that. */
+  readonly #restarted = new Set<string>();
 
   constructor(deps: MoveControllerDeps) {
     const { catalog, controllers, hostChanges, view } = deps;
@@ -109,7 +115,20 @@ export class MoveController {
       .filter(({ createdAt }) => Date.parse(createdAt) < Date.parse(intent?.drainedAt ?? ''));
     await this.#stopAll([...expired, ...leftovers], signal);
     if (expired.length + leftovers.length > 0) return { requeueAfterMs: RECHECK_MS };
+    if (record?.hostId) await this.#handOver(record.hostId, signal);
     return { requeueAfterMs: leftMs > 0 ? Math.min(leftMs, dnsLeftMs > 0 ? dnsLeftMs : leftMs) : undefined };
+  }
+
+  /** Restarts the primaries that stay on a draining host. They hand over when they stop, and return as standbys. */
+  async #handOver(hostId: HostId, signal: AbortSignal): Promise<void> {
+    const { catalog, view, hosts, clock } = this.#deps;
+    const [records, all] = [catalogViewOf(catalog), view.containers()];
+    for (const c of all.filter((each) => each.hostId === hostId && staleReason(each) === undefined)) {
+      if (this.#restarted.has(c.id) || !mustHandOver(records, c, all) || whyMustKeepRunning(records, c, all)) continue;
+      await hosts.power(hostId, c.id, 'restart', { signal });
+      this.#restarted.add(c.id);
+      clock.after(REPORT_MS, () => this.#restarted.delete(c.id) && this.wake());
+    }
   }
 
   /** Returns the containers to stop. */
@@ -124,9 +143,11 @@ export class MoveController {
       const volumes = this.#deps.volumePlacement().ofDrain(record);
       const observed = observeMoves(record, this.#deps, clock.nowMs());
       const hasFilesToHandOver = record.moves.some((move) => awaitsCopies(view, move, observed.containers));
+      const whyKept = (c: ObservedContainer) =>
+        whyMustKeepRunning(view, c, observed.containers, { isAtDeadline: true });
       decision = evaluateMoves(
         record,
-        { ...observed, volumes, hasFilesToHandOver },
+        { ...observed, volumes, hasFilesToHandOver, whyMustKeepRunning: whyKept },
         nowSinceMs(clock, record.createdAt),
       );
       return this.#writesOf(stewardKey, record, decision);

@@ -54,6 +54,16 @@ export function UpgradeDialog({ database }: Props) {
   );
 }
 
+export function RotateDialog({ database }: Props) {
+  const rotate = async () =>
+    goTo(linkTo(['operations', (await call('rotateDatabasePassword', { params: paramsOf(database), body: {} })).id]));
+  return (
+    <ActionDialog title={nameOf(database)} action={databaseText('rotate')} onSubmit={rotate}>
+      <p>{databaseText('rotateHint')}</p>
+    </ActionDialog>
+  );
+}
+
 export function RemoveDialog({ database }: Props) {
   const [volumes, setVolumes] = useState(database.status === 'removed');
   const remove = async () =>
@@ -79,7 +89,13 @@ export function ConnectionDialog({ database }: Props) {
       <h2 id="dialog-title">{nameOf(database)}</h2>
       <p>{databaseText('connectionHint', { stack: database.stack })}</p>
       <ResourceView of={result}>
-        {({ url }) => <CopyField label={databaseText('connection')} value={url} />}
+        {({ url, readUrl }) => (
+          <>
+            <CopyField label={databaseText('connection')} value={url} />
+            {readUrl && <CopyField label={databaseText('readConnection')} value={readUrl} />}
+            <CopyField label={databaseText('connectLocally')} value={`shoal db connect ${nameOf(database)}`} />
+          </>
+        )}
       </ResourceView>
       <footer>
         <button type="button" class="primary" onClick={closeDialog}>

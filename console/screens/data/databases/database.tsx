@@ -17,10 +17,11 @@ import { ResourceView } from '../../../ui/resource-view.tsx';
 import { ProblemsOf } from '../../health/problem-list.tsx';
 import { DialogButton } from '../../stacks/builds/dialog-button.tsx';
 import { Timeline } from '../backups/timeline.tsx';
-import { ConnectionDialog, RemoveDialog, RestoreDialog, UpgradeDialog } from './database-dialogs.tsx';
+import { ConnectionDialog, RemoveDialog, RestoreDialog, RotateDialog, UpgradeDialog } from './database-dialogs.tsx';
 import { type DatabaseId, DatabaseStatus, databaseTopics, engineOf, nameOf, paramsOf } from './display.tsx';
 import { DumpDialog, ImportDialog } from './dump-dialogs.tsx';
 import { DatabaseLinksPanel } from './links-panel.tsx';
+import { StatsPanel } from './stats-panel.tsx';
 
 type Props = { readonly database: Database };
 
@@ -84,6 +85,7 @@ function DatabaseView({ database }: Props) {
         {problem && <ProblemBox problem={problem} />}
         <ProblemsOf stack={database.stack} app={database.name} />
         <DetailsPanel database={database} />
+        <StatsPanel database={database} />
         <DatabaseLinksPanel database={database} />
         <Timeline stack={database.stack} part={database.name} />
       </div>
@@ -115,6 +117,11 @@ function DetailsPanel({ database }: Props) {
       <DialogButton permission="shell.open" label={databaseText('showConnection')}>
         <ConnectionDialog database={database} />
       </DialogButton>
+      {status === 'active' && (
+        <DialogButton permission="database.rotate" label={databaseText('rotate')}>
+          <RotateDialog database={database} />
+        </DialogButton>
+      )}
       <IfAllowed permission="database.delete">
         <button type="button" class="danger" onClick={() => openDialog(() => <RemoveDialog database={database} />)}>
           {databaseText('remove')}

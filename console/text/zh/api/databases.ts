@@ -22,6 +22,12 @@ export const databases: Record<keyof typeof english, string> = {
     '{database} 是存有 {engine} {version} 数据的数据库，而 {image} 的标签未指明该版本。如需升级到新版本，请使用 `shoal db upgrade {database}`。',
   'databases.other-mount':
     '{database} 是数据库，必须作为唯一写入者把整个卷 {volume} 挂载到 {path}，且不得设置 PGDATA。如需回到保留的卷，请先移除它，再使用 `shoal db create --volume`。',
+  'databases.password-managed':
+    '此密钥是数据库 {database} 的密码。要同时在服务器及其应用中更改，请运行 `shoal db rotate-password {database}`。',
+  'databases.password-changed': '密码已更改。重启失败的应用可能仍在使用旧密码，请用 `shoal restart` 重启它。',
+  'databases.event-rotate': '已开始轮换数据库 {database} 的密码',
+  'databases.no-response': '数据库在 {duration} 内没有响应。请检查其负载和日志。',
+  'databases.bad-stats': '无法读取数据库的统计信息。请检查其镜像是否带有标准的 psql。',
   'databases.password-in-use':
     '此密钥是数据库 {database} 的密码。它会随数据一起被 `shoal db rm {database} --volumes` 删除。',
   'databases.not-waiting': '操作 {id} 未在等待转储文件。请用 `shoal op show {id}` 检查。',

@@ -7,6 +7,7 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.collect': '在 {count} 台主机上回收镜像垃圾',
   'operation-kinds.database-import': '导入数据库 {database}',
   'operation-kinds.database-upgrade': '将数据库 {database} 升级到 {image}',
+  'operation-kinds.database-rotate': '轮换数据库 {database} 的密码',
   'operation-kinds.database-remove': '删除数据库 {database}',
   'operation-kinds.drill': '堆栈 {stack} 的演练',
   'operation-kinds.preheat': '在 {count} 台主机上预热 {image}',

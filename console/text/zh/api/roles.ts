@@ -8,6 +8,14 @@ export const roles = {
     '“{text}”不是有效的角色检查。请写成 NAME=http:PORT/PATH、NAME=tcp:PORT 或 NAME=command:COMMAND。',
   'roles.needs-network': '角色需要网络。请删除角色，或不使用网络模式“none”。',
   'roles.undeclared': '{app} 没有声明角色“{role}”。请在部署时为该角色添加检查，或使用其他角色。',
+  'roles.wait-operation': '操作 {id} 结束，因为 {app} 的副本每次只停止一个',
+  'roles.wait-replicas': '{app} 的另外 {count} 个副本恢复健康且不在维护中，因为它们每次只停止一个',
+  'roles.wait-handover': '{name} 移交给另一个副本',
+  'roles.wait-role': '{app} 的某个副本获得角色 {role}',
+  'roles.waiting': '正在等待{what}',
+  'roles.kept-running': '{name} 继续运行。再次排空此主机之前，请等待{what}',
+  'roles.stuck-volumes':
+    '它的卷在此主机上。主副本会移交给另一个副本。到截止时间时，若其他副本都健康，此副本将停止，直到主机解除封锁。若要将它移到空闲主机，请运行 shoal host drain --move-volumes',
   'roles.gained': '{name} 现在具有角色 {role}。',
   'roles.lost': '{name} 不再具有角色 {role}。',
   'roles.conflict':

@@ -8,6 +8,7 @@ import type { OperationId } from '../../../../protocol/ids.ts';
 import type { DatabaseRequest } from '../../../../protocol/schemas/data/database.ts';
 import { isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { StepName } from '../../../../protocol/schemas/foundation/operation-step.ts';
+import { answerRoutine } from '../../../framework/database-execs.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, onMesh } from '../../framework/agent-scenario.ts';
@@ -61,6 +62,7 @@ export class Databases {
       return engineId;
     };
     engine.exec = async (engineId, { command }) =>
+      answerRoutine({ command }, (password) => filesOf(host, engineId).set('password', password)) ??
       this.#exec(filesOf(host, engineId), command.join().includes('exec pg_dumpall'));
   }
 

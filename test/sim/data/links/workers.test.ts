@@ -5,7 +5,7 @@ import { secretVersionRecords } from '../../../../agent/workloads/secrets/record
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { databaseImages } from '../../../framework/linked-containers.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
+import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 import { context } from '../../stacks/deploys/stack-scenario.ts';
 import { Databases } from '../databases/scenario.ts';
 import { linksOn } from './link-scenario.ts';
@@ -71,9 +71,10 @@ it('gives a worker only the password of a database in another stack, until its r
     expect(db.canReach('team/web', 'data/db')).toBe(true);
     expect(knownToWorker(mesh)).toEqual(['data/db', 'data/db.database-password']);
 
-    await setSecret(mesh, 'data', 'db.database-password', 'changed');
-    await deployWeb(mesh, 'h2', 'b');
-    expect(db.envOf('team/web').DATABASE_URL).toContain(':changed@');
+    const before = await db.urlOf('data/db');
+    await mesh.finished(1, await begin(mesh, 1, { kind: 'database.rotate', stack: 'data', database: 'db' }));
+    expect(await db.urlOf('data/db')).not.toBe(before);
+    expect(db.envOf('team/web').DATABASE_URL).toBe(await db.urlOf('data/db'));
     const refusals = db.platform().audit.search({ actor: 'worker:h2', limit: 10 }, context.actor);
     expect((await mesh.settle(refusals)).items).toEqual([]);
 

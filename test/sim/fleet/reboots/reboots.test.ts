@@ -10,6 +10,7 @@ import { atEveryStep } from '../../framework/every-step.ts';
 import { onHost, reached, runOf } from '../../inspection/jobs/job-scenario.ts';
 import { boot, cutPower, eventsOn, volumeOn, withStandby } from '../../storage/standbys/scenario.ts';
 import { data, onlyReplica } from '../../storage/volumes/scenario.ts';
+import { electedApp } from '../../workloads/apps/elected-app.ts';
 
 const MINUTE_MS = 60_000;
 const long = { tags: 'long' };
@@ -65,6 +66,18 @@ async function play(mesh: MemoryMesh, onReboot = reboot, upgradeFailure?: string
     if (!isUpgrade) await onReboot(mesh, host);
   }
 }
+
+it('reboots three hosts with a replica each, and never the one with the primary', () =>
+  onMesh({ hosts: 3, latencyMs: 10 }, async (mesh) => {
+    const app = await electedApp(mesh);
+    expect((await start(mesh)).plan.outages).toEqual([]);
+    const run = await play(mesh, (_, host) => {
+      expect(app.hosts()[0]).not.toBe(host.number);
+      return reboot(mesh, host);
+    });
+    expect([run.state, boots(mesh), app.hosts().length]).toEqual(['succeeded', [1, 1, 1], 3]);
+    app.expectOneAtATime();
+  }));
 
 describe.each(seeds(4))('a rolling reboot, seed %i', (seed) => {
   const hosts = (count: number) => ({ hosts: count, seed, latencyMs: 10 });

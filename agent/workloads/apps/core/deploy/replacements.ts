@@ -23,6 +23,8 @@ export interface Pace {
   readonly isReverting: boolean;
   /** A recent move found no host. Moves then come last, so that they do not use up the batch of a rollout. */
   readonly areMovesStuck: boolean;
+  /** A replica that a user or a volume move has stopped uses up `maxUnavailable`, because the others may need a majority. */
+  readonly needsRunning?: boolean;
 }
 
 export interface ReplacementsInput {
@@ -70,7 +72,8 @@ export function planReplacements({
     (desired !== undefined && isReachable(desired) && (outgoing !== undefined || (isOpen && !isProven(desired))));
   // The unfinished replacements of a paused rollout do not count, so that they cannot block a drain.
   let replacing = slots.filter((slot) => isReplacing(slot) && (slot.isMoving || !pace.isPaused)).length;
-  let available = slots.filter(({ desired, outgoing }) => isAvailable(desired) || isAvailable(outgoing)).length;
+  const isUp = (c: PlacedContainer | undefined) => isAvailable(c) && (c?.ready || !pace.needsRunning);
+  let available = slots.filter(({ desired, outgoing }) => isUp(desired) || isUp(outgoing)).length;
   // Moves normally come first, because a drain has a deadline.
   const movesFirst = pace.areMovesStuck ? -1 : 1;
   const order = slots.toSorted((a, b) => movesFirst * (Number(b.isMoving) - Number(a.isMoving)));
@@ -111,7 +114,7 @@ export function planReplacements({
       replacing += 1;
       continue;
     }
-    const isUnavailable = !isAvailable(outgoing);
+    const isUnavailable = !isUp(outgoing);
     if (!isUnavailable && available - 1 < replicas - pace.maxUnavailable) continue;
     if (!isUnavailable) available -= 1;
     removals.push({ container: outgoing, why: 'stop-first' });

@@ -40,6 +40,8 @@ export interface ObservedMoves {
       }
     | undefined;
   readonly volumes?: DrainVolumes;
+  /** Returns what must happen before the deadline may stop a container. */
+  readonly whyMustKeepRunning?: (container: ObservedContainer) => Message | undefined;
   /** True while a replacement has yet to fetch its writable files from the host. */
   readonly hasFilesToHandOver?: boolean;
   /** How long a drain lasts at least, so that visitors no longer have the host's address when it ends. */
@@ -134,14 +136,18 @@ function evaluateDrain(
   // If no other host can take the containers, stopping them would only cause an outage. But once stopping has begun, it
   // continues.
   const hasNoTarget = !observed.hasOtherHosts && lost.length === 0;
+  const [needed] = left.flatMap((c) => {
+    const what = isReplaced(c, observed) ? undefined : observed.whyMustKeepRunning?.(c);
+    return what === undefined || lost.length > 0 ? [] : msg('roles.kept-running', { name: c.name, what });
+  });
   const why = hasNoTarget
     ? msg('apps.drain-no-other-host')
-    : unreachableReason && msg('apps.drain-stops-later', { reason: unreachableReason });
+    : (needed ?? (unreachableReason && msg('apps.drain-stops-later', { reason: unreachableReason })));
   if (why !== undefined) {
     const reported = new Set(lost.map(({ containerId }) => containerId));
     const stayed = left.filter(({ id }) => !reported.has(id)).map((c) => unmoved(c, 'stayed', why));
     const ending = { ...record, unmoved: [...lost, ...stayed] };
-    return failed(ending, [...lostDetail(record), why], !hasNoTarget, nowMs);
+    return failed(ending, [...lostDetail(record), why], !hasNoTarget && !needed, nowMs);
   }
   const known = new Set(record.unmoved.map(({ containerId }) => containerId));
   const stop = left.filter((c) => c.phase !== 'removing');

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { begin, drain, onMesh } from '../../framework/agent-scenario.ts';
+import { electedApp } from './elected-app.ts';
+
+it('hands over at the start of a drain, and lets only one of two deadlines stop a replica', () =>
+  onMesh({ hosts: 3, latencyMs: 10 }, async (mesh) => {
+    const app = await electedApp(mesh);
+    const [first = 0, second = 0, third] = app.hosts();
+    const drains = [await drain(mesh, 1, first, 60_000), await drain(mesh, 1, second, 60_000)];
+    await mesh.until('a primary on the third host', () => app.hosts()[0] === third && app.hosts().length === 3, 50_000);
+    expect(JSON.stringify(mesh.host(1).platform.operation(drains[0] ?? ''))).toContain(
+      'At the deadline this replica stops',
+    );
+    const details = [];
+    for (const id of drains) details.push((await mesh.finished(1, id)).problem?.detail);
+    await mesh.advance(5_000);
+    expect(details.join()).toContain('keeps running');
+    app.expectOneAtATime();
+  }));
+
+it('moves one replica at a time when two hosts are drained during a restart', () =>
+  onMesh({ hosts: 5, latencyMs: 10 }, async (mesh) => {
+    const app = await electedApp(mesh);
+    const drained = app.hosts().slice(0, 2);
+    const ids = [await begin(mesh, 1, { kind: 'app.restart', stack: 'team', app: 'db', cluster: 'default' })];
+    for (const number of drained)
+      ids.push(
+        await begin(mesh, 1, { kind: 'host.drain', hostId: mesh.host(number).id, moves: [], moveVolumes: true }),
+      );
+    for (const id of ids) expect((await mesh.finished(1, id, 200_000)).problem).toBeUndefined();
+    expect(app.hosts().filter((number) => !drained.includes(number))).toHaveLength(3);
+    app.expectOneAtATime();
+  }));
