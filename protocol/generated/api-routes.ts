@@ -58,6 +58,7 @@ interface Schemas {
   DatabaseConnection: Static<typeof import('../schemas/data/database.ts').DatabaseConnection>;
   DatabaseLink: Static<typeof import('../schemas/data/database-link.ts').DatabaseLink>;
   DatabaseRequest: Static<typeof import('../schemas/data/database.ts').DatabaseRequest>;
+  DatabaseStats: Static<typeof import('../schemas/data/database.ts').DatabaseStats>;
   DatabaseUpgradeRequest: Static<typeof import('../schemas/data/database.ts').DatabaseUpgradeRequest>;
   DefaultBackups: Static<typeof import('../schemas/data/backups/default-backups.ts').defaultBackups.item>;
   DefaultBackupsChange: Static<typeof import('../schemas/data/backups/default-backups.ts').defaultBackups.change>;
@@ -678,6 +679,10 @@ export interface RouteTypes {
     request: { params: { stack: string | number; database: string | number }; query?: never; body?: never };
     response: Schemas['DatabaseConnection'];
   };
+  getDatabaseStats: {
+    request: { params: { stack: string | number; database: string | number }; query?: never; body?: never };
+    response: Schemas['DatabaseStats'];
+  };
   getDiskUsage: {
     request: { params?: never; query?: { host?: string }; body?: never };
     response: Schemas['DiskUsage'];
@@ -1021,7 +1026,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-import' | 'database-upgrade' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-seed' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-import' | 'database-upgrade' | 'database-rotate' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-seed' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1439,6 +1444,10 @@ export interface RouteTypes {
     request: { params: { stack: string | number }; query?: never; body?: Schemas['StackRollbackRequest'] };
     response: Schemas['Operation'];
   };
+  rotateDatabasePassword: {
+    request: { params: { stack: string | number; database: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
+  };
   rotateMeshKey: {
     request: { params?: never; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Operation'];
@@ -1736,6 +1745,7 @@ export const routes = {
   getContainerMetrics: { method: 'GET', path: '/v1/containers/{container}/metrics' },
   getDatabase: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}' },
   getDatabaseConnection: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}/connection' },
+  getDatabaseStats: { method: 'GET', path: '/v1/stacks/{stack}/databases/{database}/stats' },
   getDiskUsage: { method: 'GET', path: '/v1/disk-usage' },
   getDnsZone: { method: 'GET', path: '/v1/dns-zones/{name}' },
   getFile: { method: 'GET', path: '/v1/stacks/{stack}/apps/{app}/files/{sha256}' },
@@ -1914,6 +1924,7 @@ export const routes = {
   revokeToken: { method: 'DELETE', path: '/v1/tokens/{token}' },
   rollBack: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/rollbacks', hasBody: true, hasIdempotencyKey: true },
   rollbackStack: { method: 'POST', path: '/v1/stacks/{stack}/rollback', hasBody: true, hasIdempotencyKey: true },
+  rotateDatabasePassword: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/rotate-password', hasBody: true, hasIdempotencyKey: true },
   rotateMeshKey: { method: 'POST', path: '/v1/key/rotations', hasBody: true, hasIdempotencyKey: true },
   rotateSshHostKey: { method: 'POST', path: '/v1/ssh-host-key/rotations', hasBody: true, hasIdempotencyKey: true },
   saveStackSettings: { method: 'PUT', path: '/v1/stacks/{stack}/settings', hasBody: true },
