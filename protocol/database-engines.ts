@@ -75,6 +75,10 @@ export function dataPathOf(engine: DatabaseEngine, version: string): string {
   return { mariadb: '/var/lib/mysql', redis: '/data', valkey: '/data', mongodb: '/data/db' }[engine];
 }
 
+/** Returns the DNS name of a database. That for reads leads to the standbys, and exists only with high availability. */
+export const databaseHostOf = ({ stack, name }: Pick<DatabaseRecord, 'stack' | 'name'>, isForReads = false): string =>
+  `${isForReads ? 'replica.' : ''}${appNamesOf({ stack, app: name }).internal}`;
+
 /** Returns the URL with which the apps of a database's stack connect to it. */
 export function connectionStringOf(
   {
@@ -85,9 +89,10 @@ export function connectionStringOf(
     databaseName,
   }: Pick<DatabaseRecord, 'stack' | 'name' | 'engine' | 'user' | 'databaseName'>,
   password: string,
+  isForReads = false,
 ): string {
   const { scheme, port } = databaseEngines[engine];
-  const host = appNamesOf({ stack, app: name }).internal;
+  const host = databaseHostOf({ stack, name }, isForReads);
   const query = engine === 'mongodb' ? '?authSource=admin' : '';
   return `${scheme}://${user}:${encodeURIComponent(password)}@${host}:${port}/${databaseName}${query}`;
 }

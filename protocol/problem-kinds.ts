@@ -20,6 +20,8 @@ export const problemKinds = {
   'certificate.expiring': ['warning', 'shoal cert ls'],
   'certificate.failed': ['warning', 'shoal cert retry'],
   'controller.failing': ['warning', 'ssh {} journalctl -u shoal'],
+  'database.replica-missing': ['warning', 'shoal ps {}'],
+  'database.writes-wait': ['critical', 'shoal ps {}'],
   'deploy.failed': ['warning', 'shoal stack history {}'],
   'deploy.paused': ['warning', 'shoal op ls'],
   'deploy.waiting': ['warning', 'shoal stack deploy {}'],

@@ -56,6 +56,7 @@ interface Schemas {
   CreatedToken: Static<typeof import('../schemas/foundation/join-token.ts').CreatedToken>;
   Database: Static<typeof import('../schemas/data/database.ts').Database>;
   DatabaseConnection: Static<typeof import('../schemas/data/database.ts').DatabaseConnection>;
+  DatabaseConversionRequest: Static<typeof import('../schemas/data/database.ts').DatabaseConversionRequest>;
   DatabaseLink: Static<typeof import('../schemas/data/database-link.ts').DatabaseLink>;
   DatabaseRequest: Static<typeof import('../schemas/data/database.ts').DatabaseRequest>;
   DatabaseStats: Static<typeof import('../schemas/data/database.ts').DatabaseStats>;
@@ -367,6 +368,10 @@ export interface RouteTypes {
   };
   controlMeshUpgrade: {
     request: { params: { operationId: string | number; action: 'pause' | 'resume' }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
+  };
+  convertDatabase: {
+    request: { params: { stack: string | number; database: string | number }; query?: never; body: Schemas['DatabaseConversionRequest'] };
     response: Schemas['Operation'];
   };
   convertOldCopy: {
@@ -1026,7 +1031,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-import' | 'database-upgrade' | 'database-rotate' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-seed' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-seed' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1666,6 +1671,7 @@ export const routes = {
   confirmPush: { method: 'POST', path: '/v1/stacks/{stack}/git/pushes/{push}/confirm', hasBody: true, hasIdempotencyKey: true },
   connectStack: { method: 'PUT', path: '/v1/stacks/{stack}/git', hasBody: true },
   controlMeshUpgrade: { method: 'POST', path: '/v1/upgrades/{operationId}/{action}', hasBody: true, hasIdempotencyKey: true },
+  convertDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/convert', hasBody: true, hasIdempotencyKey: true },
   convertOldCopy: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}/convert', hasBody: true, hasIdempotencyKey: true },
   createAccessToken: { method: 'POST', path: '/v1/access-tokens', hasBody: true },
   createBackup: { method: 'POST', path: '/v1/backups', hasBody: true, hasIdempotencyKey: true },

@@ -33,6 +33,7 @@ import { floating } from './floating.ts';
 import { forges } from './forges.ts';
 import { forks } from './forks.ts';
 import { grants } from './grants.ts';
+import { ha } from './ha.ts';
 import { health } from './health.ts';
 import { hostLimits } from './host-limits.ts';
 import { hosts } from './hosts.ts';
@@ -143,6 +144,7 @@ export const english = {
   ...forges,
   ...forks,
   ...grants,
+  ...ha,
   ...health,
   ...hostLimits,
   ...hosts,

@@ -5,6 +5,7 @@ export const operationKinds = {
   'operation-kinds.backup-prune': 'prune of backup target {name}',
   'operation-kinds.collect': 'image garbage collection on {count} {count|host|hosts}',
   'operation-kinds.database-import': 'import into database {database}',
+  'operation-kinds.database-convert': 'conversion of database {database}',
   'operation-kinds.database-upgrade': 'upgrade of database {database} to {image}',
   'operation-kinds.database-rotate': 'password rotation of database {database}',
   'operation-kinds.database-remove': 'removal of database {database}',

@@ -1,4 +1,5 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { DatabaseConversionRequest } from '../../../protocol/schemas/data/database.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
@@ -8,6 +9,7 @@ import { databaseRecords } from '../../storage/volumes/records.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
+import { convertDatabase } from './ha/core/convert.ts';
 import { startRotation } from './passwords/core/rotation.ts';
 
 interface OnDatabase {
@@ -26,7 +28,10 @@ const onDatabase = {
 };
 
 const eventOf =
-  (kind: string, code: `databases.event-${'create' | 'delete' | 'rotate' | 'import' | 'upgrade'}`) =>
+  (
+    kind: string,
+    code: 'ha.event-convert' | `databases.event-${'create' | 'delete' | 'rotate' | 'import' | 'upgrade'}`,
+  ) =>
   ({ stack, database }: OnDatabase) => ({
     kind,
     message: msg(code, { database: `${stack}/${database}` }),
@@ -53,6 +58,23 @@ export const databaseCommands = [
     ...onDatabase,
     decide: startRotation,
     event: eventOf('database.rotate', 'databases.event-rotate'),
+  }),
+  defineCommand('database.convert', {
+    route: {
+      id: 'convertDatabase',
+      at: 'POST /v1/stacks/:stack/databases/:database/convert',
+      on: 'stack',
+      tag: 'databases',
+      summary: 'Turn high availability on or off',
+      description:
+        'Restarts PostgreSQL as three replicas, or as a single server. Its data and its connection string stay.',
+      body: DatabaseConversionRequest,
+      example: { ha: true },
+      returns: { 202: Operation },
+    },
+    ...onDatabase,
+    decide: convertDatabase,
+    event: eventOf('database.convert', 'ha.event-convert'),
   }),
   defineCommand('database.delete', {
     route: {

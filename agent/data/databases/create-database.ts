@@ -21,6 +21,9 @@ import { composeFiles, DATABASE_PASSWORD_VARIABLE } from './compose-files.ts';
 import { passwordSecretOf, volumesOf } from './core/databases.ts';
 import { withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';
+import { replicatedDeployOf } from './ha/conversion.ts';
+import { checkHosts } from './ha/convert-database.ts';
+import { whyNotReplicated } from './ha/core/convert.ts';
 
 const PASSWORD_BYTES = 24;
 
@@ -42,7 +45,7 @@ export async function createDatabase(
   context: CommandContext,
 ): Promise<CommandResult> {
   const { runner, records, secretValues } = deps;
-  const { name, engine, version: _version, image: _image, cluster = 'default', volume, ...others } = request;
+  const { name, engine, version: _version, image: _image, cluster = 'default', volume, ha, ...others } = request;
   const { standbyIntervalMs, autoFailover, ...settings } = others;
   const standby = {
     ...(standbyIntervalMs !== undefined && { standbyIntervalMs }),
@@ -66,12 +69,23 @@ export async function createDatabase(
   const base = { ...(await specOfEngine(engine, passwordSecretOf(name))), ...settings };
   const deployOf = (record: DatabaseRecord): CommandOf<'app.deploy'> => {
     const spec = withData(base, record, record);
+    if (record.ha) return replicatedDeployOf(spec, record, record.ha);
     return { kind: 'app.deploy', stack, app: name, cluster, replicas: 1, spec };
   };
   // A dry run keeps a refused request from leaving a record. If the app exists, this may be a retry, which its steward recognizes.
-  if (readApp(records, stack, name) === undefined)
-    decideLocally(deps, deployOf(decideLocally(deps, command, actor).verdict.body as DatabaseRecord), actor);
+  const planned = readApp(records, stack, name)
+    ? undefined
+    : (decideLocally(deps, command, actor).verdict.body as DatabaseRecord);
+  if (planned) decideLocally(deps, deployOf(planned), actor);
+  if (planned?.ha && (standbyIntervalMs || cluster !== 'default'))
+    throw new ShoalError('conflict', msg('ha.removed', { database: `${stack}/${name}` }));
   const pin = await resolveSpec(deps.platform, command, { actor, stack, signal });
+  if (ha && planned && !planned.ha) {
+    const spec = withData(base, planned, planned);
+    const detail = standbyIntervalMs ? msg('ha.no-standby') : whyNotReplicated(records, planned, spec, cluster);
+    if (detail) throw new ShoalError('invalid-request', detail, { fieldErrors: [{ pointer: '/ha', detail }] });
+    await checkHosts(deps, planned, { spec, ...pin }, context);
+  }
   const send = (step: Command) => {
     deps.ownCommands.add(step);
     const retry = idempotencyKey && {
@@ -86,8 +100,9 @@ export async function createDatabase(
     const kind = readVolume(records, stack, record.volume) ? 'volume.update' : 'volume.create';
     await send({ kind, stack, volume: record.volume, ...standby });
   }
-  const { warnings: _, ...deployed } = await send({ ...deployOf(record), ...pin });
-  return { ...deployed, ...(warnings && { warnings }) };
+  const { warnings: _, ...deployed } = await send({ ...pin, ...deployOf(record) });
+  const result = ha && !record.ha ? await send({ kind: 'database.convert', stack, database: name, ha }) : deployed;
+  return { ...result, ...(warnings && { warnings }) };
 }
 
 function defaultImage({ records }: DatabasesDeps, stack: string, { name, engine, volume }: DatabaseRequest): string {

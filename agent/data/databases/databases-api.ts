@@ -1,5 +1,4 @@
-import { appNamesOf } from '../../../protocol/app-names.ts';
-import { connectionStringOf, databaseEngines } from '../../../protocol/database-engines.ts';
+import { connectionStringOf, databaseEngines, databaseHostOf } from '../../../protocol/database-engines.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Database, DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
@@ -47,7 +46,11 @@ export function createDatabasesApi(deps: DatabasesDeps): DatabasesApi {
       const [version] = (await secretValues.current(stack, [record.passwordSecret], signal)).values();
       if (version === undefined) throw new Error('a secret has no current version');
       const password = secretValues.decrypt(version).toString();
-      return { url: connectionStringOf(record, password), password };
+      return {
+        url: connectionStringOf(record, password),
+        password,
+        ...(record.ha && { readUrl: connectionStringOf(record, password, true) }),
+      };
     },
     async upgradeCommand(stack, name, request, { actor, signal }) {
       const record = find(stack, name);
@@ -100,11 +103,12 @@ function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
   const app = readApp(records, stack, name);
   return {
     ...record,
-    image: deployed?.version.spec.image ?? record.image,
+    image: record.ha || !deployed ? record.image : deployed.version.spec.image,
     keptVolumes: keptVolumesOf(records, record),
     health: app === undefined ? 'stopped' : deps.platform.appHealth(app).health,
     status: operationId ? 'busy' : app?.state === 'active' ? 'active' : 'removed',
-    host: appNamesOf({ stack, app: name }).internal,
+    host: databaseHostOf(record),
+    ...(record.ha && { readHost: databaseHostOf(record, true) }),
     port: databaseEngines[engine].port,
     shellCommand: shellCommandOf(engine),
     ...(operationId && { operationId }),

@@ -2,6 +2,9 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import type { AccessServices } from '../../foundation/access/index.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
+import type { BuildsApi } from '../../stacks/builds/api.ts';
+import type { VolumesApi } from '../../storage/volumes/api.ts';
+import type { Signer } from '../../traffic/certificates/signer.ts';
 import type { AppsPlatform } from '../../workloads/apps/api.ts';
 import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
 import type { SecretsServices } from '../../workloads/secrets/index.ts';
@@ -12,7 +15,10 @@ export type DatabasesModuleDeps = AppsModuleDeps &
   AccessServices &
   SecretsServices &
   OperationsServices &
-  ContainerTasksDeps & { readonly platform: Pick<AppsPlatform, 'images' | 'appHealth'> };
+  ContainerTasksDeps & {
+    readonly platform: Pick<AppsPlatform, 'images' | 'appHealth' | 'plan'> & BuildsApi & VolumesApi;
+    readonly signer: Signer;
+  };
 
 export type DatabasesDeps = DatabasesModuleDeps & {
   readonly records: CatalogView;

@@ -2,6 +2,7 @@ import type { Command } from '../../../protocol/schemas/commands.ts';
 import { isRestore } from '../../../protocol/schemas/data/backups/restore-operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { commandCheck } from '../../foundation/catalog/extension-points.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
 import { databaseCommands } from './commands.ts';
@@ -9,6 +10,8 @@ import { ContainerTasks } from './container-tasks.ts';
 import { appCommands, checkApp, checkSecret, checkVersion, checkVolume } from './core/check-app.ts';
 import { createDatabasesApi } from './databases-api.ts';
 import type { DatabasesDeps, DatabasesModuleDeps } from './deps.ts';
+import { convertOperation } from './ha/convert-database.ts';
+import { findReplicaProblems, replaceLostReplicas } from './ha/replace-replicas.ts';
 import { rotatePassword } from './passwords/rotate-password.ts';
 import { ServerPasswords } from './passwords/server-passwords.ts';
 import { removeDatabase } from './remove-database.ts';
@@ -25,7 +28,9 @@ export const databasesModule = {
     versionNotNeeded: commandCheck('version.delete'),
     passwordNotManaged: commandCheck('secret.set'),
     rotate: operationKind('database-rotate'),
-    secretNotManaged: commandCheck('secret.delete'),
+    secretNotManaged: commandCheck('secret.delete', 'secret.set'),
+    replicaProblems: problemCheck,
+    convert: operationKind('database-convert'),
     import: operationKind('database-import'),
     upgrade: operationKind('database-upgrade'),
     remove: operationKind('database-remove'),
@@ -44,6 +49,7 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
   };
   const api = createDatabasesApi(deps);
   const passwords = new ServerPasswords(deps);
+  replaceLostReplicas(deps);
   const isOwn = (command: Command) =>
     deps.ownCommands.has(command) ||
     deps.senderOf(command)?.subject.type === 'database' ||
@@ -54,7 +60,9 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     versionNotNeeded: (command) => checkVersion(records, command),
     passwordNotManaged: (command) => isOwn(command) || passwords.checkSecret(command),
     rotate: rotatePassword(deps, passwords),
-    secretNotManaged: (command) => checkSecret(records, command),
+    secretNotManaged: (command) => isOwn(command) || checkSecret(records, command),
+    replicaProblems: (state) => findReplicaProblems(deps, state),
+    convert: convertOperation(deps),
     import: importDatabase(deps),
     upgrade: upgradeDatabase(deps),
     remove: removeDatabase(deps),

@@ -2,7 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
-import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import { haSecretOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { localContext } from '../../workloads/apps/local-decisions.ts';
@@ -33,7 +33,7 @@ export const removeDatabase = (deps: DatabasesDeps): OperationKind =>
         await step.write(() => {
           // The record outlives the app, and then has to name the image that can read the data.
           const database = readDatabase(records, stack, name);
-          const image = database && deployedVersionOf(records, database)?.version.spec.image;
+          const image = database && !database.ha && deployedVersionOf(records, database)?.version.spec.image;
           return database && image && image !== database.image ? [databaseWrite({ ...database, image })] : [];
         });
         await step.run({ kind: 'app.delete', stack, app: name });
@@ -45,9 +45,15 @@ export const removeDatabase = (deps: DatabasesDeps): OperationKind =>
         await op.command(`delete-volume ${volume}`, { kind: 'volume.delete', stack, volume });
       op.atEnd(({ actor: id, actorRole: role }) => {
         // A password that another app uses stays as an ordinary secret.
-        const command = { kind: 'secret.delete', stack, secret: passwordSecretOf(name) } as const;
-        const deletion = deleteSecret(command, records, localContext(deps, { id, role }));
-        return [{ key: databaseRecords.key(stack, name), value: undefined }, ...(deletion.ok ? deletion.writes : [])];
+        const secrets = [passwordSecretOf(name), haSecretOf(name)].flatMap((secret) => {
+          const deletion = deleteSecret(
+            { kind: 'secret.delete', stack, secret },
+            records,
+            localContext(deps, { id, role }),
+          );
+          return deletion.ok ? deletion.writes : [];
+        });
+        return [{ key: databaseRecords.key(stack, name), value: undefined }, ...secrets];
       });
     },
   });

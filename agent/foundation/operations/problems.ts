@@ -13,7 +13,10 @@ import { resourceOfOperation } from './resource-of-operation.ts';
 /** The kind of problem that a failed operation is. Any other is an `operation.failed`. */
 const problemsByKind: readonly (readonly [RegExp, ProblemKind])[] = [
   [/^(deploy|upgrade|restart|rollback)$/, 'deploy.failed'],
-  [/^(backup|drain|reboot|volume-move|restore|database-rotate|database-upgrade)$/, 'maintenance.failed'],
+  [
+    /^(backup|drain|reboot|volume-move|restore|database-convert|database-rotate|database-upgrade)$/,
+    'maintenance.failed',
+  ],
 ];
 
 /** Checks whether a stack's history, a job, a backup target, a schedule or a parent reports the failure of an operation. */
@@ -46,7 +49,7 @@ function about(operation: OperationRecord) {
 /** Checks whether an operation keeps apps stopped now. Their replicas then look as if a user had stopped them. */
 function isStoppingApps(operation: OperationRecord): boolean {
   if (operation.kind === 'backup') return operation.steps.at(-1)?.codedDetail?.code === 'backing-up.copying-stopped';
-  if (!/^(volume-|restore$|database-upgrade)/.test(operation.kind)) return false;
+  if (!/^(volume-|restore$|database-upgrade|database-convert)/.test(operation.kind)) return false;
   const isDowntime = (step = '') => /^(stop |stop-and-|stop-stack|wait-for-apps )/.test(step);
   return isSequential(operation) && operation.steps.some(({ path }) => isDowntime(path.at(-1)));
 }

@@ -8,8 +8,8 @@ export interface Validity {
 
 /** Creates the keys and certificates of the mesh's CA. */
 export interface Signer {
-  /** Creates a self-signed CA certificate. */
-  createAuthority(commonName: string, validity: Validity): Promise<KeyedCertificate>;
+  /** Creates a self-signed CA certificate. With `names`, servers and clients that share its key can also present it. */
+  createAuthority(commonName: string, validity: Validity, names?: readonly string[]): Promise<KeyedCertificate>;
   /** Creates a server certificate for a host name, wildcard or IP address, and for any aliases. */
   issue(
     authority: KeyedCertificate,

@@ -12,7 +12,7 @@ const loadLibrary = async () => (await import('@peculiar/x509')).default;
 
 /** Signs ECDSA P-256 certificates. */
 export const x509Signer: Signer = {
-  async createAuthority(commonName, validity) {
+  async createAuthority(commonName, validity, names) {
     const x509 = await loadLibrary();
     const keys = await generateKeys();
     const certificate = await x509.X509CertificateGenerator.createSelfSigned({
@@ -21,7 +21,13 @@ export const x509Signer: Signer = {
       keys,
       extensions: [
         new x509.BasicConstraintsExtension(true, 0, true),
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
+        new x509.KeyUsagesExtension(
+          x509.KeyUsageFlags.keyCertSign |
+            x509.KeyUsageFlags.cRLSign |
+            (names ? x509.KeyUsageFlags.digitalSignature : 0),
+          true,
+        ),
+        ...(names ? [new x509.SubjectAlternativeNameExtension(names.map(alternativeName))] : []),
         await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
       ],
     });
@@ -43,9 +49,7 @@ export const x509Signer: Signer = {
         new x509.BasicConstraintsExtension(false, undefined, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
         new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
-        new x509.SubjectAlternativeNameExtension(
-          [name, ...aliases].map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value })),
-        ),
+        new x509.SubjectAlternativeNameExtension([name, ...aliases].map(alternativeName)),
         await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
         await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
       ],
@@ -53,6 +57,8 @@ export const x509Signer: Signer = {
     return keyed(certificate, keys.privateKey, authority.issuer);
   },
 };
+
+const alternativeName = (value: string) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }) as const;
 
 const generateKeys = () => webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
 

@@ -37,6 +37,20 @@ const image = Type.String({
 export const DatabaseData = Type.Object({ volume: AppName, version, image });
 export type DatabaseData = Type.Static<typeof DatabaseData>;
 
+/** The digest and platforms of an image. */
+export const databaseImagePin = {
+  resolvedImage: Type.Optional(ResolvedImageName),
+  platforms: Type.Optional(Platforms),
+};
+
+/** The image that was built for the replicas, and the digest of the one that it was built from. */
+const HighAvailability = Type.Object({
+  image: ResolvedImageName,
+  platforms: Type.Optional(Platforms),
+  base: Type.Object(databaseImagePin),
+});
+export type HighAvailability = Type.Static<typeof HighAvailability>;
+
 /** Marks the app of the same name as a database. The record outlives the app, until the data is deleted too. */
 export const DatabaseRecord = Type.Object({
   stack: Name,
@@ -49,7 +63,7 @@ export const DatabaseRecord = Type.Object({
   /** The volumes that imports and upgrades have replaced, oldest first. */
   keptVolumes: Type.Array(DatabaseData, { maxItems: KEPT_VOLUMES_MAX }),
   /** Present while it runs as three replicas under Patroni. `volume` is then per replica, and `image` is the base of theirs. */
-  ha: Type.Optional(Type.Object({})),
+  ha: Type.Optional(HighAvailability),
   createdAt: Timestamp,
 });
 export type DatabaseRecord = Type.Static<typeof DatabaseRecord>;
@@ -104,6 +118,9 @@ export const DatabaseStats = Type.Object(
 );
 export type DatabaseStats = Type.Static<typeof DatabaseStats>;
 
+const ha = Type.Boolean({
+  description: 'PostgreSQL only: run three replicas with synchronous replication and automatic failover.',
+});
 const choice = { version: Type.Optional(version), image: Type.Optional(image) };
 
 export const DatabaseRequest = requestBody(
@@ -118,6 +135,7 @@ export const DatabaseRequest = requestBody(
     ),
     ...Type.Pick(VersionSpec, ['memoryBytes', 'constraints']).properties,
     ...standbySettings,
+    ha: Type.Optional(ha),
   },
   'Give at most one of `version` and `image`. Default: those of the kept data, or a recent version of the official image.',
 );
@@ -130,11 +148,12 @@ export const DatabaseUpgradeRequest = requestBody(
 );
 export type DatabaseUpgradeRequest = Type.Static<typeof DatabaseUpgradeRequest>;
 
-/** The digest and platforms of an image. */
-export const databaseImagePin = {
-  resolvedImage: Type.Optional(ResolvedImageName),
-  platforms: Type.Optional(Platforms),
-};
+export const DatabaseConversionRequest = requestBody('DatabaseConversionRequest', {
+  ha,
+  force: Type.Optional(
+    Type.Boolean({ description: 'Turn it off even without a primary. This can lose the latest commits.' }),
+  ),
+});
 
 const databaseCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
   command(kind, { stack: Name, database: DatabaseName, ...properties });
@@ -148,6 +167,7 @@ export const databaseCommands = [
     encryptedPassword: SecretVersionRecord.properties.encrypted,
   }),
   databaseCommand('database.rotate', {}),
+  databaseCommand('database.convert', DatabaseConversionRequest.properties),
   databaseCommand('database.delete', { volumes: Type.Optional(Type.Boolean()) }),
   databaseCommand('database.import', {}),
   databaseCommand('database.upgrade', { image, ...databaseImagePin }),

@@ -269,6 +269,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'database.rotate', stack: 'web', database: 'db' },
   { kind: 'database.delete', stack: 'web', database: 'db' },
   { kind: 'database.import', stack: 'web', database: 'db' },
+  { kind: 'database.convert', stack: 'web', database: 'db', ha: true },
   { kind: 'database.upgrade', stack: 'web', database: 'db', image: 'postgres:19' },
   { kind: 'database.link', stack: 'web', env: 'DATABASE_URL', database: { stack: 'data', name: 'db' } },
   { kind: 'database.unlink', stack: 'web', env: 'DATABASE_URL', database: { stack: 'data', name: 'db' } },

@@ -30,6 +30,7 @@ interface CreateFlags extends ImageFlags, StandbyFlags {
   readonly engine: DatabaseEngine;
   readonly cluster?: string;
   readonly volume?: string;
+  readonly ha?: boolean;
   readonly memory?: number;
   readonly constraint?: readonly string[];
 }
@@ -54,6 +55,7 @@ function addDb(program: Command, handle: Handle): void {
     .addOption(
       new Option('--engine <engine>', 'Database engine').choices(Object.keys(databaseEngines)).makeOptionMandatory(),
     )
+    .option('--ha', 'PostgreSQL only: run three replicas with synchronous replication and automatic failover')
     .option('--cluster <name>', 'Cluster to run in')
     .addOption(option('--memory <size>', 'Memory limit', parseMemory))
     .addOption(repeatable('--constraint <rule>', 'Require a host label, such as disk==ssd', parseConstraint))
@@ -70,6 +72,10 @@ function addDb(program: Command, handle: Handle): void {
   addDumpCommands(db, handle);
   const upgrade = onDatabase('upgrade', 'Move to a new major version by dump and import, and keep the old volume');
   handle(withConfirmFlags(withImageFlags(upgrade)), upgradeDatabase);
+  const convert = onDatabase('ha', 'Convert PostgreSQL to three replicas with automatic failover, or back')
+    .option('--off', 'Return to a single server, with the data of the primary')
+    .option('--force', 'With --off: continue without a primary, which can lose the latest commits');
+  handle(withConfirmFlags(withDetachFlag(convert)), convertDatabase);
   const remove = onDatabase('rm', 'Remove a database, and keep its data');
   remove.option('--volumes', 'Also delete all of its data, and its password');
   handle(withConfirmFlags(withDetachFlag(remove)), removeDatabase);
@@ -80,9 +86,20 @@ const nameOf = ({ stack, name }: Pick<Database, 'stack' | 'name'>): string => `$
 async function createDatabase(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
   const { stack, database: name } = parseDatabase(text);
-  const { engine, version, image, cluster, volume, memory: memoryBytes } = flags;
+  const { engine, version, image, cluster, volume, ha, memory: memoryBytes } = flags;
   const constraints = flags.constraint?.length ? flags.constraint.map((rule) => parseConstraint(rule)) : undefined;
-  const body = { name, engine, version, image, cluster, volume, memoryBytes, constraints, ...standbyOfFlags(flags) };
+  const body = {
+    name,
+    engine,
+    version,
+    image,
+    cluster,
+    volume,
+    ha,
+    memoryBytes,
+    constraints,
+    ...standbyOfFlags(flags),
+  };
   await followOperation(
     session,
     flags,
@@ -192,6 +209,24 @@ async function upgradeDatabase(
   const response = await (await session.api()).send('upgradeDatabase', { params, body: { version, image } });
   await followOperation(session, flags, response, '');
   if (flags.detach !== true) session.info(`the old volume is kept; shoal db show ${text} lists it`);
+}
+
+async function convertDatabase(
+  session: Session,
+  flags: ConfirmFlags & DetachFlag & { readonly off?: boolean; readonly force?: boolean },
+  args: readonly string[],
+): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseDatabase(text);
+  const { off, force } = flags;
+  if (force && !off) throw new CliError(exitCodes.usage, '--force needs --off');
+  const effect = off
+    ? 'as a single server, and its standbys are deleted'
+    : 'as three replicas. Writes wait until a standby has copied the data';
+  const loss = force ? ' Without a primary, commits that only the other replicas have are lost.' : '';
+  await confirm(session, flags, text, `${text} restarts ${effect}.${loss}`);
+  const response = await (await session.api()).send('convertDatabase', { params, body: { ha: !off, force } });
+  await followOperation(session, flags, response, '');
 }
 
 async function removeDatabase(

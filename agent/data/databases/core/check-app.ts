@@ -5,10 +5,17 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { nextDataOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import {
+  HA_REPLICAS,
+  haSecretOf,
+  haVolumesOf,
+  nextDataOf,
+  readDatabase,
+} from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
+import { asReplicated, asSingleServer, managedPartsOf, unsupportedFieldsOf } from '../ha/core/specs.ts';
 import { fullNameOf, refuseBusy } from './databases.ts';
 
 /** The commands that start a database's app, or delete what an operation would return to. */
@@ -44,11 +51,13 @@ function whyTwoServers(
   command: Exclude<AppCommand, { kind: 'app.delete' }>,
 ) {
   const { deployments = [] } = readApp(view, record.stack, record.name) ?? {};
+  const replicas = ('replicas' in command ? command.replicas : undefined) ?? deployments[0]?.replicas ?? 1;
   const isMany =
     command.kind === 'autoscale.set' ||
-    ('replicas' in command && (command.replicas ?? 1) > 1) ||
+    ![0, record.ha ? HA_REPLICAS : 1].includes(replicas) ||
     (command.kind === 'app.deploy' && (command.autoscale != null || (command.mode ?? 'replicated') !== 'replicated')) ||
     deployments.some(({ cluster }) => cluster !== command.cluster);
+  if (isMany && record.ha) return msg('ha.three-replicas', { database: fullNameOf(record) });
   return isMany ? msg('databases.one-replica', { database: fullNameOf(record) }) : undefined;
 }
 
@@ -59,10 +68,22 @@ function whyNotSpec(view: CatalogView, record: DatabaseRecord, command: AppComma
   const { engine, version, volume } = record;
   const database = fullNameOf(record);
   const image = (command.kind === 'app.deploy' && command.image) || spec.image;
-  if (majorVersionOf(engine, image) !== version)
+  const reason = record.ha && whyNotReplicas({ ...spec, image }, record);
+  if (reason !== undefined) return reason;
+  if (!record.ha && majorVersionOf(engine, image) !== version)
     return msg('databases.other-version', { database, image, engine: databaseEngines[engine].label, version });
   const path = dataPathOf(engine, version);
   return mountsData(spec, volume, path) ? undefined : msg('databases.other-mount', { database, volume, path });
+}
+
+function whyNotReplicas(spec: VersionSpec, record: DatabaseRecord): Message | undefined {
+  const wanted = new Map(Object.entries(managedPartsOf(asReplicated(spec, record))));
+  const changed = Object.entries(managedPartsOf(spec)).flatMap(([field, value]) =>
+    JSON.stringify(value) === JSON.stringify(wanted.get(field)) ? [] : field,
+  );
+  if (changed.length > 0) return msg('ha.managed', { database: fullNameOf(record), fields: changed });
+  const fields = unsupportedFieldsOf(asSingleServer(spec, record));
+  return fields.length > 0 ? msg('ha.unsupported', { fields }) : undefined;
 }
 
 function mountsData({ volumes = [], env = {} }: VersionSpec, volume: string, path: string): boolean {
@@ -80,15 +101,25 @@ export function checkVersion(view: CatalogView, { stack, app }: CommandOf<'versi
 /** Keeps a database's volumes for one writer, and out of other commands' reach during an operation. @throws ShoalError */
 export function checkVolume(view: CatalogView, command: CommandOf<'volume.update' | 'volume.delete' | 'volume.reset'>) {
   for (const { value: record } of view.list(databaseRecords.prefix(command.stack))) {
-    if (![record.volume, nextDataOf(view, record)?.volume].includes(command.volume)) continue;
+    const ofReplicas = record.ha ? haVolumesOf(view, record) : [];
+    if (![record.volume, ...ofReplicas, nextDataOf(view, record)?.volume].includes(command.volume)) continue;
     checkNotBusy(view, record);
+    if (record.ha && command.kind === 'volume.update' && command.standbyIntervalMs)
+      throw new ShoalError('conflict', msg('ha.no-standby'));
     if (command.kind === 'volume.update' && command.multiWriter === true)
       throw new ShoalError('conflict', msg('databases.one-replica', { database: fullNameOf(record) }));
   }
 }
 
-/** Keeps the password for as long as the data. @throws ShoalError conflict */
-export function checkSecret(view: CatalogView, { stack, secret }: CommandOf<'secret.delete'>): void {
+/** Keeps the password for as long as the data, and the key of the replicas as it is. @throws ShoalError conflict */
+export function checkSecret(
+  view: CatalogView,
+  { kind, stack, secret }: CommandOf<'secret.delete' | 'secret.set'>,
+): void {
+  for (const { value } of view.list(databaseRecords.prefix(stack)))
+    if (value.ha && secret === haSecretOf(value.name))
+      throw new ShoalError('conflict', msg('ha.managed', { database: fullNameOf(value), fields: [secret] }));
+  if (kind === 'secret.set') return;
   const record = view.list(databaseRecords.prefix(stack)).find(({ value }) => value.passwordSecret === secret)?.value;
   if (record !== undefined)
     throw new ShoalError('conflict', msg('databases.password-in-use', { database: fullNameOf(record) }));

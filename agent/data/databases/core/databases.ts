@@ -28,6 +28,7 @@ import {
   databaseImport,
   databaseLock,
   databaseUpgrade,
+  haVolumesOf,
   readDatabase,
 } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
@@ -125,6 +126,9 @@ export function createDatabase(
     const stored = { engine: before.engine, version: (kept ?? before).version };
     return refuse('conflict', msg('databases.other-data', { database, ...stored }));
   }
+  // Any of the replicas may have the newest data.
+  if (before?.ha && (image !== before.image || (command.volume ?? before.volume) !== before.volume))
+    return refuse('conflict', msg('ha.removed', { database }));
   const passwordSecret = passwordSecretOf(name);
   const password =
     liveSecret(view, stack, passwordSecret) === undefined
@@ -149,6 +153,7 @@ export function createDatabase(
     databaseName: isKeyValue ? '0' : 'app',
     passwordSecret,
     keptVolumes: existing.filter((each) => each !== kept).slice(-KEPT_VOLUMES_MAX),
+    ...(before?.ha && { ha: before.ha, volume: before.volume }),
     createdAt: before?.createdAt ?? timestamp(context),
   };
   return accept(record, databaseWrite(record), ...(password?.writes ?? []));
@@ -175,7 +180,7 @@ export function deleteDatabase(
 ): Verdict {
   const database = readDatabase(view, command.stack, command.database);
   if (database === undefined) return refuseUnknown(command);
-  const volumes = volumesOf(view, database).map(({ volume }) => volume);
+  const volumes = [...volumesOf(view, database).map(({ volume }) => volume), ...haVolumesOf(view, database)];
   // Without data, there is no reason to keep the record.
   const isTotal = command.volumes === true || volumes.length === 0;
   const title = msg('operation-kinds.database-remove', { database: fullNameOf(database) });

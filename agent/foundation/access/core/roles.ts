@@ -48,6 +48,7 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'database.rotate',
     'database.delete',
     'database.import',
+    'database.convert',
     'database.upgrade',
     'network.create',
     'network.delete',

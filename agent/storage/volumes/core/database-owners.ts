@@ -10,10 +10,27 @@ import type { OperationRecord } from '../../../../protocol/schemas/foundation/op
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { lockHolderOf } from '../../../foundation/operations/core/locks.ts';
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';
-import { databaseRecords } from '../records.ts';
+import { databaseRecords, volumeRecords } from '../records.ts';
 
 export const readDatabase = (view: CatalogView, stack: string, name: string): DatabaseRecord | undefined =>
   view.get(databaseRecords.key(stack, name));
+
+export const HA_REPLICAS = 3;
+
+/** Names the secret with which the replicas of a highly available database authenticate each other. */
+export const haSecretOf = (name: string): string => `${name}.database-replicas`;
+
+export const etcdVolumeOf = ({ volume }: Pick<DatabaseRecord, 'volume'>): string => `${volume}-etcd`;
+
+/** Names the volumes of each replica of a highly available database. */
+export const replicaVolumesOf = (record: Pick<DatabaseRecord, 'volume'>) =>
+  ['', '@1', '@2'].map((suffix) => ({ data: record.volume + suffix, etcd: etcdVolumeOf(record) + suffix }));
+
+/** Lists the existing volumes that high availability has added to a database's own. */
+export const haVolumesOf = (view: CatalogView, record: Pick<DatabaseRecord, 'stack' | 'volume'>): string[] =>
+  replicaVolumesOf(record)
+    .flatMap(({ data, etcd }) => [data, etcd])
+    .filter((name) => name !== record.volume && view.get(volumeRecords.key(record.stack, name)) !== undefined);
 
 export const databaseLock = (name: string): string => `database ${name}`;
 

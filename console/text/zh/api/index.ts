@@ -35,6 +35,7 @@ import { floating } from './floating.ts';
 import { forges } from './forges.ts';
 import { forks } from './forks.ts';
 import { grants } from './grants.ts';
+import { ha } from './ha.ts';
 import { health } from './health.ts';
 import { hostLimits } from './host-limits.ts';
 import { hosts } from './hosts.ts';
@@ -144,6 +145,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...forges,
   ...forks,
   ...grants,
+  ...ha,
   ...health,
   ...hostLimits,
   ...hosts,

@@ -1,0 +1,54 @@
+import { gzipSync } from 'node:zlib';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import type { HighAvailability } from '../../../../protocol/schemas/data/database.ts';
+import { projectOfStack } from '../../../foundation/catalog/core/stack-id.ts';
+import type { StepScope } from '../../../foundation/operations/step-scope.ts';
+import { NO_TIMEOUT } from '../../../foundation/operations/steps.ts';
+import { resolveSpec } from '../../../workloads/apps/routes/resolve-image.ts';
+import type { DatabaseId } from '../core/databases.ts';
+import type { DatabasesDeps } from '../deps.ts';
+import { currentOf } from './conversion.ts';
+import { dockerfileOf } from './scripts.ts';
+
+async function* contextOf(dockerfile: string) {
+  const archive = (await import('tar-stream')).default.pack();
+  archive.entry({ name: 'Dockerfile', mtime: new Date(0) }, dockerfile);
+  archive.finalize();
+  yield gzipSync(Buffer.concat(await Array.fromAsync(archive as AsyncIterable<Uint8Array>)));
+}
+
+/** Builds the image of the replicas from the very image that the single server runs. Call it as the whole work of a step. */
+export async function buildHaImage(deps: DatabasesDeps, step: StepScope, id: DatabaseId): Promise<HighAvailability> {
+  const { buildContexts, builds } = deps.platform;
+  const [{ stack }, { actor, signal }] = [id, step];
+  const { spec, resolvedImage, platforms } = currentOf(deps, id).version;
+  const base = resolvedImage ? `${spec.image.split('@')[0]}@${resolvedImage.split('@')[1]}` : spec.image;
+  const [repository, tag] = [`${projectOfStack(deps.records, stack)}/${id.name}-ha`, step.record.id];
+  const recipe = { type: 'dockerfile', dockerfileInline: dockerfileOf(base) } as const;
+  const context = buildContexts.redeem(
+    stack,
+    await buildContexts.add(stack, contextOf(recipe.dockerfileInline), signal),
+  );
+  await step.send({ kind: 'build.upload', stack, ...context, recipe, repository, tag });
+  const find = () =>
+    builds
+      .list(stack)
+      .filter((each) => each.repository === repository && each.tag === tag)
+      .sort((a, b) => b.number - a.number)[0];
+  const { number } = await step.wait(() => undefined, find);
+  const ended = () => (find()?.finishedAt ? find() : undefined);
+  const { result, ...build } = await step.wait(msg('ha.building', { stack, number }), ended, NO_TIMEOUT);
+  if (result === undefined)
+    throw new ShoalError(
+      'conflict',
+      msg('ha.build-failed', { stack, number, reason: fromDetail({ detail: '', ...build }) }),
+    );
+  const image = `${repository}@${result.digest}`;
+  const pin = await resolveSpec(deps.platform, { image }, { actor, stack, signal });
+  return {
+    image,
+    ...(pin.platforms && { platforms: pin.platforms }),
+    base: { ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) },
+  };
+}

@@ -1,0 +1,196 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import type { DatabaseRecord, HighAvailability } from '../../../../protocol/schemas/data/database.ts';
+import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { StepScope, Steps } from '../../../foundation/operations/step-scope.ts';
+import { failureOf, type StepOptions } from '../../../foundation/operations/steps.ts';
+import { currentCopy } from '../../../storage/volumes/core/copies.ts';
+import { HA_REPLICAS, haSecretOf, haVolumesOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { latestVersion, readVersion } from '../../../workloads/apps/core/versions.ts';
+import { localContext } from '../../../workloads/apps/local-decisions.ts';
+import { type DatabaseId, databaseWrite, deployedVersionOf, fullNameOf } from '../core/databases.ts';
+import type { DatabasesDeps } from '../deps.ts';
+import { holderOf, type Survivor, takeData } from './core/replicas.ts';
+import { asReplicated, asSingleServer } from './core/specs.ts';
+import { LEAVE_CLUSTER, replicaCommand } from './scripts.ts';
+
+const DAY_MS = 86_400_000;
+/** The certificate never leaves the replicas, and its expiry would stop the database. */
+const CERTIFICATE_MS = 36_500 * DAY_MS;
+const PRIMARY_WAIT_MS = 300_000;
+const FAILOVER_WAIT_MS = 45_000;
+const OUTPUT_LENGTH = 1_024;
+/** A stopped database is an outage, so these steps are tried for about an hour. */
+const persistent: StepOptions = { retry: (_error, attempt) => (attempt < 40 ? 5_000 * attempt : undefined) };
+
+const onApp = ({ stack, name }: DatabaseId) => ({ stack, app: name, cluster: 'default' });
+const containersOf = ({ hostsApi }: DatabasesDeps, { stack, name }: DatabaseId) =>
+  hostsApi.containers({ stack, app: name });
+
+/** Returns a database with a version of its app: by default the deployed one, or else the latest. @throws ShoalError conflict */
+export function currentOf({ records }: DatabasesDeps, id: DatabaseId, number?: number) {
+  const [record, app] = [readDatabase(records, id.stack, id.name), readApp(records, id.stack, id.name)];
+  const wanted = number ?? deployedVersionOf(records, id)?.version.number;
+  const version = app && (wanted === undefined ? latestVersion(records, app) : readVersion(records, app, wanted));
+  if (!record || !version) throw new ShoalError('conflict', msg('databases.not-running', { database: fullNameOf(id) }));
+  const { extraImages, extraPlatforms } = version;
+  return {
+    record,
+    version,
+    extras: { ...(extraImages && { extraImages }), ...(extraPlatforms && { extraPlatforms }) },
+  };
+}
+
+/** Runs a command in a container, and returns the start of its output. */
+export async function outputOf(deps: DatabasesDeps, step: StepScope, container: Container, command: readonly string[]) {
+  const { hostId, id: containerId, stack } = container;
+  const server = { hostId, containerId, engine: 'postgres', tenant: deps.access.tenantOf(step.actor, stack) } as const;
+  let text = '';
+  for await (const bytes of deps.tasks.exec(server, command, undefined, step.signal))
+    text = `${text}${Buffer.from(bytes)}`.slice(0, OUTPUT_LENGTH);
+  return text.trim();
+}
+
+/** Returns the deploy of a database's replicas. */
+export const replicatedDeployOf = (spec: VersionSpec, record: DatabaseRecord, ha: HighAvailability) =>
+  ({
+    kind: 'app.deploy',
+    ...onApp(record),
+    replicas: HA_REPLICAS,
+    spec: asReplicated(spec, { ...record, ha }),
+    resolvedImage: ha.image,
+    ...(ha.platforms && { platforms: ha.platforms }),
+    rollout: { healthyDeadlineMs: DAY_MS },
+  }) as const;
+
+async function deleteVolumes(step: StepScope, stack: string, volumes: readonly string[]): Promise<void> {
+  for (const volume of volumes) await step.run({ kind: 'volume.delete', stack, volume }, { key: volume });
+}
+
+/**
+ * Stops a single server, and founds a new cluster on its volume. It returns when a standby is synchronous, because Patroni promotes
+ * none before that. Undo it with `toSingleServer` and `first`.
+ */
+export async function toReplicated(
+  deps: DatabasesDeps,
+  steps: Steps,
+  id: DatabaseId,
+  ha: HighAvailability,
+): Promise<void> {
+  const { stack, name } = id;
+  const number = await steps.step('create-credentials', async (step) => {
+    const [secret, nowMs] = [haSecretOf(name), deps.clock.nowMs()];
+    const names = ['127.0.0.1', ...Array.from({ length: HA_REPLICAS }, (_, replica) => `${replica}.${name}`)];
+    const validity = { notBeforeMs: 0, notAfterMs: nowMs + CERTIFICATE_MS };
+    const { certPem, keyPem } = await deps.signer.createAuthority(name, validity, names);
+    const encrypted = deps.secretValues.encrypt(stack, secret, Buffer.from(certPem + keyPem));
+    await step.run({ kind: 'secret.set', stack, secret, encrypted });
+    return currentOf(deps, id).version.number;
+  });
+  await steps.step(`stop ${name}`, async (step) => {
+    const { record, version } = currentOf(deps, id, number);
+    await step.write(() => [databaseWrite({ ...record, image: asSingleServer(version.spec, record).image, ha })]);
+    await step.run({ kind: 'app.undeploy', ...onApp(id) });
+    await deleteVolumes(step, stack, haVolumesOf(deps.records, record));
+  });
+  await steps.step(`start-replicas ${name}`, async (step) => {
+    const { record, version, extras } = currentOf(deps, id, number);
+    const deploy = await step.send({ ...replicatedDeployOf(version.spec, record, ha), ...extras });
+    const has = (role: 'primary' | 'sync') => holderOf(containersOf(deps, id), role) !== undefined;
+    let seenMs = deps.clock.monotonicMs();
+    await step.join(deploy, () => {
+      if (has('primary')) seenMs = deps.clock.monotonicMs();
+      if (deps.clock.monotonicMs() - seenMs > PRIMARY_WAIT_MS)
+        throw new ShoalError('timeout', msg('ha.not-started', { database: fullNameOf(id) }));
+    });
+    await step.wait(msg('ha.waiting-for-standby'), () => has('primary') && has('sync'));
+  });
+}
+
+/** What a conversion does without a primary: it fails, takes the `newest` data that it can reach, or else that of the `first` replica. */
+type WithoutPrimary = 'refuse' | 'newest' | 'first';
+
+async function chooseSurvivor(
+  deps: DatabasesDeps,
+  step: StepScope,
+  id: DatabaseId,
+  mode: WithoutPrimary,
+): Promise<Survivor> {
+  const hasOthers = haVolumesOf(deps.records, currentOf(deps, id).record).length > 0;
+  if (mode === 'first' && !hasOthers) return { replica: 0, isComplete: true };
+  const endMs = deps.clock.monotonicMs() + FAILOVER_WAIT_MS;
+  const pinPrimary = async () => {
+    const primary = holderOf(containersOf(deps, id), 'primary');
+    if (primary && !(await failureOf(outputOf(deps, step, primary, replicaCommand('pin'))))) return primary.replica;
+    return deps.clock.monotonicMs() >= endMs && 'none';
+  };
+  const pinned = await step.wait(msg('ha.waiting-for-primary'), pinPrimary, { intervalMs: 1_000 });
+  if (typeof pinned === 'number') return { replica: pinned, isComplete: true };
+  const database = fullNameOf(id);
+  if (mode === 'refuse') throw new ShoalError('conflict', msg('ha.no-primary', { database }));
+  const positions = await Promise.all(
+    containersOf(deps, id).map(async (container) => {
+      const text = await outputOf(deps, step, container, replicaCommand('position')).catch(() => '');
+      return /^\d+ \d+$/.test(text) ? [{ replica: container.replica, text }] : [];
+    }),
+  );
+  const [newest] = positions
+    .flat()
+    .sort((a, b) => b.text.localeCompare(a.text, 'en', { numeric: true }) || a.replica - b.replica);
+  if (newest === undefined && mode === 'newest') throw new ShoalError('conflict', msg('ha.no-data', { database }));
+  return { replica: newest?.replica ?? 0, isComplete: false };
+}
+
+/** Replaces the replicas with one server on the primary's data. It cannot be undone, but it can be run again after a failure. */
+export async function toSingleServer(
+  deps: DatabasesDeps,
+  steps: Steps,
+  id: DatabaseId,
+  mode: WithoutPrimary,
+): Promise<void> {
+  const { stack, name } = id;
+  const { records } = deps;
+  const chosen = await steps.step('choose-replica', async (step) => {
+    const { record, version } = currentOf(deps, id);
+    if (record.ha === undefined) return undefined;
+    return { ...(await chooseSurvivor(deps, step, id, mode)), base: record.ha.base, number: version.number };
+  });
+  const stop = async (step: StepScope, survivor: Survivor) => {
+    await step.run({ kind: 'app.undeploy', ...onApp(id) });
+    const { ha: _, ...record } = currentOf(deps, id).record;
+    await step.write(() => [
+      databaseWrite(record),
+      ...takeData(records, record, survivor, localContext(deps, step.actor)),
+    ]);
+  };
+  const start = async (step: StepScope) => {
+    const { record, version, extras } = currentOf(deps, id, chosen?.number);
+    const spec = asSingleServer(version.spec, record);
+    await step.run({ kind: 'app.deploy', ...onApp(id), replicas: 1, spec, ...chosen?.base, ...extras });
+    const isServer = ({ ready, hostId }: Container) =>
+      ready && hostId === currentCopy(records, stack, record.volume)?.hostId;
+    const what = msg('databases.waiting-for-server', { database: fullNameOf(id) });
+    await outputOf(deps, step, await step.wait(what, () => containersOf(deps, id).find(isServer)), LEAVE_CLUSTER);
+  };
+  if (chosen !== undefined) {
+    await steps.step(`stop-replicas ${name}`, (step) => stop(step, chosen), persistent);
+    await steps.step(`start ${name}`, start, persistent);
+  }
+  await steps.step('delete-replicas', async (step) => {
+    const { record } = currentOf(deps, id);
+    const all = chosen ? haVolumesOf(records, record) : [];
+    const kept = chosen?.isComplete ? [] : all.filter((volume) => volume.startsWith(`${record.volume}@`));
+    if (kept.length > 0)
+      step.note(
+        msg('ha.may-have-lost', { replica: chosen?.replica ?? 0, volumes: kept, volume: `${stack}/${record.volume}` }),
+      );
+    await deleteVolumes(
+      step,
+      stack,
+      all.filter((volume) => !kept.includes(volume)),
+    );
+    await step.run({ kind: 'secret.delete', stack, secret: haSecretOf(name) });
+  });
+}

@@ -1,0 +1,77 @@
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
+import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
+import type { StepScope } from '../../../foundation/operations/step-scope.ts';
+import { HA_REPLICAS } from '../../../storage/volumes/core/database-owners.ts';
+import type { PlanContext } from '../../../workloads/apps/api.ts';
+import { runningOperation } from '../../../workloads/apps/core/operations.ts';
+import { stewardKeyOf } from '../../../workloads/secrets/records.ts';
+import { type DatabaseId, deployedVersionOf, fullNameOf } from '../core/databases.ts';
+import type { DatabasesDeps } from '../deps.ts';
+import { readyContainerOf } from '../server-of.ts';
+import { buildHaImage } from './build-image.ts';
+import { currentOf, outputOf, toReplicated, toSingleServer } from './conversion.ts';
+import { databaseConversion, whyNotReplicated } from './core/convert.ts';
+import { FIND_OBSTACLES } from './scripts.ts';
+
+/** Checks that three hosts meet a server's constraints, with the dry run of an app that has only those. @throws ShoalError unplaceable */
+export async function checkHosts(
+  { platform }: DatabasesDeps,
+  { stack, name }: DatabaseId,
+  {
+    spec: server,
+    resolvedImage,
+    platforms,
+  }: Pick<Version, 'resolvedImage' | 'platforms'> & { readonly spec: VersionSpec },
+  { actor, signal }: PlanContext,
+): Promise<void> {
+  const { image, constraints = [], affinity = [], allowWorkers } = server;
+  const spec = { image, constraints, affinity, ...(allowWorkers && { allowWorkers }), maxPerHost: 1 };
+  const pin = { ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) };
+  const app = { stack, app: `${name}-replicas`, cluster: 'default', replicas: HA_REPLICAS };
+  const { fits, auctions } = await platform.plan({ kind: 'app.deploy', ...app, spec, ...pin }, { actor, signal });
+  if (fits) return;
+  const refusals = auctions.flatMap((auction) => auction.refusals).filter(({ rule }) => rule !== 'max-per-host');
+  const lines = refusals
+    .slice(0, 8)
+    .map((each) => msg('ha.host-refuses', { host: each.hostName, reason: fromDetail(each) }));
+  throw new ShoalError('unplaceable', msg('common.lines', { lines: [msg('ha.needs-hosts'), ...lines] }));
+}
+
+async function checkServer(deps: DatabasesDeps, step: StepScope, id: DatabaseId): Promise<void> {
+  const what = msg('databases.waiting-for-server', { database: fullNameOf(id) });
+  const { deployment } = await step.wait(what, () => deployedVersionOf(deps.records, id), { timeoutMs: 30_000 });
+  await step.join(runningOperation(deps.records, deployment)?.id);
+  const { record, version } = currentOf(deps, id);
+  const reason = whyNotReplicated(deps.records, record, version.spec, deployment.cluster);
+  if (reason !== undefined) throw new ShoalError('conflict', reason);
+  await checkHosts(deps, id, version, step);
+  const server = await step.wait(what, () => readyContainerOf(deps, id), { timeoutMs: 30_000 });
+  const settings = await outputOf(deps, step, server, FIND_OBSTACLES);
+  if (settings === 'apt') throw new ShoalError('conflict', msg('ha.needs-apt', { image: version.spec.image }));
+  if (settings !== '') throw new ShoalError('conflict', msg('ha.unsafe-settings', { settings }));
+}
+
+/** Turns high availability on or off. */
+export const convertOperation = (deps: DatabasesDeps): OperationKind =>
+  defineOperation(databaseConversion, {
+    stewardKey: ({ stack = '' }) => stewardKeyOf(stack),
+    quorum: 'majority',
+    retry: ({ stack = '', input: { database, ha } }) => ({ kind: 'database.convert', stack, database, ha }),
+    async run(op) {
+      const { database: name, ha: isWanted, force } = op.input;
+      const id = { stack: op.stack, name };
+      if (!isWanted) {
+        await op.commit();
+        await toSingleServer(deps, op, id, force ? 'newest' : 'refuse');
+        return op.note(msg('ha.read-url-ended'));
+      }
+      await op.step(`check ${name}`, (step) => checkServer(deps, step, id));
+      const ha = await op.step('build-ha-image', (step) => buildHaImage(deps, step, id));
+      // The image has the architecture of the host that built it.
+      await op.step('check hosts', (step) => checkHosts(deps, id, { ...currentOf(deps, id).version, ...ha }, step));
+      op.undo(`revert ${name}`, (step) => toSingleServer(deps, step, id, 'first'), { isUninterruptible: true });
+      await toReplicated(deps, op, id, ha);
+    },
+  });

@@ -1,0 +1,87 @@
+import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
+import type { RoleSpec, VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
+import { etcdVolumeOf, haSecretOf } from '../../../../storage/volumes/core/database-owners.ts';
+import { SUPERVISOR, SUPERVISOR_COMMAND } from './supervisor.ts';
+
+const [, SUPERVISOR_PATH] = SUPERVISOR_COMMAND;
+const ETCD_PATH = '/var/lib/shoal-ha';
+const RUN_PATH = '/run/shoal-ha';
+const KEY_VARIABLE = 'HA_KEY';
+/** A new standby is not healthy until it has cloned the data. */
+const START_PERIOD_MS = { single: 300_000, replicated: 3_600_000 };
+
+const roles: RoleSpec[] = [
+  // Patroni responds with 200 as soon as it has the lock, but reports this location only after the promotion.
+  { name: 'primary', default: true, http: { port: 8008, path: '/primary', bodyIncludes: '"location"' } },
+  { name: 'replica', shared: true, http: { port: 8008, path: '/replica' }, intervalMs: 2_000 },
+  { name: 'sync', shared: true, http: { port: 8008, path: '/sync' }, intervalMs: 2_000 },
+];
+
+/** Returns the spec of the replicas of a database that has `ha`. It keeps what users have set on the single server. */
+export function asReplicated(given: VersionSpec, record: DatabaseRecord): VersionSpec {
+  const spec = asSingleServer(given, record);
+  const volumes = [...(spec.volumes ?? []), { name: etcdVolumeOf(record), target: ETCD_PATH, noBackup: true }];
+  return {
+    ...spec,
+    image: record.ha?.image ?? spec.image,
+    entrypoint: [...SUPERVISOR_COMMAND, 'run'],
+    volumes: volumes.map((mount) => ({ ...mount, sharing: 'per-replica' })),
+    files: [...(spec.files ?? []), { path: SUPERVISOR_PATH, content: SUPERVISOR }],
+    secrets: [...(spec.secrets ?? []), { name: haSecretOf(record.name), env: KEY_VARIABLE }],
+    tmpfs: [...(spec.tmpfs ?? []), RUN_PATH],
+    ...(spec.health?.startPeriodMs === START_PERIOD_MS.single && {
+      health: { ...spec.health, startPeriodMs: START_PERIOD_MS.replicated },
+    }),
+    // A restart would take a vote from etcd, and interrupt a clone.
+    restartRules: { whenUnhealthy: false },
+    roles,
+    maxPerHost: 1,
+    init: true,
+  };
+}
+
+/** Undoes `asReplicated`. The spec of a single server is returned as it is. */
+export function asSingleServer(spec: VersionSpec, record: DatabaseRecord): VersionSpec {
+  if (!spec.entrypoint?.includes(SUPERVISOR_PATH)) return spec;
+  const { entrypoint, roles: _, maxPerHost, restartRules, files: allFiles = [], tmpfs: allTmpfs = [], ...own } = spec;
+  const files = allFiles.filter(({ path }) => path !== SUPERVISOR_PATH);
+  const tmpfs = allTmpfs.filter((path) => path !== RUN_PATH);
+  return {
+    ...own,
+    image: record.image,
+    init: false,
+    volumes: (spec.volumes ?? []).flatMap(({ sharing, ...mount }) => (mount.target === ETCD_PATH ? [] : mount)),
+    secrets: (spec.secrets ?? []).filter(({ env }) => env !== KEY_VARIABLE),
+    ...(files.length > 0 && { files }),
+    ...(tmpfs.length > 0 && { tmpfs }),
+    ...(spec.health?.startPeriodMs === START_PERIOD_MS.replicated && {
+      health: { ...spec.health, startPeriodMs: START_PERIOD_MS.single },
+    }),
+  };
+}
+
+/** Lists the fields of a single server's spec that replicas cannot have. */
+export function unsupportedFieldsOf(spec: VersionSpec): string[] {
+  const [program = 'postgres', ...args] = spec.command ?? [];
+  const isSetting = (word: string) => word === '-c' || /^(-c ?|--)?\w[\w.-]*=/.test(word);
+  const taken = ['entrypoint', 'user', 'networkMode', 'endpointMode', 'roles', 'restartRules', 'ports'] as const;
+  return [
+    ...taken.filter((field) => Object.keys(spec[field] ?? {}).length > 0),
+    ...(program === 'postgres' && args.every(isSetting) ? [] : ['command']),
+    ...(spec.volumes?.length === 1 ? [] : ['volumes']),
+  ];
+}
+
+/** Returns the parts of a replica's spec that users must leave as they are. */
+export const managedPartsOf = (spec: VersionSpec) => ({
+  image: spec.image,
+  init: spec.init,
+  entrypoint: spec.entrypoint,
+  roles: spec.roles?.map(({ name, http, default: isDefault }) => [name, http?.path, isDefault]),
+  maxPerHost: spec.maxPerHost,
+  restartRules: spec.restartRules,
+  volumes: spec.volumes?.map(({ name, target, sharing }) => [name, target, sharing]).sort(),
+  files: spec.files?.some(({ path }) => path === SUPERVISOR_PATH),
+  secrets: spec.secrets?.find(({ env }) => env === KEY_VARIABLE)?.name,
+  tmpfs: spec.tmpfs?.includes(RUN_PATH),
+});

@@ -1,0 +1,260 @@
+/**
+ * The main process of a replica, in Python because Patroni brings it. It runs etcd and Patroni, and does what they leave to an
+ * operator. It needs no agent, and never decides who is primary. Its other commands are run with `replicaCommand`.
+ */
+export const SUPERVISOR = String.raw`
+import base64, contextlib, hashlib, json, os, pwd, re, shutil, signal, socket, ssl, subprocess, sys, time, urllib.request
+from pathlib import Path
+import psutil, psycopg2
+
+KEY = os.environ.pop('HA_KEY')
+PASSWORD = hashlib.sha256(('password' + KEY).encode()).hexdigest()
+CLUSTER = 'shoal-cluster-' + hashlib.sha256(KEY.encode()).hexdigest()[:16]
+NUMBER = int(os.environ['SHOAL_REPLICA'])
+HOSTS = [f"{number}.{os.environ['SHOAL_APP']}" for number in range(3)]
+PEER_URL = f'https://{HOSTS[NUMBER]}:2380'
+DATA, RUN, STATE = Path(os.environ['PGDATA']), Path('/run/shoal-ha'), Path('/var/lib/shoal-ha', CLUSTER)
+PEM = str(RUN / 'key.pem')
+BIN = Path(shutil.which('postgres')).resolve().parent
+ARGUMENTS = sys.argv[3:]
+FULL_BYTES, ROOMY_BYTES, STUCK_SECONDS = 48 << 20, 256 << 20, 120
+# Patroni takes these settings only from etcd.
+SHARED = '''wal_level max_connections max_wal_senders max_prepared_transactions max_locks_per_transaction
+  track_commit_timestamp max_replication_slots max_worker_processes'''.split()
+children = {}
+
+def log(text): print('shoal:', text, file=sys.stderr, flush=True)
+def encode(text): return base64.b64encode(text.encode()).decode()
+def has_data(): return (DATA / 'global/pg_control').exists()
+def own_name(): return (STATE / 'name').read_text()
+def is_running(name): return name in children and children[name].poll() is None
+
+def write(path, text):
+    """Replaces a file atomically, and returns whether it has changed."""
+    if path.exists() and path.read_text() == text: return False
+    with open(f'{path}.new', 'w') as file:
+        file.write(text)
+        file.flush()
+        os.fsync(file)
+    os.replace(file.name, path)
+    return True
+
+def request(url, body=None, timeout=3):
+    context = ssl.create_default_context(cafile=PEM)
+    context.load_cert_chain(PEM)
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
+    if url.startswith('http:'): opener.addheaders = [('Authorization', 'Basic ' + encode('shoal:' + PASSWORD))]
+    with opener.open(url, None if body is None else json.dumps(body).encode(), timeout) as response: return response.read()
+
+def etcd(path, host='127.0.0.1', **body): return json.loads(request(f'https://{host}:2379/v3/{path}', body))
+def key_of(name): return encode('/service/db/' + name)
+def read(name): return ''.join(base64.b64decode(kv['value']).decode() for kv in etcd('kv/range', key=key_of(name)).get('kvs', []))
+def sync_standby(): return json.loads(read('sync') or '{}').get('sync_standby')
+def setting(name): return subprocess.check_output([BIN / 'postgres', '-C', name, *ARGUMENTS], text=True).strip()
+
+def put_config(config, if_key, has_value):
+    condition = {'target': 'VALUE', 'value': encode(has_value)} if has_value else {'target': 'VERSION', 'version': 0}
+    put = {'request_put': {'key': key_of('config'), 'value': encode(json.dumps(config))}}
+    if not etcd('kv/txn', compare=[{'key': key_of(if_key), **condition}], success=[put]).get('succeeded'):
+        raise RuntimeError(f'the {if_key} has changed')
+
+def found_cluster():
+    """Prepares the data of a single server. The marker is cloned with the data, so this happens once for each key."""
+    for pattern in ('*.signal', 'patroni.dynamic.json', 'shoal-cluster-*'):
+        for path in DATA.glob(pattern): path.unlink()
+    sql = f"""DROP ROLE IF EXISTS shoal_ha; CREATE ROLE shoal_ha SUPERUSER REPLICATION LOGIN PASSWORD '{PASSWORD}'"""
+    options = ['--exit_on_error=on', '--password_encryption=scram-sha-256', '--log_min_error_statement=panic',
+      '--log_statement=none', '--log_min_duration_statement=-1']
+    subprocess.run([BIN / 'postgres', '--single', *ARGUMENTS, *options, 'postgres'], input=sql, text=True, check=True)
+    write(STATE / 'founder', '')
+    write(DATA / CLUSTER, '')
+
+def ask_peers(path, **body):
+    first, second = (host for host in HOSTS if host != HOSTS[NUMBER])
+    try: return etcd(path, first, **body)
+    except OSError: return etcd(path, second, **body)
+
+def join_etcd():
+    """Takes the place of this replica's predecessor. A learner does not count for the quorum, so a failure costs nothing."""
+    for member in ask_peers('cluster/member/list')['members']:
+        if PEER_URL in member['peerURLs']: ask_peers('cluster/member/remove', ID=member['ID'])
+    return [member['peerURLs'][0] for member in ask_peers('cluster/member/add', peerURLs=[PEER_URL], isLearner=True)['members']]
+
+def start_etcd():
+    is_founder = (STATE / 'founder').exists()
+    urls = [PEER_URL] if is_founder or (STATE / 'etcd/member/wal').exists() else join_etcd()
+    tls = dict(cert_file=PEM, key_file=PEM, trusted_ca_file=PEM, client_cert_auth='true')
+    options = dict(tls, **{'peer_' + name: value for name, value in tls.items()},
+      name=PEER_URL, data_dir=STATE / 'etcd', logger='zap', log_level='error', auto_compaction_retention='10m',
+      listen_client_urls='https://0.0.0.0:2379', advertise_client_urls=f'https://{HOSTS[NUMBER]}:2379',
+      listen_peer_urls='https://0.0.0.0:2380', initial_advertise_peer_urls=PEER_URL,
+      initial_cluster=','.join(f'{url}={url}' for url in urls), initial_cluster_token=CLUSTER,
+      initial_cluster_state='new' if is_founder else 'existing', pre_vote='true', strict_reconfig_check='false',
+      experimental_peer_skip_client_san_verification='true', snapshot_count=5000, unsupported_arch='arm64')
+    env = {'ETCD_' + name.upper(): str(value) for name, value in options.items()}
+    children['etcd'] = subprocess.Popen(['/usr/bin/etcd'], env=env)
+
+def publish_settings():
+    before = read('config')
+    parameters = {**{name: setting(name) for name in SHARED}, 'wal_keep_size': '1GB', 'wal_keep_segments': 64}
+    # A slot would be copied into every backup, and fill the disk of a server that is restored from it.
+    postgresql = dict(use_slots=False, use_pg_rewind=True, remove_data_directory_on_rewind_failure=True, parameters=parameters)
+    config = dict(json.loads(before or '{}'), ttl=20, loop_wait=2, retry_timeout=9, primary_start_timeout=0,
+      synchronous_mode=True, synchronous_mode_strict=True, maximum_lag_on_failover=1 << 62,
+      ignore_slots=[{'type': 'physical'}, {'type': 'logical'}], postgresql=postgresql)
+    put_config(config, 'config', before)
+
+def user_settings():
+    pairs = (re.sub('^(--|-c) *', '', word).split('=', 1) for word in ARGUMENTS if word != '-c')
+    return {name.replace('-', '_'): value for name, value in pairs}
+
+def write_hba():
+    path = Path(user_settings().get('hba_file', DATA / 'pg_hba.conf'))
+    return write(RUN / 'hba.conf', 'host all,replication shoal_ha all scram-sha-256\n' + (path.read_text() if path.exists() else ''))
+
+def start_patroni():
+    status = etcd('maintenance/status')
+    if status.get('isLearner'): ask_peers('cluster/member/promote', ID=status['header']['member_id'])
+    (STATE / 'founder').unlink(missing_ok=True)
+    stop_postgres(0)
+    # The files may be those of an interrupted rewind.
+    with contextlib.suppress(subprocess.CalledProcessError):
+        if has_data(): publish_settings()
+    if not read('config'): raise RuntimeError('the first replica has not started')
+    address, login = socket.gethostbyname(socket.gethostname()), dict(username='shoal_ha', password=PASSWORD)
+    parameters = {'ident_file': str(DATA / 'pg_ident.conf'), 'wal_sender_timeout': '12s', 'wal_receiver_timeout': '12s',
+      **user_settings(), 'hba_file': str(RUN / 'hba.conf')}
+    base = parameters.pop('config_file', str(DATA / 'postgresql.conf'))
+    # A crash recovery reads this before Patroni writes it, and must keep the log for pg_rewind.
+    kept = 'wal_keep_segments = 64' if BIN.parent.name == '12' else 'wal_keep_size = 1GB'
+    write(RUN / 'postgresql.conf', f"include '{base}'\n{kept}\n")
+    # Without a section "bootstrap", Patroni never runs initdb.
+    write(RUN / 'patroni.yml', json.dumps(dict(scope='db', name=own_name(), watchdog=dict(mode='off'),
+      log=dict(loggers={'patroni.__main__': 'WARNING'}),
+      etcd3=dict(hosts='127.0.0.1:2379', use_proxies=True, protocol='https', cacert=PEM, cert=PEM, key=PEM),
+      restapi=dict(listen='0.0.0.0:8008', connect_address=address + ':8008', authentication=dict(login, username='shoal')),
+      postgresql=dict(listen='0.0.0.0:5432', connect_address=address + ':5432', data_dir=str(DATA), bin_dir=str(BIN),
+        config_dir=str(RUN), custom_conf=base, pgpass=str(RUN / 'pgpass'), parameters=parameters,
+        basebackup=dict(checkpoint='fast'), authentication=dict(superuser=login, replication=login)))))
+    env = {name: value for name, value in os.environ.items() if name != 'PGPASSWORD'}
+    children['patroni'] = subprocess.Popen(['patroni', RUN / 'patroni.yml'], env=env)
+
+def processes(*names): return [each for each in psutil.process_iter(['name', 'cmdline']) if each.info['name'] in names]
+def pg_ctl(*arguments): subprocess.run([BIN / 'pg_ctl', *arguments], capture_output=True)
+
+def stop(name, seconds):
+    if not is_running(name): return
+    children[name].terminate()
+    with contextlib.suppress(subprocess.TimeoutExpired): children[name].wait(seconds)
+    children[name].kill()
+    children[name].wait()
+
+def stop_postgres(seconds):
+    """PostgreSQL outlives a Patroni that has crashed or is paused."""
+    stop('patroni', seconds)
+    pg_ctl('stop', '--mode=fast', f'--timeout={seconds}')
+    for process in processes('postgres', 'pg_basebackup', 'pg_rewind'):
+        with contextlib.suppress(psutil.Error): process.kill()
+    (DATA / 'postmaster.pid').unlink(missing_ok=True)
+
+def avoid_etcd_leadership():
+    """A new leader of etcd renews all leases, so losing it together with the primary would delay the failover."""
+    status = etcd('maintenance/status')
+    if status['leader'] != status['header']['member_id']: return
+    standby = sync_standby()
+    for member in etcd('cluster/member/list')['members'] if standby else []:
+        if HOSTS[int(standby.split('-')[1])] in member['peerURLs'][0]: etcd('maintenance/transfer-leadership', targetID=member['ID'])
+
+def follow(leader):
+    """Copies the settings that replication leaves out. Returns whether a working primary lacks this standby."""
+    url = json.loads(read('members/' + leader))['conn_url']
+    limits = dict(connect_timeout=3, keepalives_idle=3, tcp_user_timeout=5000)
+    with contextlib.closing(psycopg2.connect(url, user='shoal_ha', password=PASSWORD, **limits)) as connection:
+        cursor = connection.cursor()
+        for name in ('postgresql.conf', 'postgresql.auto.conf', 'pg_hba.conf', 'pg_ident.conf'):
+            cursor.execute('SELECT pg_read_file(%s)', [name])
+            if (DATA / 'postmaster.pid').exists() and write(DATA / name, cursor.fetchone()[0]): pg_ctl('reload')
+        cursor.execute("""SELECT NOT pg_is_in_recovery() AND NOT EXISTS (SELECT FROM pg_stat_replication
+          WHERE application_name = %s AND (state = 'streaming' OR backend_start < now() - interval '5 s'))""", [own_name()])
+        return cursor.fetchone()[0]
+
+def look_after(stuck):
+    """Clones a standby again if it makes no progress, as when the primary no longer has the log that it needs."""
+    leader = read('leader')
+    if leader == own_name(): return avoid_etcd_leadership()
+    if not leader or not follow(leader) or sync_standby() == own_name(): return None
+    titles = ' '.join(' '.join(each.info['cmdline'] or []) for each in processes('postgres'))
+    if processes('pg_basebackup', 'pg_rewind') or '--single' in titles: return None
+    segment = max(re.findall('[0-9A-F]{24}', titles), default='')
+    if stuck is None or segment > stuck[0]: return segment, time.monotonic()
+    if time.monotonic() - stuck[1] < STUCK_SECONDS: return stuck
+    log('this standby cannot catch up, and is cloned again')
+    stop_postgres(5)
+    (DATA / 'global/pg_control').unlink(missing_ok=True)
+    shutil.rmtree(DATA, ignore_errors=True)
+
+def keep_running():
+    if not is_running('etcd'): start_etcd()
+    if write_hba(): pg_ctl('reload')
+    free = shutil.disk_usage(DATA if DATA.exists() else DATA.parent).free
+    if not is_running('patroni'):
+        if free < ROOMY_BYTES: raise RuntimeError(f'the disk has less than {ROOMY_BYTES >> 20} MiB free')
+        start_patroni()
+    # PostgreSQL may stay up on a full disk, and only fail writes. A primary without a successor still serves reads.
+    elif free < FULL_BYTES and (read('leader') != own_name() or sync_standby()):
+        log('the disk is full, so this replica stops')
+        stop_postgres(4)
+
+def prepare():
+    user = pwd.getpwnam('postgres')
+    for path in (DATA, RUN, STATE):
+        path.mkdir(parents=True, exist_ok=True)
+        os.chown(path, user.pw_uid, user.pw_gid)
+        path.chmod(0o700)
+    os.initgroups('postgres', user.pw_gid)
+    os.setgid(user.pw_gid)
+    os.setuid(user.pw_uid)
+    os.umask(0o077)
+    os.environ['HOME'] = user.pw_dir
+    write(Path(PEM), KEY)
+    (DATA / 'postmaster.pid').unlink(missing_ok=True)
+    if (STATE / 'name').exists(): return
+    if has_data() and not (DATA / CLUSTER).exists():
+        if NUMBER > 0 or len(list(STATE.parent.glob('shoal-*'))) > 1: sys.exit('The volumes belong to another cluster.')
+        found_cluster()
+    # A replaced replica may return, and must not be taken for its successor.
+    write(STATE / 'name', f'replica-{NUMBER}-{os.urandom(3).hex()}')
+
+def run():
+    for number in (signal.SIGTERM, signal.SIGINT): signal.signal(number, lambda *_: sys.exit())
+    prepare()
+    stuck, due, reported = None, 0, None
+    try:
+        while True:
+            try:
+                if 'patroni' in children and not is_running('patroni') and processes('postgres'): stop_postgres(4)
+                keep_running()
+                if time.monotonic() >= due:
+                    due = time.monotonic() + 10
+                    stuck, reported = look_after(stuck), None
+            except Exception as error:
+                if str(error) != reported: log(f'waiting: {error}')
+                stuck, reported = None, str(error)
+            time.sleep(1)
+    finally:
+        stop_postgres(25)
+        stop('etcd', 5)
+
+def pin(): put_config(dict(json.loads(read('config')), pause=True), 'leader', own_name())
+def switchover(): request('http://127.0.0.1:8008/switchover', dict(leader=own_name(), candidate=sync_standby()), 60)
+
+def position():
+    control = subprocess.check_output([BIN / 'pg_controldata', DATA], env={}, text=True)
+    if re.search(r'Backup start location: +(?!0/0+\n)\w', control) or (DATA / 'backup_label').exists(): sys.exit('The clone is unfinished.')
+    timeline = max(map(int, re.findall(r"'s (?:TimeLineID|timeline): +(\d+)", control)))
+    print(timeline, max(int(high, 16) << 32 | int(low, 16) for high, low in re.findall(r'location: +(\w+)/(\w+)', control)))
+
+dict(run=run, pin=pin, switchover=switchover, position=position)[sys.argv[1]]()
+`;
+
+export const SUPERVISOR_COMMAND = ['/usr/bin/python3', '/etc/shoal-ha.py'] as const;

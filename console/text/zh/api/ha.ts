@@ -1,0 +1,40 @@
+import type { ha as english } from '../../../../protocol/messages/ha.ts';
+
+export const ha: Record<keyof typeof english, string> = {
+  'ha.only-postgres': '高可用仅支持 PostgreSQL。',
+  'ha.needs-apt':
+    '{image} 没有 apt，Shoal 无法为其添加 Patroni。更换 C 库可能损坏索引，请用 `shoal db dump` 和 `shoal db import` 将数据迁移到使用 Debian 镜像（如 postgres:18）的数据库。',
+  'ha.other-cluster': '高可用数据库必须在集群 `default` 中运行。请改用约束来选择主机。',
+  'ha.unsupported':
+    '高可用数据库不能自定义 {fields}，请从其应用中移除。它只有一个卷，命令只能是 `postgres -c NAME=VALUE ...`。',
+  'ha.unsafe-settings': '在 {settings} 下无法安全地进行同步复制。请恢复默认值后重试。',
+  'ha.no-standby': '数据库不能同时使用高可用和备用卷。请先关闭其中一项。',
+  'ha.volumes-left': '副本需要使用这些卷的名称：{volumes}。请保存所需数据，再用 `shoal volume rm` 删除它们。',
+  'ha.needs-hosts': '高可用需要三台能运行该数据库的主机。请添加主机或放宽约束。',
+  'ha.host-refuses': '{host}：{reason}',
+  'ha.already-on': '数据库 {database} 已启用高可用。',
+  'ha.not-on': '数据库 {database} 是单服务器。要添加备库，请运行 `shoal db ha {database}`。',
+  'ha.building': '正在构建；见 `shoal build logs {stack} {number}`',
+  'ha.build-failed':
+    '含 Patroni 的镜像构建失败，数据库仍是单服务器。构建需要访问 Debian 软件包。见 `shoal build logs {stack} {number}`。{reason}',
+  'ha.not-started': '5 分钟内没有副本成为主库。见 `shoal logs {database}`。',
+  'ha.waiting-for-standby': '正在等待同步备库',
+  'ha.waiting-for-primary': '正在等待主库',
+  'ha.no-primary':
+    '数据库 {database} 没有主库，无法确定哪个副本拥有全部提交。请恢复其主机，或用 `shoal db ha {database} --off --force` 接受丢失最近的提交。',
+  'ha.no-data': '{database} 没有含数据且正在运行的副本。请启动一个，或使用 `shoal restore`。',
+  'ha.may-have-lost':
+    '当时没有主库，服务器使用了副本 {replica} 的数据，缺少仅存在于其他副本的提交。它们的数据保留在 {volumes} 以及 {volume} 的旧拷贝中。',
+  'ha.read-url-ended': '只读连接字符串已失效。请重启使用只读链接的应用，之后它们会连接单服务器。',
+  'ha.three-replicas':
+    '{database} 已启用高可用，必须正好运行三个副本。如需单服务器，请运行 `shoal db ha {database} --off`。',
+  'ha.managed':
+    '{database} 已启用高可用，其 {fields} 由 Shoal 管理。请先运行 `shoal db ha {database} --off`，修改后再运行 `shoal db ha {database}`。',
+  'ha.removed':
+    '已移除的数据库 {database} 启用了高可用。请在不更改镜像、卷、集群或备用卷的情况下重新创建，再运行 `shoal db ha {database} --off`。',
+  'ha.writes-wait':
+    '{database} 正常工作的副本少于两个，写入正在等待。请恢复一台主机，或用 `shoal db ha {database} --off --force` 以单服务器继续运行',
+  'ha.replica-missing':
+    '{database} 缺少一个副本，再失去一个将无法写入。其主机被移除或停机 10 分钟后，如有空闲主机，副本会在其上重建',
+  'ha.event-convert': '已开始转换数据库 {database}',
+};

@@ -1,0 +1,44 @@
+/** English templates for the messages of `agent/data/databases/ha`. */
+export const ha = {
+  'ha.only-postgres': 'High availability is only for PostgreSQL.',
+  'ha.needs-apt':
+    'Shoal cannot add Patroni to {image}, because it has no apt. Another C library could corrupt the indexes, so move the data to a database on a Debian image, such as postgres:18, with `shoal db dump` and `shoal db import`.',
+  'ha.other-cluster':
+    'A highly available database must run in the cluster `default`. Choose its hosts with constraints instead.',
+  'ha.unsupported':
+    'A highly available database cannot have its own {fields}. Remove that from its app. It has one volume, and its command can only be `postgres -c NAME=VALUE ...`.',
+  'ha.unsafe-settings':
+    'Synchronous replication is not safe or possible with {settings}. Return to the defaults, and try again.',
+  'ha.no-standby': 'A database cannot have both high availability and a standby volume. Turn off one of them first.',
+  'ha.volumes-left':
+    'The replicas need the names of these volumes: {volumes}. Save any data that you need, and delete them with `shoal volume rm`.',
+  'ha.needs-hosts':
+    'High availability needs three hosts that can run the database. Add hosts, or loosen its constraints.',
+  'ha.host-refuses': '{host}: {reason}',
+  'ha.already-on': 'Database {database} is already highly available.',
+  'ha.not-on': 'Database {database} is a single server. To give it standbys, run `shoal db ha {database}`.',
+  'ha.building': 'building; see `shoal build logs {stack} {number}`',
+  'ha.build-failed':
+    "The image with Patroni was not built, so the database is still a single server. The build must reach Debian's packages. See `shoal build logs {stack} {number}`. {reason}",
+  'ha.not-started': 'No replica became the primary within 5 minutes. See `shoal logs {database}`.',
+  'ha.waiting-for-standby': 'waiting for a synchronous standby',
+  'ha.waiting-for-primary': 'waiting for a primary',
+  'ha.no-primary':
+    'Database {database} has no primary, so no replica is known to have every commit. Bring its hosts back, or accept the loss of the latest commits with `shoal db ha {database} --off --force`.',
+  'ha.no-data': 'No running replica of {database} has data. Start one, or use `shoal restore`.',
+  'ha.may-have-lost':
+    'There was no primary, so the server has the data of replica {replica}. Commits that only the others had are missing. Their data is kept in {volumes}, and in any old copy of {volume}.',
+  'ha.read-url-ended':
+    'The connection string for reads no longer works. Restart any app with a read-only link, which then uses the single server.',
+  'ha.three-replicas':
+    '{database} is highly available, so it runs exactly three replicas. For a single server, run `shoal db ha {database} --off`.',
+  'ha.managed':
+    '{database} is highly available, so Shoal manages its {fields}. Run `shoal db ha {database} --off`, make the change, and run `shoal db ha {database}`.',
+  'ha.removed':
+    'The removed database {database} is highly available. Create it again without another image, volume, cluster or standby, and then run `shoal db ha {database} --off`.',
+  'ha.writes-wait':
+    'Writes to {database} wait, because fewer than two replicas work. Bring a host back, or continue on one server with `shoal db ha {database} --off --force`',
+  'ha.replica-missing':
+    'A replica of {database} is missing, and the loss of another would stop writes. If its host is removed or down for 10 minutes, it is replaced on a spare host, if there is one',
+  'ha.event-convert': 'A conversion of database {database} was started',
+} as const;
