@@ -9,6 +9,9 @@ export const linkVariables: Readonly<Record<DatabaseEngine, string>> = {
   mongodb: 'MONGO_URL',
 };
 
+/** The default variable of a link for reads. */
+export const READ_VARIABLE = 'DATABASE_READ_URL';
+
 /** The names of variables that a Compose file can refer to. */
 export const LINK_VARIABLE_PATTERN = '^(?!__proto__$)[A-Za-z_][A-Za-z0-9_]{0,127}$';
 

@@ -10,6 +10,8 @@ import { waitFor } from './wait.ts';
 export interface PostgresApp {
   readonly hosts: readonly RealHost[];
   readonly app: string;
+  /** Set it if the app is only a client: the variable that has the connection string. */
+  readonly variable?: string;
 }
 
 /** Uses the variables of the official image, if the container has them. */
@@ -24,16 +26,17 @@ export class PostgresWriter implements AsyncDisposable {
   readonly #commits: { readonly row: number; readonly atMs: number }[] = [];
   readonly #stopped = new AbortController();
   readonly #done: Promise<void>;
-  #nextRow = 1;
+  #nextRow: number;
 
-  private constructor(target: PostgresApp, intervalMs: number) {
+  private constructor(target: PostgresApp, intervalMs: number, firstRow: number) {
+    this.#nextRow = firstRow;
     this.#done = this.#run(target, intervalMs);
   }
 
   /** Waits for the database, and resolves when the first rows are committed. */
-  static async start(target: PostgresApp, intervalMs = 10): Promise<PostgresWriter> {
+  static async start(target: PostgresApp, intervalMs = 10, firstRow = 1): Promise<PostgresWriter> {
     await waitFor(`${target.app} to accept connections`, () => queryPostgres(target, CREATE), 120_000);
-    const writer = new PostgresWriter(target, intervalMs);
+    const writer = new PostgresWriter(target, intervalMs, firstRow);
     await writer.waitForRows(20);
     return writer;
   }
@@ -41,6 +44,12 @@ export class PostgresWriter implements AsyncDisposable {
   /** Lists the rows whose commit was acknowledged before a time of `Date.now()`. */
   committedBefore(atMs = Number.POSITIVE_INFINITY): number[] {
     return this.#commits.flatMap((commit) => (commit.atMs < atMs ? commit.row : []));
+  }
+
+  /** Returns the longest time without a commit, from a time of `Date.now()` until now. */
+  longestGapSince(sinceMs: number): number {
+    const times = [sinceMs, ...this.#commits.flatMap(({ atMs }) => (atMs > sinceMs ? atMs : [])), Date.now()];
+    return times.reduce((longest, atMs, index) => Math.max(longest, atMs - (times[index - 1] ?? atMs)), 0);
   }
 
   /** Waits until this many more rows are committed. */
@@ -111,7 +120,7 @@ async function run(target: PostgresApp, command: readonly string[]): Promise<str
   return out.trim();
 }
 
-async function start({ hosts, app: path }: PostgresApp, command: readonly string[]) {
+async function start({ hosts, app: path, variable }: PostgresApp, command: readonly string[]) {
   const [stack, app] = path.split('/');
   const filters = { label: [`${labelKeys.stack}=${stack}`, `${labelKeys.app}=${app}`], status: ['running'] };
   for (const { docker } of hosts) {
@@ -119,7 +128,9 @@ async function start({ hosts, app: path }: PostgresApp, command: readonly string
     const main = running.find(({ Labels }) => !Labels[labelKeys.extra]);
     if (main === undefined) continue;
     const attach = { AttachStdin: true, AttachStdout: true, AttachStderr: true };
-    const exec = await docker.getContainer(main.Id).exec({ Cmd: ['sh', '-c', LOGIN, 'sh', ...command], ...attach });
+    const exec = await docker
+      .getContainer(main.Id)
+      .exec({ Cmd: ['sh', '-c', variable ? `exec "$@" --dbname "$${variable}"` : LOGIN, 'sh', ...command], ...attach });
     const stream = await exec.start({ hijack: true, stdin: true });
     const [stdout, stderr] = [new PassThrough(), new PassThrough()];
     docker.modem.demuxStream(stream, stdout, stderr);

@@ -18,7 +18,8 @@ async function connectionStringsOf(deps: LinksDeps, { stack, app }: VariablesOwn
     // Without the variable, many apps would start on an empty local database.
     if (database === undefined || brokenRuleOf(records, link))
       throw new ShoalError('create-failed', msg('links.unavailable', namesOf(link)));
-    values.set(link.env, (await deps.databases.connection(database.stack, database.name, signal)).url);
+    const { url, readUrl = url } = await deps.databases.connection(database.stack, database.name, signal);
+    values.set(link.env, link.forReads ? readUrl : url);
   }
   return values;
 }

@@ -1,6 +1,6 @@
 import { notice, noticeOf } from '../../../protocol/compose/notices.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
-import { linkVariables } from '../../../protocol/link-variables.ts';
+import { linkVariables, READ_VARIABLE } from '../../../protocol/link-variables.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { DatabaseLinkRecord, LinkResult } from '../../../protocol/schemas/data/database-link.ts';
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
@@ -100,14 +100,19 @@ export function createLinks(deps: LinksDeps): LinksApi['links'] {
       const engine = readDatabase(records, database.stack, database.name)?.engine;
       if (engine === undefined)
         throw new ShoalError('not-found', msg('databases.not-found', { database: fullNameOf(database) }));
-      const command = { kind: 'database.link', env: linkVariables[engine], ...request, database } as const;
+      const command = {
+        kind: 'database.link',
+        env: request.forReads ? READ_VARIABLE : linkVariables[engine],
+        ...request,
+        database,
+      } as const;
       const before = records.get(linkRecords.key(command));
       // A new stack goes to the database's team.
       await runner.run(command, { actor: actingFor(records, database.stack, actor), signal });
       const link = records.get(linkRecords.key(command));
       if (link === undefined) throw new ShoalError('not-ready', msg('catalog.not-synced'));
       // A script that runs with every deploy must not restart anything.
-      if (before && databaseKeyOf(before) === fullNameOf(database))
+      if (before && databaseKeyOf(before) === fullNameOf(database) && before.forReads === link.forReads)
         return { links: [presentLink(link)], restarts: [], notices: [] };
       return resultOf([link], await restartClients(deps, link, restart, actor), reportNewLink(deps, link));
     },

@@ -14,7 +14,11 @@ const target = {
   stack: Name,
   app: Type.Optional(Type.String({ ...AppName, description: 'Absent if the link is for the whole stack.' })),
 };
+const forReads = Type.Optional(
+  Type.Boolean({ description: 'Connects to the standbys, while the database is highly available.' }),
+);
 const link = {
+  forReads,
   ...target,
   env,
   database: Type.Object({ stack: Name, name: DatabaseName }, { additionalProperties: false }),
@@ -49,6 +53,7 @@ export const LinkRequest = requestBody(
   {
     ...target,
     env: Type.Optional(env),
+    forReads,
     replace,
     restart,
     wait: Type.Optional(

@@ -13,6 +13,7 @@ import { printNotices } from '../../stack/print-notices.ts';
 
 interface LinkFlags extends DetachFlag {
   readonly env?: string;
+  readonly forReads?: boolean;
   readonly replace?: boolean;
   readonly restart: boolean;
 }
@@ -34,7 +35,9 @@ export function addLinkCommands(db: Command, handle: Handle): void {
       'link',
       "Give a stack or an app a database's connection string, and access to it",
       'The variable that gets the connection string (default: DATABASE_URL, REDIS_URL or MONGO_URL)',
-    ).option('--replace', 'Take the variable although it already has a value'),
+    )
+      .option('--for-reads', 'Connect to the standbys, if it is highly available (default variable: DATABASE_READ_URL)')
+      .option('--replace', 'Take the variable although it already has a value'),
     link,
   );
   handle(
@@ -61,7 +64,7 @@ async function link(session: Session, flags: LinkFlags, args: readonly string[])
   const { params, body } = requestOf(flags, args);
   const result = await (await session.api()).call('linkDatabase', {
     params,
-    body: { ...body, replace: flags.replace },
+    body: { ...body, replace: flags.replace, forReads: flags.forReads },
   });
   await report(session, flags, result, `${args[1]} gets ${variablesOf(result)} from database ${args[0]}`);
 }

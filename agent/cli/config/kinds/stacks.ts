@@ -185,7 +185,10 @@ const databases = defineKind({
 /** Turns the names of a link, `STACK` and `VARIABLE` or `APP/VARIABLE`, and its database into a request. */
 function linkRequest([stack = '', key = '']: readonly string[], target: string) {
   const [env, app] = key.split('/').toReversed();
-  const [database = '', owner = stack] = target.split('/').toReversed();
+  const [database = '', owner = stack] = target
+    .replace(/:reads$/, '')
+    .split('/')
+    .toReversed();
   return { params: { stack: owner, database }, body: { stack, app, env } };
 }
 
@@ -194,14 +197,17 @@ const links = defineKind({
   path: 'stacks/*/links/*',
   name: Type.String({ pattern: '^([^/]+/)?[A-Za-z_][A-Za-z0-9_]*$' }),
   schema: Type.Object({
-    database: Type.String({ pattern: '^([^/]+/)?[^/]+$', description: 'NAME in this stack, or STACK/NAME.' }),
+    database: Type.String({
+      pattern: '^([^/]+/)?[^/]+$',
+      description: 'NAME in this stack, or STACK/NAME. With `:reads` after it, its standbys.',
+    }),
   }),
   scalar: 'database',
   isPrunedFirst: true,
   needs: 'database.link',
   routes: ['linkDatabase', 'unlinkDatabase'],
   read: (mesh) =>
-    mesh.fromItems(mesh.list('listDatabaseLinks'), async ({ stack, app, env, database }) => {
+    mesh.fromItems(mesh.list('listDatabaseLinks'), async ({ stack, app, env, database, forReads }) => {
       const { status, health } =
         (await mesh.list('listDatabases')).find(
           (each) => each.stack === database.stack && each.name === database.name,
@@ -211,7 +217,11 @@ const links = defineKind({
         (status === 'active' && health === 'stopped' && !(await runningVersionOf(database.stack, database.name, mesh)));
       return {
         names: [stack, app ? `${app}/${env}` : env],
-        values: { database: database.stack === stack ? database.name : `${database.stack}/${database.name}` },
+        values: {
+          database:
+            (database.stack === stack ? database.name : `${database.stack}/${database.name}`) +
+            (forReads ? ':reads' : ''),
+        },
         ...(isLeftOut && { only: [], omissions: ['all of it, because its database is not deployed'] }),
       };
     }),
@@ -219,7 +229,10 @@ const links = defineKind({
     values.database === `${stack}/${before?.database}` ? { changed: [] } : {},
   async put({ names, values, before }, { api }, runner) {
     const { params, body } = linkRequest(names, values.database);
-    const { restarts } = await api.call('linkDatabase', { params, body: { ...body, replace: before !== undefined } });
+    const { restarts } = await api.call('linkDatabase', {
+      params,
+      body: { ...body, replace: before !== undefined, forReads: values.database.endsWith(':reads') || undefined },
+    });
     await followAll(restarts, runner);
   },
   remove: async ({ names, values }, { api }, runner) =>

@@ -5,6 +5,7 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
+import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import type { CheckedState, Finding } from '../../../foundation/hosts/extension-points.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
 import { currentCopy, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
@@ -43,11 +44,11 @@ export function replaceLostReplicas(deps: DatabasesDeps): void {
   });
 }
 
-function isLost({ view, clock }: DatabasesDeps, { hostId, isMissing }: VolumeCopy): boolean {
+function isLost({ view, clock, records }: DatabasesDeps, { hostId, isMissing }: VolumeCopy): boolean {
   const host = view.host(hostId);
   if (host === undefined || isMissing) return true;
   const isDown = ['dead', 'left'].includes(host.status) && !isStillResponding(view.faultOf(hostId));
-  return isDown && elapsedMs(clock, host.sinceMs) >= REPLACE_AFTER_MS;
+  return isDown && !intentOf(records, hostId).reboot && elapsedMs(clock, host.sinceMs) >= REPLACE_AFTER_MS;
 }
 
 /** The primary and the synchronous standby have every commit, so only the third replica is ever replaced. */

@@ -57,7 +57,8 @@ export function link(command: CommandOf<'database.link'>, view: CatalogView, con
 
   const key = linkRecords.key(wanted);
   const before = view.get(key);
-  if (before && databaseKeyOf(before) === names.database) return accept(presentLink(before), { key, value: before });
+  if (before && databaseKeyOf(before) === names.database && !before.forReads === !wanted.forReads)
+    return accept(presentLink(before), { key, value: before });
   const others = storedLinksOf(view, stack).filter((each) => linkRecords.key(each) !== key || !replace);
   if (others.length >= limits.linksPerStack)
     return refuse('conflict', msg('links.too-many', { max: limits.linksPerStack }));

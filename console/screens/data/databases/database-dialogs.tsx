@@ -64,6 +64,26 @@ export function RotateDialog({ database }: Props) {
   );
 }
 
+export function ConvertDialog({ database }: Props) {
+  const [force, setForce] = useState(false);
+  const ha = database.ha === undefined;
+  const convert = async () =>
+    goTo(
+      linkTo(['operations', (await call('convertDatabase', { params: paramsOf(database), body: { ha, force } })).id]),
+    );
+  return (
+    <ActionDialog
+      title={nameOf(database)}
+      action={databaseText(ha ? 'haOn' : 'haOff')}
+      isDanger={!ha}
+      onSubmit={convert}
+    >
+      <p>{databaseText(ha ? 'haOnHint' : 'haOffHint')}</p>
+      {!ha && <CheckField label={databaseText('haForce')} isChecked={force} onCheck={setForce} />}
+    </ActionDialog>
+  );
+}
+
 export function RemoveDialog({ database }: Props) {
   const [volumes, setVolumes] = useState(database.status === 'removed');
   const remove = async () =>

@@ -17,7 +17,14 @@ import { ResourceView } from '../../../ui/resource-view.tsx';
 import { ProblemsOf } from '../../health/problem-list.tsx';
 import { DialogButton } from '../../stacks/builds/dialog-button.tsx';
 import { Timeline } from '../backups/timeline.tsx';
-import { ConnectionDialog, RemoveDialog, RestoreDialog, RotateDialog, UpgradeDialog } from './database-dialogs.tsx';
+import {
+  ConnectionDialog,
+  ConvertDialog,
+  RemoveDialog,
+  RestoreDialog,
+  RotateDialog,
+  UpgradeDialog,
+} from './database-dialogs.tsx';
 import { type DatabaseId, DatabaseStatus, databaseTopics, engineOf, nameOf, paramsOf } from './display.tsx';
 import { DumpDialog, ImportDialog } from './dump-dialogs.tsx';
 import { DatabaseLinksPanel } from './links-panel.tsx';
@@ -46,6 +53,11 @@ function DatabaseView({ database }: Props) {
       {status === 'removed' && (
         <DialogButton permission="database.create" label={databaseText('restore')} isPrimary>
           <RestoreDialog database={database} />
+        </DialogButton>
+      )}
+      {status === 'active' && database.engine === 'postgres' && (
+        <DialogButton permission="database.convert" label={databaseText(database.ha ? 'haOff' : 'haOn')}>
+          <ConvertDialog database={database} />
         </DialogButton>
       )}
       {status === 'active' && containerId !== undefined && (

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { LINK_VARIABLE_PATTERN, linkVariables } from '../../../../protocol/link-variables.ts';
+import { LINK_VARIABLE_PATTERN, linkVariables, READ_VARIABLE } from '../../../../protocol/link-variables.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { DatabaseLink, LinkResult } from '../../../../protocol/schemas/data/database-link.ts';
 import { call } from '../../../api/client.ts';
@@ -39,6 +39,7 @@ export function LinkDialog({ databases, suggestions, ...initial }: LinkDialogPro
   const [chosen, setChosen] = useState('');
   const [target, setTarget] = useState(initial.target);
   const [env, setEnv] = useState('');
+  const [isForReads, setForReads] = useState(false);
   const [replace, setReplace] = useState(false);
   const [restart, setRestart] = useState(true);
   const database =
@@ -48,8 +49,9 @@ export function LinkDialog({ databases, suggestions, ...initial }: LinkDialogPro
   if (database === undefined) return null;
   const [, stack, app] = /^([^/]+)(?:\/([^/]+))?$/.exec(target) ?? [];
   const isEnvValid = env === '' || new RegExp(LINK_VARIABLE_PATTERN).test(env);
+  const forReads = (database.ha && isForReads) || undefined;
   const link = async () => {
-    const body = { stack: stack ?? '', app, env: env || undefined, replace, restart };
+    const body = { stack: stack ?? '', app, env: env || undefined, forReads, replace, restart };
     showResult(await call('linkDatabase', { params: paramsOf(database), body }));
   };
   return (
@@ -76,11 +78,12 @@ export function LinkDialog({ databases, suggestions, ...initial }: LinkDialogPro
       />
       <TextField
         label={databaseText('variable')}
-        placeholder={linkVariables[database.engine]}
+        placeholder={forReads ? READ_VARIABLE : linkVariables[database.engine]}
         error={isEnvValid ? undefined : databaseText('variableError')}
         value={env}
         onText={setEnv}
       />
+      {database.ha && <CheckField label={databaseText('forReads')} isChecked={isForReads} onCheck={setForReads} />}
       <CheckField label={databaseText('replace')} isChecked={replace} onCheck={setReplace} />
       <CheckField label={databaseText('restart')} isChecked={restart} onCheck={setRestart} />
     </ActionDialog>

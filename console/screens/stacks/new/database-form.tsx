@@ -11,6 +11,7 @@ import { route } from '../../../store/router.ts';
 import { databaseText } from '../../../text/database-text.ts';
 import { newText } from '../../../text/new-text.ts';
 import { t } from '../../../text/text.ts';
+import { CheckField } from '../../../ui/check-field.tsx';
 import { Collapsible } from '../../../ui/collapsible.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
 import { nameOf, useDatabases } from '../../data/databases/display.tsx';
@@ -29,6 +30,7 @@ interface DatabaseDraft {
   readonly name?: string;
   readonly version: string;
   readonly image: string;
+  readonly ha?: boolean;
   readonly env: string;
 }
 
@@ -58,6 +60,7 @@ function Form({ suggest }: { readonly suggest: Suggest }) {
     env: '',
   });
   const { engine, target, version, image, env } = draft;
+  const ha = engine === 'postgres' && draft.ha === true;
   const stacks = useStacks().value?.filter(isDeployedFromSource) ?? [];
   const [apps, databases] = [useApps().value ?? [], useDatabases().value ?? []];
   const [targetStack = '', app] = target.split('/');
@@ -73,7 +76,7 @@ function Form({ suggest }: { readonly suggest: Suggest }) {
   const isEnvValid = env === '' || new RegExp(LINK_VARIABLE_PATTERN).test(env);
   const isValid = isName(stack) && isName(name) && isEnvValid;
   const { submit, footer } = useSubmit(databaseText('create'), isValid, async () => {
-    const body = { name, engine, ...(image ? { image } : { version: version || undefined }) };
+    const body = { name, engine, ...(ha && { ha }), ...(image ? { image } : { version: version || undefined }) };
     const { id } = await call('createDatabase', { params: { stack }, body });
     const link = linkTo(['operations', id]);
     drafts.discard(key);
@@ -101,6 +104,9 @@ function Form({ suggest }: { readonly suggest: Suggest }) {
             </label>
           ))}
         </div>
+        {engine === 'postgres' && (
+          <CheckField label={databaseText('haChoice')} isChecked={ha} onCheck={(value) => change({ ha: value })} />
+        )}
         {targets.size > 0 && (
           <ChoiceField
             label={newText('linkTo')}

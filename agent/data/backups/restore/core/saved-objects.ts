@@ -25,12 +25,13 @@ export const savedRoutesOf = (old: CatalogView, view: CatalogView, stack: string
 export const savedLinksOf = (old: CatalogView, view: CatalogView, stack: string): Command[] =>
   linksOf(old, stack)
     .filter(({ database }) => readApp(view, database.stack, database.name))
-    .map(({ app, env, database }) => ({
+    .map(({ app, env, database, forReads }) => ({
       kind: 'database.link',
       stack,
       ...(app && { app }),
       env,
       database,
+      ...(forReads && { forReads }),
       replace: true,
     }));
 

@@ -7,6 +7,8 @@ const [, SUPERVISOR_PATH] = SUPERVISOR_COMMAND;
 const ETCD_PATH = '/var/lib/shoal-ha';
 const RUN_PATH = '/run/shoal-ha';
 const KEY_VARIABLE = 'HA_KEY';
+/** Rollouts and drains wait for health, so a standby passes only while it streams and a failover is possible. */
+const IF_READY = ['sh', '-c', `test -e ${RUN_PATH}/ready && exec "$@"`, 'health'];
 /** A new standby is not healthy until it has cloned the data. */
 const START_PERIOD_MS = { single: 300_000, replicated: 3_600_000 };
 
@@ -29,9 +31,11 @@ export function asReplicated(given: VersionSpec, record: DatabaseRecord): Versio
     files: [...(spec.files ?? []), { path: SUPERVISOR_PATH, content: SUPERVISOR }],
     secrets: [...(spec.secrets ?? []), { name: haSecretOf(record.name), env: KEY_VARIABLE }],
     tmpfs: [...(spec.tmpfs ?? []), RUN_PATH],
-    ...(spec.health?.startPeriodMs === START_PERIOD_MS.single && {
-      health: { ...spec.health, startPeriodMs: START_PERIOD_MS.replicated },
-    }),
+    health: {
+      ...spec.health,
+      command: [...IF_READY, ...(spec.health?.command ?? [])],
+      startPeriodMs: START_PERIOD_MS.replicated,
+    },
     // A restart would take a vote from etcd, and interrupt a clone.
     restartRules: { whenUnhealthy: false },
     roles,
@@ -54,9 +58,11 @@ export function asSingleServer(spec: VersionSpec, record: DatabaseRecord): Versi
     secrets: (spec.secrets ?? []).filter(({ env }) => env !== KEY_VARIABLE),
     ...(files.length > 0 && { files }),
     ...(tmpfs.length > 0 && { tmpfs }),
-    ...(spec.health?.startPeriodMs === START_PERIOD_MS.replicated && {
-      health: { ...spec.health, startPeriodMs: START_PERIOD_MS.single },
-    }),
+    health: {
+      ...spec.health,
+      command: spec.health?.command?.slice(IF_READY.length) ?? [],
+      startPeriodMs: START_PERIOD_MS.single,
+    },
   };
 }
 
@@ -68,6 +74,7 @@ export function unsupportedFieldsOf(spec: VersionSpec): string[] {
   return [
     ...taken.filter((field) => Object.keys(spec[field] ?? {}).length > 0),
     ...(program === 'postgres' && args.every(isSetting) ? [] : ['command']),
+    ...(spec.health?.command ? [] : ['health']),
     ...(spec.volumes?.length === 1 ? [] : ['volumes']),
   ];
 }
@@ -76,6 +83,7 @@ export function unsupportedFieldsOf(spec: VersionSpec): string[] {
 export const managedPartsOf = (spec: VersionSpec) => ({
   image: spec.image,
   init: spec.init,
+  health: spec.health?.command,
   entrypoint: spec.entrypoint,
   roles: spec.roles?.map(({ name, http, default: isDefault }) => [name, http?.path, isDefault]),
   maxPerHost: spec.maxPerHost,

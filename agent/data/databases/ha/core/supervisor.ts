@@ -14,7 +14,7 @@ NUMBER = int(os.environ['SHOAL_REPLICA'])
 HOSTS = [f"{number}.{os.environ['SHOAL_APP']}" for number in range(3)]
 PEER_URL = f'https://{HOSTS[NUMBER]}:2380'
 DATA, RUN, STATE = Path(os.environ['PGDATA']), Path('/run/shoal-ha'), Path('/var/lib/shoal-ha', CLUSTER)
-PEM = str(RUN / 'key.pem')
+PEM, READY = str(RUN / 'key.pem'), RUN / 'ready'
 BIN = Path(shutil.which('postgres')).resolve().parent
 ARGUMENTS = sys.argv[3:]
 FULL_BYTES, ROOMY_BYTES, STUCK_SECONDS = 48 << 20, 256 << 20, 120
@@ -166,7 +166,7 @@ def avoid_etcd_leadership():
         if HOSTS[int(standby.split('-')[1])] in member['peerURLs'][0]: etcd('maintenance/transfer-leadership', targetID=member['ID'])
 
 def follow(leader):
-    """Copies the settings that replication leaves out. Returns whether a working primary lacks this standby."""
+    """Copies the settings that replication leaves out. Returns this standby's state on the primary."""
     url = json.loads(read('members/' + leader))['conn_url']
     limits = dict(connect_timeout=3, keepalives_idle=3, tcp_user_timeout=5000)
     with contextlib.closing(psycopg2.connect(url, user='shoal_ha', password=PASSWORD, **limits)) as connection:
@@ -174,15 +174,24 @@ def follow(leader):
         for name in ('postgresql.conf', 'postgresql.auto.conf', 'pg_hba.conf', 'pg_ident.conf'):
             cursor.execute('SELECT pg_read_file(%s)', [name])
             if (DATA / 'postmaster.pid').exists() and write(DATA / name, cursor.fetchone()[0]): pg_ctl('reload')
-        cursor.execute("""SELECT NOT pg_is_in_recovery() AND NOT EXISTS (SELECT FROM pg_stat_replication
-          WHERE application_name = %s AND (state = 'streaming' OR backend_start < now() - interval '5 s'))""", [own_name()])
+        cursor.execute("""SELECT CASE WHEN NOT pg_is_in_recovery() THEN coalesce(max(state), 'absent') END FROM pg_stat_replication
+          WHERE application_name = %s AND (state = 'streaming' OR backend_start < now() - interval '5 s')""", [own_name()])
         return cursor.fetchone()[0]
 
-def look_after(stuck):
-    """Clones a standby again if it makes no progress, as when the primary no longer has the log that it needs."""
+def look_after():
+    """Reports whether another replica may stop, and returns this one's state."""
     leader = read('leader')
-    if leader == own_name(): return avoid_etcd_leadership()
-    if not leader or not follow(leader) or sync_standby() == own_name(): return None
+    if leader: write(RUN / 'leader', leader)
+    state = 'primary' if leader == own_name() else leader and follow(leader)
+    if state == 'primary' or state == 'streaming' and sync_standby(): READY.touch()
+    else: READY.unlink(missing_ok=True)
+    if state == 'primary':
+        with contextlib.suppress(OSError): avoid_etcd_leadership()
+    return state
+
+def clone_if_stuck(stuck):
+    """Clones a standby again if it makes no progress, as when the primary no longer has the log that it needs."""
+    if sync_standby() == own_name(): return None
     titles = ' '.join(' '.join(each.info['cmdline'] or []) for each in processes('postgres'))
     if processes('pg_basebackup', 'pg_rewind') or '--single' in titles: return None
     segment = max(re.findall('[0-9A-F]{24}', titles), default='')
@@ -235,14 +244,18 @@ def run():
                 if 'patroni' in children and not is_running('patroni') and processes('postgres'): stop_postgres(4)
                 keep_running()
                 if time.monotonic() >= due:
-                    due = time.monotonic() + 10
-                    stuck, reported = look_after(stuck), None
+                    stuck, reported = clone_if_stuck(stuck) if look_after() == 'absent' else None, None
+                    due = time.monotonic() + (10 if READY.exists() else 1)
             except Exception as error:
                 if str(error) != reported: log(f'waiting: {error}')
                 stuck, reported = None, str(error)
+                READY.unlink(missing_ok=True)
             time.sleep(1)
     finally:
         stop_postgres(25)
+        # A primary demotes itself if the others stop first, but a backup of its volume must start as a single server.
+        with contextlib.suppress(OSError):
+            if (RUN / 'leader').read_text() == own_name(): (DATA / 'standby.signal').unlink()
         stop('etcd', 5)
 
 def pin(): put_config(dict(json.loads(read('config')), pause=True), 'leader', own_name())
