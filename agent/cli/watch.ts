@@ -18,6 +18,8 @@ export interface WatchOptions {
    * the first update may still show the hold that was just released.
    */
   readonly untilHeld?: 'now' | 'next' | undefined;
+  /** Also stops watching when this returns true, as when the operation asks a question. */
+  readonly until?: ((operation: Operation) => boolean) | undefined;
   /** Treats a cancelled operation as success, because the user asked to abort it. */
   readonly isCancelExpected?: boolean | undefined;
   /** Fields that --json adds to the operation, such as the URLs of a deployed app. */
@@ -37,7 +39,7 @@ const TICK_MS = 1_000;
 export async function watchOperation(
   session: Session,
   id: string,
-  { untilHeld, isCancelExpected, extra, isSilent }: WatchOptions = {},
+  { until, untilHeld, isCancelExpected, extra, isSilent }: WatchOptions = {},
 ): Promise<Operation> {
   const api = await session.api();
   const display = isSilent === true ? { show() {}, end() {} } : chooseDisplay(session, extra);
@@ -48,7 +50,7 @@ export async function watchOperation(
     session.end();
   });
   try {
-    const last = await follow(api, id, display.show, { signal: session.signal, untilHeld });
+    const last = await follow(api, id, display.show, { signal: session.signal, until, untilHeld });
     display.end();
     return reportOutcome(session, last, isCancelExpected);
   } catch (error) {
@@ -70,7 +72,7 @@ async function follow(
   api: Api,
   id: string,
   show: (operation: Operation) => void,
-  { signal, untilHeld }: Pick<WatchOptions, 'untilHeld'> & { readonly signal: AbortSignal },
+  { signal, until, untilHeld }: Pick<WatchOptions, 'until' | 'untilHeld'> & { readonly signal: AbortSignal },
 ): Promise<Operation> {
   let mayBeHeld = untilHeld === 'now';
   let extraWaitMs = 0;
@@ -80,7 +82,7 @@ async function follow(
     if (message.event !== 'operation') continue;
     const operation = message.data;
     show(operation);
-    if (operation.state !== 'running') return operation;
+    if (operation.state !== 'running' || until?.(operation)) return operation;
     extraWaitMs = downtimeMsOf(operation);
     throwIfPaused(operation);
     if (mayBeHeld && isHeld(operation)) return operation;

@@ -50,7 +50,12 @@ const en = {
   dumpBroken: 'The dump broke off, so nothing was saved. Try again.',
   import: 'Import dump',
   importHint:
-    'Replaces all data. The dump is loaded into a new volume, and the database switches to it only if that works. The old volume is kept. Leave this page open until the upload has ended. A dump that names its databases keeps those names, but the connection string names “app”.',
+    'Replaces all data. The dump is loaded into a new volume, and the database switches to it only if that works. The old volume is kept. Leave this page open until the upload has ended. If the dump has several databases, the next page asks which one the links should use.',
+  fileHint: 'It may be compressed. For a directory of pg_dump, choose a tar file of it: tar -cf dump.tar DIRECTORY',
+  chooseDatabase: 'Which database should the links use?',
+  useDatabase: 'Use {name}',
+  useDatabaseHint:
+    'The connection string will name {name}. If that changes it, linked apps restart. The other databases are imported too.',
   file: 'Dump file',
   upgrade: 'Upgrade',
   upgradeHint:
@@ -125,7 +130,11 @@ const zh: typeof en = {
   dumpBroken: '转储中断，因此没有保存任何内容。请重试。',
   import: '导入转储',
   importHint:
-    '替换全部数据。转储会加载到新卷中，只有加载成功后数据库才会切换过去。旧卷会保留。上传结束前请不要关闭此页面。指定了数据库名称的转储会保留这些名称，而连接字符串指向“app”。',
+    '替换全部数据。转储会加载到新卷中，只有加载成功后数据库才会切换过去。旧卷会保留。上传结束前请不要关闭此页面。如果转储包含多个数据库，下一页会询问链接应使用哪一个。',
+  fileHint: '可以是压缩文件。对于 pg_dump 的目录，请选择它的 tar 文件：tar -cf dump.tar DIRECTORY',
+  chooseDatabase: '链接应使用哪个数据库？',
+  useDatabase: '使用 {name}',
+  useDatabaseHint: '连接字符串将指向 {name}。如果它因此改变，已链接的应用会重启。其他数据库也会一并导入。',
   file: '转储文件',
   upgrade: '升级',
   upgradeHint: '通过转储和导入将数据复制到新卷，并保留旧卷。期间客户端无法连接。如果失败，版本 {version} 会恢复服务。',

@@ -57,6 +57,7 @@ interface Schemas {
   Database: Static<typeof import('../schemas/data/database.ts').Database>;
   DatabaseConnection: Static<typeof import('../schemas/data/database.ts').DatabaseConnection>;
   DatabaseConversionRequest: Static<typeof import('../schemas/data/database.ts').DatabaseConversionRequest>;
+  DatabaseImportRequest: Static<typeof import('../schemas/data/database.ts').DatabaseImportRequest>;
   DatabaseLink: Static<typeof import('../schemas/data/database-link.ts').DatabaseLink>;
   DatabaseRequest: Static<typeof import('../schemas/data/database.ts').DatabaseRequest>;
   DatabaseStats: Static<typeof import('../schemas/data/database.ts').DatabaseStats>;
@@ -876,7 +877,7 @@ export interface RouteTypes {
     response: Schemas['WhatIf'];
   };
   importDatabase: {
-    request: { params: { stack: string | number; database: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    request: { params: { stack: string | number; database: string | number }; query?: never; body?: Schemas['DatabaseImportRequest'] };
     response: Schemas['Operation'];
   };
   isLive: {

@@ -35,7 +35,39 @@ export const databases = {
   'databases.not-waiting': 'Operation {id} is not waiting for a dump. Check it with `shoal op show {id}`.',
   'databases.empty-dump': 'The dump is empty.',
   'databases.bad-gzip': 'The dump is not a complete gzip file.',
-  'databases.incomplete-dump': 'The dump is incomplete: it does not end with "{ending}".',
+  'databases.incomplete-dump': 'The dump is incomplete: it does not end with "{ending}". Copy or make it again.',
+  'databases.cannot-unpack':
+    "The database's image cannot unpack this file. Unpack it yourself: `{pipe} | shoal db import STACK/NAME - --yes`.",
+  'databases.newer-archive':
+    'A newer pg_dump has written this archive. Run `shoal db upgrade` first, or convert it with the newer tools: `pg_restore -f - FILE | shoal db import STACK/NAME - --yes`.',
+  'databases.fix-dump':
+    'If the dump needs an extension or a newer server, give the database an image that has it. Otherwise correct the dump, or dump again without that object. Then import again.',
+  'databases.nothing-to-link':
+    'The dump has no database that links can use. Import it without choosing a database, or use a name that has only ASCII letters, digits, dots, hyphens and underscores.',
+  'databases.waiting-for-choice': 'waiting for a choice of the database that links use: {names}',
+  'databases.choose-one': 'Choose one of the databases of the dump: {names}.',
+  'databases.not-asking':
+    'Operation {id} is not waiting for the choice of a database. Check it with `shoal op show {id}`.',
+  'databases.event-choice': 'The import into database {database} was told which of its databases the links use',
+  'databases.renamed': 'The database {from} of the dump was loaded as {to}, which the connection string names.',
+  'databases.not-renamed': 'The database {name} keeps its name, because its code or grants may depend on it.',
+  'databases.links-moved':
+    'The connection string now names the database {to} instead of {from}. Linked apps are restarted with it. Update any copy of the old one.',
+  'databases.links-not-moved':
+    'Some linked apps still have the old connection string. Restart them with `shoal restart`. {reason}',
+  'databases.no-tables': 'The dump has no tables.',
+  'databases.changed-owners': "The database's own user replaces these owners: {names}.",
+  'databases.added-roles':
+    'The dump uses these roles without defining them, so they were created without a login: {names}.',
+  'databases.kept-login': 'The user {names} keeps its password and rights, instead of those in the dump.',
+  'databases.changed-locales':
+    'The server lacks the locale of these databases: {names}. They got its default locale and encoding, so text may sort differently.',
+  'databases.changed-collations': 'Collations of MySQL were replaced, so text may sort differently: {names}.',
+  'databases.skipped': 'These parts of the dump belong to the old server, and have no effect here: {names}.',
+  'databases.old-name-used':
+    'Routines, triggers or events may still use the old database name {names}. If so, import a dump that names its database, which then keeps that name.',
+  'databases.skipped-accounts':
+    'The accounts in the database mysql were not imported. Create those that you need in `shoal db shell`.',
   'databases.unread-dump': "The database's client exited before the end of the dump.",
   'databases.task-failed': "The database's client failed with exit code {exitCode}: {output}",
   'databases.switched': 'The database now runs {image} on the volume {volume}. The old volume is kept.',

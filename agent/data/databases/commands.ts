@@ -1,5 +1,5 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { DatabaseConversionRequest } from '../../../protocol/schemas/data/database.ts';
+import { DatabaseConversionRequest, DatabaseImportRequest } from '../../../protocol/schemas/data/database.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
@@ -10,6 +10,7 @@ import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
 import { convertDatabase } from './ha/core/convert.ts';
+import { startImport } from './import/core/start-import.ts';
 import { startRotation } from './passwords/core/rotation.ts';
 
 interface OnDatabase {
@@ -30,7 +31,7 @@ const onDatabase = {
 const eventOf =
   (
     kind: string,
-    code: 'ha.event-convert' | `databases.event-${'create' | 'delete' | 'rotate' | 'import' | 'upgrade'}`,
+    code: 'ha.event-convert' | `databases.event-${'create' | 'delete' | 'rotate' | 'import' | 'choice' | 'upgrade'}`,
   ) =>
   ({ stack, database }: OnDatabase) => ({
     kind,
@@ -99,13 +100,16 @@ export const databaseCommands = [
       summary: 'Start an import',
       description:
         'Starts an empty server on a new volume. When the phase is `waiting`, send the dump with `uploadDatabaseDump`. ' +
-        'The database switches to the new volume only if the whole dump has loaded, and keeps the old one.',
-      body: NoRequest,
+        'The database switches to the new volume only if the whole dump has loaded, and keeps the old one. ' +
+        'If the dump has several databases and `databaseName` names none of them, `waiting` lists them for up to an hour. ' +
+        'Send this request again, with `operationId` and `databaseName`.',
+      body: DatabaseImportRequest,
       returns: { 202: Operation },
     },
     ...onDatabase,
-    decide: replaceData,
-    event: eventOf('database.import', 'databases.event-import'),
+    decide: startImport,
+    event: (command) =>
+      eventOf('database.import', command.operationId ? 'databases.event-choice' : 'databases.event-import')(command),
   }),
   defineCommand('database.upgrade', {
     ...onDatabase,

@@ -60,7 +60,7 @@ export const composeFiles: Record<DatabaseEngine, string> = {
       POSTGRES_DB: app
       POSTGRES_PASSWORD: ${password}
     shm_size: 128m`,
-    '[CMD, pg_isready, --host=127.0.0.1, --username=app]',
+    '[CMD, pg_isready, --host=127.0.0.1, --username=app, --dbname=postgres]',
   ),
   mariadb: composeFile(
     'mariadb',

@@ -11,17 +11,19 @@ import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../../foundation/mesh/byte-streams.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
-import { drain, peek, through } from './byte-streams.ts';
-import { DUMP_EDGE_BYTES, formatOf, taskCommandOf } from './scripts.ts';
+import { through } from './byte-streams.ts';
+import { LoadTarget, loadDump } from './import/load-dump.ts';
+import { taskCommandOf } from './scripts.ts';
 
 /** Concurrent dumps and loads on one host. */
 const TASKS_MAX = 16;
 const ERROR_TEXT_BYTES = 1_024;
+const LOAD_OUTPUT_BYTES = 1_024 * 1_024;
 const ZLIB_CHUNK_BYTES = 64 * 1_024;
 
 const TaskRequest = Type.Object({
   /** A list is a command, whose input and output pass unchanged. */
-  task: Type.Union([Type.Literal('dump'), Type.Literal('load'), Type.Array(Type.String(), { minItems: 1 })]),
+  task: Type.Union([Type.Literal('dump'), LoadTarget, Type.Array(Type.String(), { minItems: 1 })]),
   containerId: ContainerIdSchema,
   engine: DatabaseEngine,
   tenant: Type.Optional(Tenant),
@@ -56,9 +58,12 @@ export class ContainerTasks {
     return this.#run(server, 'dump', undefined, signal);
   }
 
-  /** Resolves only if the whole dump has arrived and the server has accepted it. */
-  load(server: Server, dump: Bytes, signal: AbortSignal): Promise<void> {
-    return drain(this.#run(server, 'load', dump, signal));
+  /** Resolves only if the whole dump has arrived and the server has accepted it. Returns the lines of the load's report. */
+  async load(server: Server, target: LoadTarget, dump: Bytes, signal: AbortSignal): Promise<string[]> {
+    let report = Buffer.alloc(0);
+    for await (const bytes of this.#run(server, target, dump, signal))
+      report = Buffer.concat([report, bytes]).subarray(-LOAD_OUTPUT_BYTES);
+    return report.toString().split('\n');
   }
 
   /** Runs a command in a server's container, and yields its output. @throws ShoalError container-exited unless it exits with 0 */
@@ -81,20 +86,13 @@ export class ContainerTasks {
     untilDone.addEventListener('abort', this.#limit.take(request.tenant).release);
     try {
       if (Array.isArray(request.task)) return yield* this.#exec(request, request.task, input ?? [], untilDone);
-      if (request.task === 'load' && input !== undefined) return await this.#load(request, input, untilDone);
+      const exec = (command: readonly string[], bytes: Bytes) => this.#exec(request, command, bytes, untilDone);
+      if (request.task !== 'dump' && input) return yield* loadDump(exec, request.engine, request.task, gunzip(input));
       const gzip = createGzip({ level: 1, chunkSize: ZLIB_CHUNK_BYTES });
       yield* through(this.#exec(request, taskCommandOf(request.engine, 'dump'), [], untilDone), gzip);
     } finally {
       done.abort();
     }
-  }
-
-  async #load(request: TaskRequest, input: Bytes, signal: AbortSignal): Promise<void> {
-    const { head, all } = await peek(gunzip(input), DUMP_EDGE_BYTES);
-    if (head.length === 0) throw new ShoalError('invalid-request', msg('databases.empty-dump'));
-    const { task, ending } = formatOf(request.engine, head.toString('latin1', 0, DUMP_EDGE_BYTES));
-    const command = taskCommandOf(request.engine, task);
-    await drain(this.#exec(request, command, ending === undefined ? all : endingWith(all, ending), signal));
   }
 
   /** Yields the output of a script. @throws ShoalError if the script or its input fails */
@@ -161,13 +159,4 @@ async function* gunzip(bytes: Bytes): AsyncGenerator<Uint8Array> {
   } catch (error) {
     throw error instanceof ShoalError ? error : new ShoalError('invalid-request', msg('databases.bad-gzip'));
   }
-}
-
-async function* endingWith(bytes: Bytes, ending: string): AsyncGenerator<Uint8Array> {
-  let tail = Buffer.alloc(0);
-  for await (const chunk of bytes) {
-    tail = Buffer.concat([tail, chunk.subarray(-DUMP_EDGE_BYTES)]).subarray(-DUMP_EDGE_BYTES);
-    yield chunk;
-  }
-  if (!tail.includes(ending)) throw new ShoalError('invalid-request', msg('databases.incomplete-dump', { ending }));
 }

@@ -110,7 +110,7 @@ function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
     host: databaseHostOf(record),
     ...(record.ha && { readHost: databaseHostOf(record, true) }),
     port: databaseEngines[engine].port,
-    shellCommand: shellCommandOf(engine),
+    shellCommand: shellCommandOf(engine, record.databaseName),
     ...(operationId && { operationId }),
     ...(containerId && { containerId }),
   };

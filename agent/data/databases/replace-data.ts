@@ -6,6 +6,7 @@ import type { DatabaseRecord } from '../../../protocol/schemas/data/database.ts'
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
+import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import type { Bytes } from '../../foundation/mesh/byte-streams.ts';
 import { findStep } from '../../foundation/operations/core/steps.ts';
 import type { Progress } from '../../foundation/operations/host-tasks.ts';
@@ -28,6 +29,9 @@ import { Server } from './container-tasks.ts';
 import { databaseWrite, dataOf, deployedVersionOf, fullNameOf, keptVolumesOf } from './core/databases.ts';
 import { helpersOf, isolated, withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';
+import { LoadTarget } from './import/load-dump.ts';
+import { linkedNameOf, loadUpload } from './import/load-upload.ts';
+import { restartClients } from './passwords/rotate-password.ts';
 import { serverOf } from './server-of.ts';
 
 const UPLOAD_WAIT_MS = 120_000;
@@ -40,7 +44,7 @@ const LOAD = { timeoutMs: Number.POSITIVE_INFINITY };
 const onSteward = { stewardKey: ({ stack = '' }) => stewardKeyOf(stack), quorum: 'majority' } as const;
 
 const copyDatabase = defineHostTask('databases.copy', {
-  input: Type.Object({ from: Server, to: Server }),
+  input: Type.Object({ from: Server, to: Server, target: LoadTarget }),
   result: Type.Null(),
   isOnce: true,
 });
@@ -48,8 +52,8 @@ const copyDatabase = defineHostTask('databases.copy', {
 /** Moves a database to a new major version. It dumps from a server that no client can reach, so the dump has every write. */
 export function upgradeDatabase(deps: DatabasesDeps): OperationKind {
   const { hostTasks, tasks, view, hostId } = deps;
-  hostTasks.serve(copyDatabase, async ({ from, to }, { signal, progress }) => {
-    await tasks.load(to, counted(tasks.dump(from, signal), progress), signal);
+  hostTasks.serve(copyDatabase, async ({ from, to, target }, { signal, progress }) => {
+    await tasks.load(to, target, counted(tasks.dump(from, signal), progress), signal);
     return null;
   });
   return defineOperation(databaseUpgrade, {
@@ -74,7 +78,9 @@ export function upgradeDatabase(deps: DatabasesDeps): OperationKind {
             // A member passes the dump on for a worker.
             return { from, to, hostId: view.isWorker(to.hostId) ? hostId : to.hostId };
           });
-          await step.onHost(servers.hostId, copyDatabase, { from: servers.from, to: servers.to });
+          const { user, databaseName } = replacer.database;
+          const copy = { user, databaseName, version: to.version, mode: 'copy' } as const;
+          await step.onHost(servers.hostId, copyDatabase, { from: servers.from, to: servers.to, target: copy });
         },
         LOAD,
       );
@@ -96,7 +102,7 @@ export const importDatabase = (deps: DatabasesDeps): OperationKind =>
       const { id } = op.record;
       const { target } = helpersOf(id, op.input.database);
       await replacer.startNewServer();
-      await op.step(
+      const loaded = await op.step(
         'load-dump',
         async (step) => {
           const server = await replacer.serverOf(step, target);
@@ -105,11 +111,11 @@ export const importDatabase = (deps: DatabasesDeps): OperationKind =>
             const file = await step.wait(msg('databases.waiting-for-dump'), () => slot.file, {
               timeoutMs: UPLOAD_WAIT_MS,
             });
-            await deps.tasks.load(
-              server,
-              counted(file, (progress) => step.progress(progress)),
-              step.signal,
-            );
+            const upload = { server, database: replacer.database, chosenName: op.input.chosenName };
+            const dump = counted(file, (progress) => step.progress(progress));
+            const { loaded, notes } = await loadUpload(deps.tasks, { ...upload, file: dump }, step.signal);
+            for (const note of notes) op.note(note);
+            return loaded;
           } catch (error) {
             slot.close(
               error instanceof ShoalError ? error : new ShoalError('conflict', msg('databases.not-waiting', { id })),
@@ -120,7 +126,9 @@ export const importDatabase = (deps: DatabasesDeps): OperationKind =>
         // The upload ends with the steward that receives it.
         { ...LOAD, isOnce: true },
       );
+      replacer.databaseName = await linkedNameOf(op, loaded);
       await replacer.switchOver([target]);
+      await replacer.moveLinks();
     },
   });
 
@@ -143,12 +151,15 @@ type Runnable = Pick<Version, 'resolvedImage' | 'platforms' | 'extraImages' | 'e
 /** The steps that imports and upgrades share. */
 class DataReplacer {
   readonly onApp;
+  /** The database that the links use on the new volume. */
+  databaseName: string;
   readonly #deps: DatabasesDeps;
   readonly #op: Op<Replacement>;
 
   constructor(deps: DatabasesDeps, op: Op<Replacement>) {
     this.#deps = deps;
     this.#op = op;
+    this.databaseName = op.input.to.databaseName;
     this.onApp = { stack: op.stack, app: op.input.database, cluster: op.input.from.cluster };
   }
 
@@ -171,8 +182,8 @@ class DataReplacer {
     const { database, from, to } = op.input;
     await op.step(`check ${database}`, () => {
       // A member that was cut off may have accepted the operation.
-      if (this.#database.volume !== from.volume || !this.#isOnOldVolume || readVolume(records, stack, to.volume))
-        throw new ShoalError('conflict', msg('databases.changed', { database: fullNameOf(this.#database) }));
+      if (this.database.volume !== from.volume || !this.#isOnOldVolume || readVolume(records, stack, to.volume))
+        throw new ShoalError('conflict', msg('databases.changed', { database: fullNameOf(this.database) }));
     });
     op.atEnd((record) => this.#finish(record));
     op.undo(`delete-volume ${to.volume}`, (step) => step.run({ kind: 'volume.delete', stack, volume: to.volume }));
@@ -195,7 +206,7 @@ class DataReplacer {
   }
 
   serverOf(step: StepScope, app: string): Promise<Server> {
-    const database = { ...this.#database, name: app };
+    const database = { ...this.database, name: app };
     const what = msg('databases.waiting-for-server', { database: fullNameOf(database) });
     return step.wait(what, () => serverOf(this.#deps, database, step.actor), { timeoutMs: SERVER_WAIT_MS });
   }
@@ -233,12 +244,28 @@ class DataReplacer {
     if (failure !== undefined) op.note(failure.codedMessage);
   }
 
+  /** Gives the linked apps the new connection string, if it has changed. */
+  async moveLinks(): Promise<void> {
+    const op = this.#op;
+    const names = { from: op.input.to.databaseName, to: this.databaseName };
+    if (names.from === names.to) return;
+    const failure = await failureOf(
+      op.step('restart-clients', async (step) => {
+        await step.write(() => this.#finish(op.record));
+        op.note(msg('databases.links-moved', names));
+        await sendToAllHosts(this.#deps, databaseWrite(this.database).key, step);
+        await restartClients(this.#deps, step, this.database);
+      }),
+    );
+    if (failure !== undefined) op.note(msg('databases.links-not-moved', { reason: failure.codedMessage }));
+  }
+
   async startOnOldVolume(step: StepScope): Promise<void> {
     if (!this.#isOnOldVolume) await step.run({ kind: 'app.undeploy', ...this.onApp });
     await this.#deploy(step, { version: this.#op.input.from.appVersion });
   }
 
-  get #database(): DatabaseRecord {
+  get database(): DatabaseRecord {
     const { stack, app: name } = this.onApp;
     const database = readDatabase(this.#deps.records, stack, name);
     if (database === undefined)
@@ -253,8 +280,8 @@ class DataReplacer {
 
   get #newVersion(): Runnable {
     const { resolvedImage: _image, platforms: _platforms, spec, ...old } = this.oldVersion;
-    const { to } = this.#op.input;
-    return { ...old, ...to, spec: withData(spec, this.#database, to) };
+    const to = { ...this.#op.input.to, databaseName: this.databaseName };
+    return { ...old, ...to, spec: withData(spec, this.database, to) };
   }
 
   #deploy(step: StepScope, fields: Partial<CommandOf<'app.deploy'>>): Promise<void> {
@@ -288,9 +315,10 @@ class DataReplacer {
   /** The record names the new volume only once the database is healthy on it. It lists the other one, if that exists. */
   #finish({ problem, isCommitted, steps }: SequentialRecord): Write[] {
     const [op, { records }] = [this.#op, this.#deps];
-    const { from, to } = op.input;
+    const { from } = op.input;
+    const to = { ...op.input.to, databaseName: this.databaseName };
     const database = readDatabase(records, op.stack, op.input.database);
-    if (database === undefined) return [];
+    if (database === undefined || database.volume === to.volume) return [];
     const kept = keptVolumesOf(records, database);
     if (problem === undefined) {
       const old = { ...dataOf(database), image: this.oldVersion.spec.image };

@@ -2,49 +2,67 @@ import type { DatabaseEngine } from '../../../protocol/schemas/data/database.ts'
 
 /**
  * The shell scripts that run in a database's container. They are constants: the password comes from the container's environment,
- * and never becomes an argument. `dump` writes all data of the server. The `load` scripts read stdin into a server that is new.
+ * and never becomes an argument. `dump` writes all data of the server. The others change a server that is new, and get
+ * its user and the database of its links as $1 and $2.
  */
 interface Scripts {
+  /** Gets the database of the links as $0. */
   readonly shell: string;
   readonly dump: string;
+  /** Reads what `dump` writes. */
   readonly load: string;
-  /** Reads what `pg_dumpall` writes. */
-  readonly loadCluster?: string;
-  /** Reads what `pg_dump` writes in the formats `custom` and `tar`. */
-  readonly loadArchive?: string;
+  /** Reads a user's dump, and lists the server's databases as in `import/core/report.ts`. Default: `load`. */
+  readonly import?: string;
+  /** Puts the database $3 in the place of the empty $2. */
+  readonly rename?: string;
 }
-export type Task = Exclude<keyof Scripts, 'shell'>;
+type Task = Exclude<keyof Scripts, 'shell'>;
 
-const postgresLoad = (load: string) => `
-export PGUSER=app
-run() { psql --no-psqlrc --quiet --set ON_ERROR_STOP=1 "$@" >/dev/null; }
+const POSTGRES_CLIENT = `
+export PGUSER=$1 PGDATABASE=template1
+query() { psql --no-psqlrc --quiet --no-align --tuples-only --set ON_ERROR_STOP=1 "$@"; }`;
+
+const postgresLoad = (load: string) => `${POSTGRES_CLIENT}
 # Variants such as PostGIS create databases and extensions, which a dump creates again.
-run --dbname postgres <<'END'
+query <<'END'
 SELECT format('ALTER DATABASE %I IS_TEMPLATE false', datname), format('DROP DATABASE %I', datname)
 FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1') \\gexec
 END
 ${load}
-# The dump of another server has its own databases. The shell and the links need this one.
-run --dbname postgres <<'END'
-SELECT 'CREATE DATABASE app' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'app') \\gexec
+query --command 'SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate ORDER BY 1' | while IFS= read -r name; do
+  PGDATABASE=$name query <<'END'
+SET default_transaction_read_only = off;
+SET statement_timeout = 0;
+ANALYZE;
+SELECT CASE count(*) WHEN 0 THEN 'empty ' ELSE 'filled ' END || current_database() FROM (
+  SELECT oid FROM pg_class WHERE relkind IN ('r', 'p', 'v', 'm', 'f') UNION SELECT oid FROM pg_proc
+  UNION SELECT oid FROM pg_largeobject_metadata EXCEPT SELECT objid FROM pg_depend WHERE deptype = 'e'
+) AS objects WHERE oid >= 16384
 END
-run --dbname app --command ANALYZE`;
+done`;
 
 const postgres: Scripts = {
-  shell: 'PGUSER=app PGDATABASE=app exec psql "$@"',
+  shell: 'PGUSER=app PGDATABASE=$0 exec psql "$@"',
   dump: 'exec pg_dumpall --username app',
-  load: postgresLoad('createdb app\nrun --dbname app'),
   // The user exists, and keeps the password of its secret. The range ends before the first table's data.
-  loadCluster: postgresLoad(
-    "LC_ALL=C sed -E '1,/^.connect /{/^(CREATE ROLE app;|ALTER ROLE app WITH )/d;}' | run --dbname postgres",
+  load: postgresLoad(
+    'LC_ALL=C sed -E "1,/^.connect /{/^(CREATE ROLE \\"?$1\\"?;|ALTER ROLE \\"?$1\\"? WITH )/d;}" | query --dbname postgres >/dev/null',
   ),
-  loadArchive: postgresLoad('createdb app\npg_restore --exit-on-error --no-owner --no-privileges --dbname app'),
+  import: postgresLoad('[ "$2" = postgres ] || createdb "$2"\nquery --dbname "$2" --output /dev/null'),
+  rename: `${POSTGRES_CLIENT}
+query --set to="$2" --set from="$3" <<'END'
+SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname IN (:'from', :'to');
+DROP DATABASE :"to";
+ALTER DATABASE :"from" RENAME TO :"to";
+SELECT 'CREATE DATABASE postgres' WHERE :'from' = 'postgres' \\gexec
+END`,
 };
 
 const MARIADB_ROOT = 'export MYSQL_PWD="$MARIADB_ROOT_PASSWORD"';
+const MARIADB_LOAD = 'mariadb --user root --binary-mode --comments --max-allowed-packet=1G --database "$2" >/dev/null';
 
 const mariadb: Scripts = {
-  shell: `${MARIADB_ROOT}; exec mariadb --user root --database app "$@"`,
+  shell: `${MARIADB_ROOT}; exec mariadb --user root --database "$0" "$@"`,
   // The image's own accounts keep their passwords. The dump ends with the line that marks it as complete.
   dump: `${MARIADB_ROOT}
 names=$(mariadb --user root --batch --raw --skip-column-names --execute "SHOW DATABASES WHERE \\\`Database\\\`
@@ -56,7 +74,7 @@ mariadb-dump --user root --system=users --insert-ignore --skip-comments | sed -E
   /[\\\`'](root|healthcheck|mysql|mariadb[.]sys)[\\\`']@/d
   /\\\`app\\\`@/s/ IDENTIFIED BY PASSWORD '[^']*'//"
 echo '-- Dump completed'`,
-  // A dump with the database `mysql` replaces every account, so those that Shoal and the links use are put back.
+  // A dump may change any account, so those that Shoal and the links use are put back.
   load: `${MARIADB_ROOT}
 accounts=$(mariadb --user root --batch --raw --skip-column-names <<'END'
 SELECT CONCAT('INSERT INTO mysql.global_priv VALUES (', QUOTE(Host), ',', QUOTE(User), ',', QUOTE(Priv), ')
@@ -65,9 +83,29 @@ FROM mysql.global_priv WHERE User IN ('root', 'app', 'healthcheck')
 END
 )
 mariadb --user root --execute 'SET GLOBAL max_allowed_packet = 1073741824, event_scheduler = OFF'
-mariadb --user root --binary-mode --max-allowed-packet=1G --database app >/dev/null
-printf '%s\\n' "SET @hash = '$.authentication_string';" "$accounts" 'FLUSH PRIVILEGES; GRANT ALL ON app.* TO app;' |
-  mariadb --user root`,
+# A view needs the rights of its definer, but a dump has the grants at its end.
+rights='SELECT, EXECUTE ON \`_%\`.*'
+mariadb --user root --execute "GRANT $rights TO '$1'"
+${MARIADB_LOAD}
+mariadb --user root --execute "REVOKE $rights FROM '$1'"
+printf '%s\\n' "SET @hash = '$.authentication_string';" "$accounts" "FLUSH PRIVILEGES; GRANT ALL ON \\\`$2\\\`.* TO '$1';" |
+  mariadb --user root
+# Code that names its own database, and other users' grants, would break under a new name.
+mariadb --user root --batch --skip-column-names --default-character-set=utf8mb4 information_schema <<END
+SELECT CONCAT(IF(schema_name IN (SELECT table_schema FROM tables UNION SELECT routine_schema FROM routines), 'filled ', 'empty '), schema_name)
+FROM schemata WHERE schema_name NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys') ORDER BY 1;
+SELECT DISTINCT CONCAT('pinned ', name) FROM (
+  SELECT routine_schema AS name, routine_definition AS code FROM routines UNION SELECT event_schema, event_definition FROM events
+  UNION SELECT trigger_schema, action_statement FROM triggers UNION SELECT table_schema, column_default FROM columns
+) AS objects WHERE LOCATE(CONCAT(name, '.'), REPLACE(code, '\\\`', ''));
+SELECT CONCAT('pinned ', REPLACE(Db, CHAR(92), '')) FROM mysql.db WHERE User <> '$1' UNION SELECT CONCAT('pinned ', Db) FROM mysql.tables_priv;
+END`,
+  // MariaDB has no statement that renames a database.
+  rename: `${MARIADB_ROOT}
+run() { mariadb --user root --batch --skip-column-names --database "$1" --execute "$2"; }
+run "$2" "ALTER DATABASE COLLATE $(run "$3" 'SELECT @@collation_database')"
+mariadb-dump --user root --routines --events --hex-blob --max-allowed-packet=1G -- "$3" | ${MARIADB_LOAD}
+run "$2" "DROP DATABASE \\\`\${3//\\\`/\\\`\\\`}\\\`"`,
 };
 
 /** An RDB file is a valid append-only file. The next server loads it, so the temporary one must stop writing first. */
@@ -95,9 +133,9 @@ const mongoTool = (command: string) =>
 
 const mongodb: Scripts = {
   shell: `[ $# -gt 0 ] || set -- --shell
-exec mongosh --quiet app --eval 'void db.getSiblingDB("admin").auth("app", process.env.MONGO_INITDB_ROOT_PASSWORD)' "$@"`,
+exec mongosh --quiet "$0" --eval 'void db.getSiblingDB("admin").auth("app", process.env.MONGO_INITDB_ROOT_PASSWORD)' "$@"`,
   dump: mongoTool('mongodump'),
-  load: mongoTool('mongorestore --stopOnError'),
+  load: `shift 2; ${mongoTool('mongorestore --stopOnError "$@"')}`,
 };
 
 const scripts: Readonly<Record<DatabaseEngine, Scripts>> = {
@@ -109,27 +147,32 @@ const scripts: Readonly<Record<DatabaseEngine, Scripts>> = {
 };
 
 /** Returns the command that starts the engine's client. Further arguments go to the client. */
-export const shellCommandOf = (engine: DatabaseEngine): string[] => ['sh', '-c', scripts[engine].shell, engine];
+export const shellCommandOf = (engine: DatabaseEngine, databaseName: string): string[] => [
+  'sh',
+  '-c',
+  scripts[engine].shell,
+  databaseName,
+];
 
 /** Returns the command of a task. The images of Redis and Valkey may have no bash. */
-export function taskCommandOf(engine: DatabaseEngine, task: Task): string[] {
+export function taskCommandOf(engine: DatabaseEngine, task: Task, ...args: string[]): string[] {
   const shell = engine === 'redis' || engine === 'valkey' ? ['sh', '-ec'] : ['bash', '-o', 'pipefail', '-ec'];
-  return [...shell, scripts[engine][task] ?? scripts[engine].load];
+  return [...shell, scripts[engine][task] ?? scripts[engine].load, engine, ...args];
 }
 
-/** How much of each end of a dump `formatOf` needs. */
-export const DUMP_EDGE_BYTES = 1_024;
+/** `pg_restore` reads the files of a directory in its own order, so they are stored in the temporary container first. */
+const UNPACK_TAR = `
+cd "$(mktemp -d)"
+trap 'rm -rf "$PWD"' EXIT
+tar -xof -
+cat >/dev/null
+toc=$(find . -name toc.dat)
+file=\${toc:-$(find . -type f ! -name '._*')}
+[ -f "$file" ] || { echo 'The directory or tar file must contain one dump: a single file, or what pg_dump --format=directory writes.' >&2; exit 1; }
+if [ "$toc" ]; then pg_restore --create --file - "\${toc%/*}"; else cat "$file"; fi`;
 
-/**
- * Chooses the task that loads a dump, from its first bytes. An SQL client accepts a file that was cut between two statements, so
- * `ending` is the text that the program which wrote it puts near the end. Binary formats have their own checks.
- */
-export function formatOf(engine: DatabaseEngine, head: string): { readonly task: Task; readonly ending?: string } {
-  if (engine === 'mariadb' && /^-- (MariaDB|MySQL) dump/m.test(head))
-    return { task: 'load', ending: '-- Dump completed' };
-  if (engine !== 'postgres') return { task: 'load' };
-  if (head.startsWith('PGDMP') || head.startsWith('toc.dat\0')) return { task: 'loadArchive' };
-  const title = /^-- PostgreSQL database (cluster )?dump\b/m.exec(head);
-  if (title === null) return { task: 'load' };
-  return { task: title[1] === undefined ? 'load' : 'loadCluster', ending: `${title[0]} complete` };
+/** Returns the command that unpacks stdin with a program. An archive of `pg_dump` becomes SQL. */
+export function unpackCommandOf(program: string): string[] {
+  if (program === 'tar') return ['sh', '-ec', UNPACK_TAR];
+  return ['sh', '-ec', program === 'pg_restore' ? 'pg_restore --create --file -; cat >/dev/null' : '"$0" -dc', program];
 }

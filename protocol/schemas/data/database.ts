@@ -33,8 +33,11 @@ const image = Type.String({
   description: 'A variant of the official image, such as postgis/postgis:18-3.6. Its tag must name the major version.',
 });
 
-/** A volume, with the major version that can read it and the image that it was created with. */
-export const DatabaseData = Type.Object({ volume: AppName, version, image });
+/** The database within a server that the connection string names. It needs no escaping in a URL. */
+export const LinkedName = Type.String({ pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}$' });
+
+/** A volume, with the major version that can read it, the image that it was created with, and the database that links use in it. */
+export const DatabaseData = Type.Object({ volume: AppName, version, image, databaseName: LinkedName });
 export type DatabaseData = Type.Static<typeof DatabaseData>;
 
 /** The digest and platforms of an image. */
@@ -58,7 +61,6 @@ export const DatabaseRecord = Type.Object({
   engine: DatabaseEngine,
   ...DatabaseData.properties,
   user: Name,
-  databaseName: Name,
   passwordSecret: SecretName,
   /** The volumes that imports and upgrades have replaced, oldest first. */
   keptVolumes: Type.Array(DatabaseData, { maxItems: KEPT_VOLUMES_MAX }),
@@ -155,6 +157,17 @@ export const DatabaseConversionRequest = requestBody('DatabaseConversionRequest'
   ),
 });
 
+export const DatabaseImportRequest = requestBody(
+  'DatabaseImportRequest',
+  {
+    databaseName: Type.Optional(
+      Type.String({ ...LinkedName, description: 'The database of the dump that links use. It keeps its name.' }),
+    ),
+    operationId: Type.Optional(OperationIdSchema),
+  },
+  'With `operationId`, it answers the import that is waiting for `databaseName`, and starts no new one.',
+);
+
 const databaseCommand = <K extends string, P extends Type.TProperties>(kind: K, properties: P) =>
   command(kind, { stack: Name, database: DatabaseName, ...properties });
 
@@ -164,11 +177,12 @@ export const databaseCommands = [
     engine: DatabaseEngine,
     image,
     volume: Type.Optional(AppName),
+    databaseName: Type.Optional(LinkedName),
     encryptedPassword: SecretVersionRecord.properties.encrypted,
   }),
   databaseCommand('database.rotate', {}),
   databaseCommand('database.convert', DatabaseConversionRequest.properties),
   databaseCommand('database.delete', { volumes: Type.Optional(Type.Boolean()) }),
-  databaseCommand('database.import', {}),
+  databaseCommand('database.import', DatabaseImportRequest.properties),
   databaseCommand('database.upgrade', { image, ...databaseImagePin }),
 ] as const;

@@ -154,18 +154,6 @@ describe('shoal db', () => {
     });
   }
 
-  it("imports the dumps that another PostgreSQL server's own tools write", long, async () => {
-    await create('moved', 'postgres', 'postgres:15');
-    await psql('moved', 'CREATE DATABASE prod;\n\\connect prod\nCREATE TABLE t AS SELECT 7');
-    await run(`shoal exec shop/moved -- pg_dumpall -U app --exclude-database app >all.sql
-      shoal exec shop/moved -- pg_dump -U app --format tar prod >prod.tar
-      shoal db import shop/moved all.sql --yes`);
-    expect(await psql('moved', '\\connect prod\nTABLE t')).toBe('7');
-    await run('shoal db import shop/moved prod.tar --yes');
-    expect(await psql('moved', 'TABLE t')).toBe('7');
-    await run('shoal db rm shop/moved --volumes --yes');
-  });
-
   it("keeps its passwords when a dump has another MariaDB server's account tables", long, async () => {
     await create('from', 'mariadb', 'mariadb:10.11');
     await create('to', 'mariadb', 'mariadb:10.11');

@@ -76,7 +76,7 @@ export const databaseActions: Readonly<Record<string, Action>> = {
       const { path, params, stack } = database;
       return {
         command: `db import ${path} dump.sql.gz`,
-        request: { params },
+        request: { params, body: {} },
         stops: [`${stack}/*`],
         discards: [path],
         after: ({ id }, client) => void uploadDump(turn, client, { ...params, operation: id }),

@@ -41,3 +41,31 @@ test('db import starts nothing for a file that is missing or empty', async () =>
     expect((await run(`db import shop/db ${join(folder, name)} --yes`)).exitCode).toBe(2);
   expect(api.asked('POST /v1/stacks/shop/databases/db/imports')).toEqual([]);
 });
+
+test.each([true, false])(
+  'db import of several databases asks on a terminal (%s), and otherwise cancels',
+  async (isTty) => {
+    const [imports, cancel] = ['POST /v1/stacks/shop/databases/db/imports', 'POST /v1/operations/op1/cancel'];
+    const operation = {
+      id: 'op1',
+      kind: 'database-import',
+      title: { detail: 'Import' },
+      subject: { type: 'database' },
+      steps: [],
+    };
+    const waiting = { codedDetail: { code: 'databases.waiting-for-choice', params: { names: ['blog', 'shop'] } } };
+    api.json(imports, operation).json(cancel, operation);
+    api.operation('op1', [
+      { ...operation, state: 'running', waiting },
+      { ...operation, state: 'succeeded' },
+    ]);
+    const { exitCode, stderr } = await shoal(api.url, ['db', 'import', 'shop/db', folder, '--yes', '--quiet'], {
+      isTty,
+      input: 'shop\n',
+    });
+    expect(stderr).toContain('blog, shop');
+    expect([exitCode, api.asked(imports)[1]?.body, api.asked(cancel).length]).toEqual(
+      isTty ? [0, { operationId: 'op1', databaseName: 'shop' }, 0] : [2, undefined, 1],
+    );
+  },
+);

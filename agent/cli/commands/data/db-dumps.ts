@@ -1,12 +1,15 @@
-import { open } from 'node:fs/promises';
+import { open, stat } from 'node:fs/promises';
 import { PassThrough, pipeline, Readable } from 'node:stream';
 import type { Command } from 'commander';
+import { importChoicesOf } from '../../../../protocol/import-choices.ts';
 import { isSequential, type Operation } from '../../../../protocol/schemas/foundation/operation.ts';
+import { ask, canAsk } from '../../ask.ts';
 import { ApiError, usageError } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { systemReason } from '../../local-file.ts';
+import { localTree } from '../../local-tree.ts';
 import { parseDatabase } from '../../parse/values.ts';
 import { saveDownload, verifiedGzip } from '../../save-download.ts';
 import type { Session } from '../../session.ts';
@@ -27,7 +30,11 @@ export function addDumpCommands(db: Command, handle: Handle): void {
     .command('import')
     .description('Replace all data of a database with a dump, and keep the old volume')
     .argument('<stack/database>')
-    .argument('<file>', "A dump, with or without gzip, or '-' for standard input");
+    .argument('<file>', "A dump, which may be compressed or a directory, or '-' for standard input")
+    .option(
+      '--database-name <name>',
+      'The database of the dump that links use, which keeps its name (default: ask if it has several)',
+    );
   handle(withConfirmFlags(load), importDump);
 }
 
@@ -46,13 +53,17 @@ async function dumpDatabase(
     session.done(`${text} dumped to ${output} (${formatBytes(sizeBytes)})`, { file: output, sizeBytes });
 }
 
-async function importDump(session: Session, flags: ConfirmFlags, args: readonly string[]): Promise<void> {
+async function importDump(
+  session: Session,
+  flags: ConfirmFlags & { readonly databaseName?: string },
+  args: readonly string[],
+): Promise<void> {
   const [text, path] = positionals(args);
   const params = parseDatabase(text);
   await confirm(session, flags, text, `This replaces all data of ${text}. The old data is kept in its volume.`);
   const file = await openGzip(session, path);
   const api = await session.api();
-  const { id: operation } = await api.call('importDatabase', { params, body: {} });
+  const { id: operation } = await api.call('importDatabase', { params, body: { databaseName: flags.databaseName } });
   const upload = async () => {
     if (await isWaiting(api, operation))
       await api.upload('uploadDatabaseDump', () => file, { params: { ...params, operation } });
@@ -65,13 +76,34 @@ async function importDump(session: Session, flags: ConfirmFlags, args: readonly 
     if (item && awaitsDump(item)) await api.call('cancelOperation', { params: { operation }, body: {} });
   });
   uploading.catch(ignore);
-  await watchOperation(session, operation).finally(() => file.destroy());
+  const until = ({ waiting }: Operation) => importChoicesOf(waiting).length > 0;
+  const { waiting } = await watchOperation(session, operation, { until }).finally(() => file.destroy());
+  const names = importChoicesOf(waiting);
+  if (names.length > 0) {
+    const databaseName = await chooseDatabase(session, names);
+    if (databaseName === undefined) {
+      await api.call('cancelOperation', { params: { operation }, body: {} });
+      await watchOperation(session, operation, { isCancelExpected: true, isSilent: true });
+      throw usageError(
+        `choose which database of the dump the links should use: ${names.join(', ')}; nothing was changed`,
+        `shoal db import ${text} ${path} --database-name NAME`,
+      );
+    }
+    await api.call('importDatabase', { params, body: { operationId: operation, databaseName } });
+    await watchOperation(session, operation);
+  }
   session.info(`the old volume is kept; shoal db show ${text} lists it`);
-  const { engine } = await api.call('getDatabase', { params });
-  if (engine !== 'redis' && engine !== 'valkey')
-    session.info(
-      `the connection string names the database app, which is empty if the dump had other names; check it with: shoal db shell ${text}`,
-    );
+}
+
+/** Returns undefined without a terminal, or after an empty answer. */
+async function chooseDatabase(session: Session, names: readonly string[]): Promise<string | undefined> {
+  while (canAsk(session) && session.options.json !== true) {
+    const name = (
+      await ask(session, `Which database should the links use? (${names.join(', ')}; empty to cancel) `)
+    ).trim();
+    if (name === '' || names.includes(name)) return name || undefined;
+  }
+  return undefined;
 }
 
 const awaitsDump = (operation: Operation): boolean =>
@@ -84,12 +116,14 @@ async function isWaiting(api: Api, operation: string): Promise<boolean> {
   throw new Error('lost the updates of the operation');
 }
 
-/** Opens a dump, and compresses it unless it is a gzip file. */
+/** Opens a dump, and compresses it unless it is a gzip file. A directory becomes a tar file. */
 async function openGzip({ io }: Session, path: string): Promise<Readable> {
   const name = path === '-' ? 'standard input' : path;
   const chunks: Buffer[] = [];
   let rest: AsyncIterator<string | Buffer>;
   try {
+    if (path !== '-' && (await stat(path)).isDirectory())
+      return (await import('../../../../protocol/file-archive.ts')).packFiles(localTree, path);
     rest = (path === '-' ? io.in : (await open(path)).createReadStream())[Symbol.asyncIterator]();
     while (Buffer.concat(chunks).length < 2) {
       const { done, value } = await rest.next();

@@ -47,7 +47,7 @@ export function planDatabase(
   if (base === undefined) return [];
   const { name, passwordSecret } = base;
   const database = `${stack}/${name}`;
-  const { engine, version, image } = data ?? base;
+  const { engine, version, image, databaseName } = { ...base, ...saved, ...data };
   if (current && !saved) {
     // With a tar file or --into, the user has chosen this volume.
     if (into || !old) draft.report('warning', msg('restores.database-unchecked', { database, image }));
@@ -56,7 +56,7 @@ export function planDatabase(
   if (current === undefined && readApp(records, stack, name))
     draft.report('error', msg('databases.app-exists', { database }));
   const keptVolumes = current?.engine === engine ? current.keptVolumes : [];
-  const record = { ...base, volume, version, image, keptVolumes, createdAt: (current ?? base).createdAt };
+  const record = { ...base, volume, version, image, databaseName, keptVolumes, createdAt: (current ?? base).createdAt };
   // A restore must not bring back a password that was rotated. MariaDB and MongoDB cannot be opened without that of their data.
   const keepsPassword = current?.createdAt === saved?.createdAt && engine !== 'mariadb' && engine !== 'mongodb';
   const encryptedPassword =
@@ -72,7 +72,8 @@ export function planDatabase(
   // The backup of a removed database has no server that could replace the current one.
   if (engine !== base.engine || (current && !deploy && current.engine !== engine))
     draft.report('error', msg('restores.other-engine', { database, engine }));
-  const server = deploy && !(isDataOnly && isSameServer && running) && serverFor(deploy, base, record);
+  const isSameName = current?.databaseName === databaseName;
+  const server = deploy && !(isDataOnly && isSameServer && isSameName && running) && serverFor(deploy, base, record);
   return [{ record, ...(encryptedPassword && { encryptedPassword }), ...server }];
 }
 

@@ -282,7 +282,7 @@ export class InPlacePlanner {
     ];
   }
 
-  /** A restore of data stops only the apps that mount it, and those that get another password. */
+  /** A restore of data stops only the apps that mount it, and those that get another connection string. */
   #stoppedApps(targets: readonly RestoreTarget[], { undeployed }: RestoreChanges) {
     const [{ records }, stack] = [this.#deps, this.#stack];
     const all =
@@ -291,7 +291,9 @@ export class InPlacePlanner {
         : [];
     const clients = this.#databases
       .flatMap(({ record, encryptedPassword }) =>
-        encryptedPassword ? linksTo(records, record.stack, record.name) : [],
+        encryptedPassword || record.databaseName !== readDatabase(records, record.stack, record.name)?.databaseName
+          ? linksTo(records, record.stack, record.name)
+          : [],
       )
       .flatMap((link) => clientsOf(records, link));
     // A job would not start again, and a skipped database may serve others.

@@ -52,7 +52,12 @@ export const fullNameOf = ({ stack, name }: DatabaseId): string => `${stack}/${n
 
 export const passwordSecretOf = (name: string): string => `${name}.database-password`;
 
-export const dataOf = ({ volume, version, image }: DatabaseData): DatabaseData => ({ volume, version, image });
+export const dataOf = ({ volume, version, image, databaseName }: DatabaseData): DatabaseData => ({
+  volume,
+  version,
+  image,
+  databaseName,
+});
 
 /** Returns the deployment of a database's app, with its version. */
 export function deployedVersionOf(view: CatalogView, { stack, name }: DatabaseId) {
@@ -150,7 +155,7 @@ export function createDatabase(
     version,
     image,
     user: isKeyValue ? 'default' : 'app',
-    databaseName: isKeyValue ? '0' : 'app',
+    databaseName: kept?.databaseName ?? command.databaseName ?? (isKeyValue ? '0' : 'app'),
     passwordSecret,
     keptVolumes: existing.filter((each) => each !== kept).slice(-KEPT_VOLUMES_MAX),
     ...(before?.ha && { ha: before.ha, volume: before.volume }),
@@ -216,7 +221,15 @@ export function replaceData(
   const input = {
     database: record.name,
     from: { volume: record.volume, cluster: deployed.deployment.cluster, appVersion: deployed.version.number },
-    to: { volume, version, image, ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) },
+    ...(!isUpgrade && command.databaseName !== undefined && { chosenName: command.databaseName }),
+    to: {
+      volume,
+      version,
+      image,
+      databaseName: record.databaseName,
+      ...(resolvedImage && { resolvedImage }),
+      ...(platforms && { platforms }),
+    },
   };
   const title = isUpgrade
     ? msg('operation-kinds.database-upgrade', { database, image })

@@ -7,7 +7,10 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 export function withData(spec: VersionSpec, database: DatabaseRecord, data: DatabaseData): VersionSpec {
   const others = (spec.volumes ?? []).filter(({ name }) => name !== database.volume);
   const mount = { name: data.volume, target: dataPathOf(database.engine, data.version) };
-  return { ...spec, image: data.image, volumes: [mount, ...others] };
+  // On an empty volume, as in a preview, the image creates the database that this variable names.
+  const variable = ['POSTGRES_DB', 'MARIADB_DATABASE'].find((name) => spec.env?.[name] !== undefined);
+  const named = variable && { env: { ...spec.env, [variable]: data.databaseName } };
+  return { ...spec, ...named, image: data.image, volumes: [mount, ...others] };
 }
 
 /**

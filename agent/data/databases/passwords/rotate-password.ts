@@ -47,21 +47,25 @@ export const rotatePassword = (deps: DatabasesDeps, passwords: ServerPasswords):
           await restart(deps, step, { stack, name }, { minHealthyMs: 0 });
         await step.step(`check ${name}`, apply, withRetries);
       };
-      const restartClients = (step: StepScope) => {
-        const record = readDatabase(records, stack, name);
-        const apps = record === undefined ? [] : passwordUsersOf(records, record);
-        return step.all(
-          apps.map((app) => [`restart ${fullNameOf(app)}`, (each) => restart(deps, each, app)]),
-          { keepsGoing: true },
-        );
-      };
       const ofServer = await failureOf(op.step(`set-password ${name}`, setPassword));
-      const failure = (await failureOf(op.step('restart-clients', restartClients))) ?? ofServer;
+      const failure =
+        (await failureOf(op.step('restart-clients', (step) => restartClients(deps, step, { stack, name })))) ??
+        ofServer;
       if (failure === undefined) return;
       op.note(msg('databases.password-changed'));
       throw failure;
     },
   });
+
+/** Restarts the apps that use a database whose connection string has changed. */
+export function restartClients(deps: DatabasesDeps, step: StepScope, { stack, name }: DatabaseId): Promise<void> {
+  const record = readDatabase(deps.records, stack, name);
+  const apps = record === undefined ? [] : passwordUsersOf(deps.records, record);
+  return step.all(
+    apps.map((app) => [`restart ${fullNameOf(app)}`, (each) => restart(deps, each, app)]),
+    { keepsGoing: true },
+  );
+}
 
 /** Replaces the containers of an app, after any deploy that is under way. An app that sleeps gets the password when it wakes. */
 async function restart({ records, view }: DatabasesDeps, step: StepScope, { stack, name }: DatabaseId, rollout = {}) {

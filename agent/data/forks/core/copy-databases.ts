@@ -70,6 +70,7 @@ export function draftDatabases(
       database: name,
       engine: source.engine,
       image: saved.image,
+      databaseName: source.databaseName,
       encryptedPassword,
     };
     const copy = draft.apply(create) && readDatabase(draft.view, stack, name);

@@ -4,6 +4,7 @@ import {
   DatabaseName,
   type DatabaseRecord,
   databaseImagePin,
+  LinkedName,
 } from '../../../../protocol/schemas/data/database.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -40,6 +41,8 @@ const Replacement = Type.Object({
   /** The deployment that a failure returns to. */
   from: Type.Object({ volume: AppName, cluster: Name, appVersion: Type.Integer({ minimum: 1 }) }),
   to: Type.Object({ ...DatabaseData.properties, ...databaseImagePin }),
+  /** The database of an import's dump that a user has chosen for the links. `to` has their name from before. */
+  chosenName: Type.Optional(LinkedName),
 });
 export type Replacement = Type.Static<typeof Replacement>;
 

@@ -64,7 +64,7 @@ export function ImportDialog({ database }: Props) {
       onSubmit={start}
     >
       <p>{databaseText('importHint')}</p>
-      <FileField label={databaseText('file')} onFile={setFile} />
+      <FileField label={databaseText('file')} hint={databaseText('fileHint')} onFile={setFile} />
       <TextField label={t('form.typeName', { name })} value={typed} onText={setTyped} />
     </ActionDialog>
   );

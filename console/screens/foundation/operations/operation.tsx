@@ -15,6 +15,7 @@ import { PageHead } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Badge } from '../../../ui/status.tsx';
 import { FleetActions } from './fleet-actions.tsx';
+import { ImportChoice } from './import-choice.tsx';
 import { ProgressView } from './progress-view.tsx';
 import { operationTitle, Subject } from './subject.tsx';
 
@@ -46,6 +47,7 @@ function OperationView({ operation }: { readonly operation: Operation }) {
           </>
         }
       />
+      <ImportChoice operation={operation} />
       <ProgressView
         operation={operation}
         push={stack?.git?.push}

@@ -34,6 +34,33 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.empty-dump': '转储文件为空。',
   'databases.bad-gzip': '转储文件不是完整的 gzip 文件。',
   'databases.incomplete-dump': '转储文件不完整：结尾没有“{ending}”。',
+  'databases.cannot-unpack': '数据库的镜像无法解包此文件。请自行解包：`{pipe} | shoal db import STACK/NAME - --yes`。',
+  'databases.newer-archive':
+    '此归档由更新版本的 pg_dump 写出。请先运行 `shoal db upgrade`，或用新版工具转换：`pg_restore -f - FILE | shoal db import STACK/NAME - --yes`。',
+  'databases.fix-dump':
+    '如果转储需要某个扩展或更新的服务器，请为数据库换用具备它的镜像。否则请修正转储，或在排除该对象后重新转储。然后再次导入。',
+  'databases.nothing-to-link':
+    '转储中没有可供链接使用的数据库。请在不选择数据库的情况下导入，或使用仅含 ASCII 字母、数字、点、连字符和下划线的名称。',
+  'databases.waiting-for-choice': '等待选择链接使用的数据库：{names}',
+  'databases.choose-one': '请选择转储中的一个数据库：{names}。',
+  'databases.not-asking': '操作 {id} 没有在等待选择数据库。请用 `shoal op show {id}` 查看。',
+  'databases.event-choice': '已为数据库 {database} 的导入选择链接使用的数据库',
+  'databases.renamed': '转储中的数据库 {from} 已加载为连接字符串所指的 {to}。',
+  'databases.not-renamed': '数据库 {name} 保留原名，因为其代码或授权可能依赖该名称。',
+  'databases.links-moved':
+    '连接字符串现在指向数据库 {to}，而不是 {from}。已链接的应用会随之重启。请更新旧连接字符串的所有副本。',
+  'databases.links-not-moved': '部分已链接的应用仍在使用旧的连接字符串。请用 `shoal restart` 重启它们。{reason}',
+  'databases.no-tables': '转储中没有表。',
+  'databases.changed-owners': '以下所有者已替换为数据库自己的用户：{names}。',
+  'databases.added-roles': '转储使用了以下角色但未定义它们，因此已创建为不可登录的角色：{names}。',
+  'databases.kept-login': '用户 {names} 保留其密码和权限，而不采用转储中的设置。',
+  'databases.changed-locales':
+    '服务器缺少以下数据库的区域设置：{names}。它们改用默认的区域设置和编码，因此文本排序可能不同。',
+  'databases.changed-collations': 'MySQL 的排序规则已被替换，因此文本排序可能不同：{names}。',
+  'databases.skipped': '转储的以下部分属于旧服务器，在此不生效：{names}。',
+  'databases.old-name-used':
+    '例程、触发器或事件可能仍在使用旧的数据库名 {names}。如果是这样，请导入指定了数据库名称的转储，该名称会被保留。',
+  'databases.skipped-accounts': '未导入数据库 mysql 中的账户。请在 `shoal db shell` 中创建所需的账户。',
   'databases.unread-dump': '数据库客户端在转储文件结束前已退出。',
   'databases.task-failed': '数据库客户端失败，退出码 {exitCode}：{output}',
   'databases.switched': '数据库现在在卷 {volume} 上运行 {image}。旧卷已保留。',

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034 # debian_image_build reads CONFIG
-debian_add mariadb-server
+debian_add mariadb-server zstd
 rm -rf etc/mysql usr/bin/{aria_*,myisam*,mariadb-{slap,conv}}
 official_user mysql 999 var/lib/mysql run/mysqld
 mkdir -p etc/mysql/conf.d docker-entrypoint-initdb.d

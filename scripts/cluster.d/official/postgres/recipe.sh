@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034 # debian_image_build reads CONFIG
-debian_add postgresql
+debian_add postgresql zstd
 for program in usr/lib/postgresql/*/bin/*; do ln -s "/$program" usr/local/bin/; done
 official_user postgres 999 var/lib/postgresql var/lib/postgresql/data run/postgresql
 chmod 1777 var/lib/postgresql/data run/postgresql

@@ -33,6 +33,8 @@ export class Databases {
   readonly mesh: MemoryMesh;
   /** How long a load takes after its input has ended. */
   loadMs = 3_000;
+  /** What a load says about the server's databases. */
+  report = '';
   isDumpFailing = false;
   /** While it is set, a dump never ends, and this counts its bytes. */
   endlessBytes: number | undefined;
@@ -74,9 +76,11 @@ export class Databases {
       if (this.endlessBytes !== undefined) this.endlessBytes += noise.length;
       return this.endlessBytes !== undefined;
     };
+    const { report } = this;
     async function* output() {
       while (isDump && more()) yield { stream: 'stdout' as const, bytes: noise };
       if (isDump) yield { stream: 'stdout' as const, bytes: Buffer.from(rows) };
+      else if (report) yield { stream: 'stdout' as const, bytes: Buffer.from(report) };
       if ((await exit.promise) === 1) yield { stream: 'stderr' as const, bytes: Buffer.from('ERROR: syntax error') };
     }
     return {

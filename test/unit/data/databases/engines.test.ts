@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { composeFiles } from '../../../../agent/data/databases/compose-files.ts';
-import { formatOf } from '../../../../agent/data/databases/scripts.ts';
 import { connectionStringOf, findEngine, majorVersionOf } from '../../../../protocol/database-engines.ts';
 import { checkTemplate } from '../../../../protocol/templates/check-template.ts';
 import { fakeTemplates } from '../../../framework/templates-fake.ts';
@@ -23,21 +22,6 @@ test('a connection string escapes its password', () => {
   expect(connectionStringOf(database, 'a@b/c')).toBe(
     'mongodb://app:a%40b%2Fc@db.shop.internal:27017/app?authSource=admin',
   );
-});
-
-test.each([
-  ['postgres', 'toc.dat\0\0', 'loadArchive', undefined],
-  ['postgres', 'PGDMP\x01', 'loadArchive', undefined],
-  [
-    'postgres',
-    '--\n-- PostgreSQL database cluster dump\n',
-    'loadCluster',
-    '-- PostgreSQL database cluster dump complete',
-  ],
-  ['postgres', 'CREATE TABLE t ();', 'load', undefined],
-  ['mariadb', '/*M!999999\\- enable the sandbox mode */\n-- MariaDB dump 10.19', 'load', '-- Dump completed'],
-] as const)('a dump for %s that starts with %j', (engine, head, task, ending) => {
-  expect(formatOf(engine, head)).toEqual({ task, ending });
 });
 
 test.each(Object.entries(composeFiles))('loads the Compose file of %s without a warning', (_engine, text) => {
