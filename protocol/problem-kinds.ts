@@ -12,6 +12,8 @@ export const problemKinds = {
   'app.missing-reference': ['warning', 'shoal app show {}'],
   'app.out-of-memory': ['warning', 'shoal deploy {} --from latest --memory SIZE'],
   'app.unknown': ['warning', 'shoal ps {}'],
+  'archive.failing': ['warning', 'shoal db show {}'],
+  'archive.gap': ['warning', 'shoal db show {}'],
   'backup.check-failed': ['warning', 'shoal backup target show {}'],
   'backup.damaged': ['critical', 'shoal backup target show {}'],
   'backup.overdue': ['warning', 'shoal backup create {}'],

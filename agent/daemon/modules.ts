@@ -8,6 +8,7 @@ import { createRestoreModule, restoreModule } from '../data/backups/restore/inde
 import { createSchedulesModule, schedulesModule } from '../data/backups/schedules/index.ts';
 import { createTargetsModule, targetsModule } from '../data/backups/targets/index.ts';
 import { createTransferModule, transferModule } from '../data/backups/transfer/index.ts';
+import { createWalModule, walModule } from '../data/backups/wal/index.ts';
 import { createDatabasesModule, databasesModule } from '../data/databases/index.ts';
 import { createForksModule, forksModule } from '../data/forks/index.ts';
 import { createLinksModule, linksModule } from '../data/links/index.ts';
@@ -200,6 +201,7 @@ export const modules = ModuleList.of<Base>()
   .add('data/renames', renamesModule, createRenamesModule)
   .add('data/previews', previewsModule, createPreviewsModule)
   .add('data/backups', backupsModule, createBackupsModule)
+  .add('data/backups/wal', walModule, createWalModule)
   .add('data/backups/targets', targetsModule, createTargetsModule)
   .add('data/backups/restore', restoreModule, createRestoreModule)
   .add('data/backups/drills', drillsModule, createDrillsModule)

@@ -24,6 +24,7 @@ const workerModules: ReadonlySet<string> = new Set([
   'inspection/files',
   'inspection/metrics',
   'data/links',
+  'data/backups/wal',
   'health/diagnostics',
   'fleet/workers',
   'fleet/reboots',

@@ -133,4 +133,6 @@ export const calls = {
   'calls.uplink.record': "publishing a worker's host record",
   'calls.uplink.view': 'storing its view of the mesh',
   'calls.uplink.write': "storing a worker's records",
+  'calls.wal.flush': 'storing the newest log of a database',
+  'calls.wal.replay': 'starting to replay the log of a database',
 } as const;

@@ -23,6 +23,7 @@ export const hostLimits = {
   'host-limits.name-shell-connections': 'shell connections',
   'host-limits.name-ssh-connections': 'SSH connections',
   'host-limits.name-port-forwards': 'forwarded connections',
+  'host-limits.name-database-logs': 'database log archives',
   'host-limits.name-database-dumps': 'database dumps and imports',
   'host-limits.name-file-transfers': 'file transfers',
   'host-limits.name-commits': 'container commits',

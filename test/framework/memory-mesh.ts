@@ -52,6 +52,7 @@ import { FakeDisk } from './disk-fake.ts';
 import { ReferentialIntegrity, violations } from './invariants.ts';
 import { MemoryHost } from './memory-host.ts';
 import { sharedDecoder, withWholeRecord } from './shared-records.ts';
+import { simulateWal } from './simulated-wal.ts';
 import { zoneLinks } from './zone-links.ts';
 
 const MiB = 1024 ** 2;
@@ -222,6 +223,7 @@ export class MemoryMesh {
         listMs: 20,
         readFile: (path) => files.read(path) ?? secretFiles.files.get(path),
       });
+      simulateWal(engine, this.clock);
       const layers = new FakeBlobStore({ clock: this.clock, quotaBytes: LAYERS_QUOTA_BYTES });
       const identity = new FakeIdentity(`${seed}/${index + 1}`);
       const site = options.sites?.[index];

@@ -3,6 +3,11 @@ import type { BackupRequest } from '../../../protocol/schemas/data/backups/backu
 import { parseBackupCommand, parseBackupId, parsePastTime } from '../parse/backup.ts';
 import { option } from './option.ts';
 
+const lastBackupOption = () =>
+  option('--at <time>', "Use the last backup before a time, such as '2 hours ago' or '2027-01-31 12:00'", (text) =>
+    parsePastTime(text),
+  );
+
 export interface BackupChoiceFlags {
   readonly backup?: string;
   /** A timestamp. */
@@ -11,14 +16,10 @@ export interface BackupChoiceFlags {
 }
 
 /** Adds the flags that choose a backup, and the place from which it is read. */
-export const withBackupChoiceFlags = (command: Command): Command =>
+export const withBackupChoiceFlags = (command: Command, at = lastBackupOption()): Command =>
   command
     .addOption(option('--backup <id>', 'Use this backup (default: the latest)', parseBackupId).conflicts('at'))
-    .addOption(
-      option('--at <time>', "Use the last backup before a time, such as '2 hours ago' or '2027-01-31 12:00'", (text) =>
-        parsePastTime(text),
-      ),
-    )
+    .addOption(at)
     .option('--from <place>', "Read only from this place: 'mesh' or a backup target");
 
 export interface PreparationFlags {

@@ -17,6 +17,8 @@ import { taskCommandOf } from './scripts.ts';
 
 /** Concurrent dumps and loads on one host. */
 const TASKS_MAX = 16;
+/** One for each database on a host. */
+const LASTING_MAX = 1_024;
 const ERROR_TEXT_BYTES = 1_024;
 const LOAD_OUTPUT_BYTES = 1_024 * 1_024;
 const ZLIB_CHUNK_BYTES = 64 * 1_024;
@@ -27,6 +29,8 @@ const TaskRequest = Type.Object({
   containerId: ContainerIdSchema,
   engine: DatabaseEngine,
   tenant: Type.Optional(Tenant),
+  /** True for a command that runs as long as its server. It takes no slot from dumps. */
+  isLasting: Type.Optional(Type.Boolean()),
 });
 type TaskRequest = Type.Static<typeof TaskRequest>;
 const taskStream = defineStream('databases.task', { request: TaskRequest, timeoutMs: 30_000, toWorkers: true });
@@ -46,6 +50,7 @@ export interface ContainerTasksDeps {
 export class ContainerTasks {
   readonly #deps: ContainerTasksDeps;
   readonly #limit = new SharedLimit('database-dumps', TASKS_MAX);
+  readonly #lastingLimit = new SharedLimit('database-logs', LASTING_MAX);
 
   constructor(deps: ContainerTasksDeps) {
     this.#deps = deps;
@@ -83,7 +88,10 @@ export class ContainerTasks {
     const done = new AbortController();
     const untilDone = AbortSignal.any([signal, done.signal]);
     // An abandoned generator never reaches `finally`.
-    untilDone.addEventListener('abort', this.#limit.take(request.tenant).release);
+    untilDone.addEventListener(
+      'abort',
+      (request.isLasting ? this.#lastingLimit : this.#limit).take(request.tenant).release,
+    );
     try {
       if (Array.isArray(request.task)) return yield* this.#exec(request, request.task, input ?? [], untilDone);
       const exec = (command: readonly string[], bytes: Bytes) => this.#exec(request, command, bytes, untilDone);
@@ -106,6 +114,16 @@ export class ContainerTasks {
     const engineId = findLocalContainer(containerId)?.engineId;
     if (engineId === undefined)
       throw new ShoalError('not-found', msg('runtime.container-not-on-host', { host, container: containerId }));
+    yield* this.execHere(engineId, command, input, signal);
+  }
+
+  /** Like `exec`, for any container of this host's engine. */
+  async *execHere(
+    engineId: string,
+    command: readonly string[],
+    input: Bytes | readonly Uint8Array[],
+    signal: AbortSignal,
+  ) {
     const exec = await this.#deps.engine.exec(engineId, { command, tty: false, cols: 0, rows: 0 }, signal);
     let isRunning = true;
     const kill = () => void (isRunning && exec.kill().catch(ignore));

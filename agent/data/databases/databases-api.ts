@@ -13,6 +13,7 @@ import { peek } from './byte-streams.ts';
 import { deployedVersionOf, keptVolumesOf } from './core/databases.ts';
 import { createDatabase, requestedImage } from './create-database.ts';
 import type { DatabasesDeps } from './deps.ts';
+import { databaseDetails } from './extension-points.ts';
 import { shellCommandOf } from './scripts.ts';
 import { readyContainerOf, serverOf } from './server-of.ts';
 import { createStatsReader } from './stats-reader.ts';
@@ -111,6 +112,7 @@ function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
     ...(record.ha && { readHost: databaseHostOf(record, true) }),
     port: databaseEngines[engine].port,
     shellCommand: shellCommandOf(engine, record.databaseName),
+    ...deps.extensions.one(databaseDetails)(record),
     ...(operationId && { operationId }),
     ...(containerId && { containerId }),
   };

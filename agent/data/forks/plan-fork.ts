@@ -44,8 +44,12 @@ import type { ForksDeps } from './deps.ts';
 
 type ForkCommand = CommandOf<'stack.fork'>;
 
+/** Returns the time of the newest data in a stored stack. */
+const dataTimeOf = ({ backup }: StoredStack): string =>
+  backup.volumes.flatMap(({ replay }: RestoredVolume) => replay?.at ?? [])[0] ?? backup.takenAt;
+
 const digestOf = (deps: ForksDeps, source: string, { stored, ...request }: ForkOptions): string =>
-  keyedHash(deps, [source, request, stored?.backup.takenAt ?? '']);
+  keyedHash(deps, [source, request, stored ? dataTimeOf(stored) : '']);
 
 const namesOf = (names: Iterable<string>): string[] =>
   [...names]
@@ -137,7 +141,7 @@ export async function planFork(
   const facts = {
     source,
     ...(running.deploy && { deploy: running.deploy }),
-    dataAt: stored?.backup.takenAt ?? timestamp({ nowMs }),
+    dataAt: stored ? dataTimeOf(stored) : timestamp({ nowMs }),
     limits,
     ...(drill && { drill }),
   };
@@ -189,7 +193,14 @@ export async function planFork(
   ];
   const filled = volumes.map(({ volume, sizeBytes }) => {
     const database = databases.copies.get(volume.from)?.drafted.app.name;
-    return { stack, name: volume.volume, ...(database && { database }), sizeBytes, isReplaced: false };
+    return {
+      stack,
+      name: volume.volume,
+      ...(database && { database }),
+      sizeBytes,
+      isReplaced: false,
+      ...(volume.data?.replay && { recoveredTo: volume.data.replay.at }),
+    };
   });
   const plan = { apps: [], seeds: [], fork, notices, volumes: filled, stoppedApps: [] };
   if (definition.document === undefined) return { plan, command: () => Promise.reject(invalid(notices)) };

@@ -14,12 +14,12 @@ import { ArchiveReader, type ArchiveReaderDeps } from './archive-reader.ts';
 import { ArchiveSpace } from './archive-space.ts';
 import { ArchiveStore, type ArchiveStoreDeps } from './archive-store.ts';
 import { seedCommands } from './commands.ts';
-import { backupRecords, meshBackupRecords, seedRecords } from './records.ts';
+import { backupRecords, meshBackupRecords, seedRecords, walPieceRecords } from './records.ts';
 import { seedRoutes } from './routes.ts';
 import { Seeds, type SeedsDeps } from './seeds.ts';
 
 export const archivesModule = {
-  records: [seedRecords, backupRecords, meshBackupRecords],
+  records: [seedRecords, walPieceRecords, backupRecords, meshBackupRecords],
   resources: [serveResource(defaultBackups, { topics: ['volumes'] })],
   commands: seedCommands,
   routes: [seedRoutes],

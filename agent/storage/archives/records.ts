@@ -1,4 +1,5 @@
 import { BackupRecord, MeshBackupRecord } from '../../../protocol/schemas/data/backups/backup.ts';
+import { WalPiece } from '../../../protocol/schemas/data/backups/wal.ts';
 import { SeedRecord } from '../../../protocol/schemas/storage/seed.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 
@@ -26,4 +27,14 @@ export const seedRecords = defineRecordKind({
   isPerStack: true,
   path: (stack: string, id: string) => `${stack}/${id}`,
   idOf: ({ stack, id }) => [stack, id] as const,
+});
+
+/** The archived log of PostgreSQL databases. Those of one database sort from the oldest to the latest. */
+export const walPieceRecords = defineRecordKind({
+  name: 'walpieces',
+  schema: WalPiece,
+  isPerStack: true,
+  path: (stack: string, database: string, chain: string, position: string) =>
+    `${stack}/${database}/${chain}/${position}`,
+  idOf: ({ stack, database, chain, from }) => [stack, database, chain, from.position] as const,
 });

@@ -70,6 +70,12 @@ export const DatabaseRecord = Type.Object({
 });
 export type DatabaseRecord = Type.Static<typeof DatabaseRecord>;
 
+const RecoveryRange = Type.Object({
+  fromAt: Timestamp,
+  toAt: Type.Optional(Type.String({ ...Timestamp, description: 'Absent if it reaches to now.' })),
+});
+export type RecoveryRange = Type.Static<typeof RecoveryRange>;
+
 export const Database = Type.Object(
   {
     ...DatabaseRecord.properties,
@@ -82,6 +88,15 @@ export const Database = Type.Object(
     readHost: Type.Optional(Type.String({ description: 'With high availability, the DNS name of the standbys.' })),
     port: Type.Integer(),
     containerId: Type.Optional(ContainerIdSchema),
+    recovery: Type.Optional(
+      Type.Object(
+        { ranges: Type.Array(RecoveryRange), off: Type.Optional(detailOf(1_024)) },
+        {
+          description:
+            'The times to which PostgreSQL can be restored, oldest first. `off` says why its log is not archived.',
+        },
+      ),
+    ),
     shellCommand: Type.Array(Type.String(), {
       description: "Starts the engine's client in the container, signed in. Further arguments go to the client.",
     }),

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
-import { BackupId, StoredData } from '../data/backups/stored-data.ts';
+import { BackupId, RestoredData } from '../data/backups/stored-data.ts';
 import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
@@ -136,7 +136,7 @@ export const VolumeCopy = Type.Object({
   /** True if the copy was current when its volume was deleted. */
   wasCurrent: Type.Optional(Type.Boolean()),
   /** Present if the copy only stands for the data of the mesh that this one was restored from. Without a `source`, no backup has that. */
-  awaited: Type.Optional(Type.Object({ source: Type.Optional(Type.Object({ backup: BackupId, data: StoredData })) })),
+  awaited: Type.Optional(Type.Object({ source: Type.Optional(Type.Object({ backup: BackupId, data: RestoredData })) })),
   /** Present on both copies of a standby. One is finished, and the other receives the next update. Only their host writes this. */
   standby: Type.Optional(
     Type.Object({

@@ -173,6 +173,24 @@ export const backupActions: Readonly<Record<string, Action>> = {
       });
     },
   ),
+  'restore-to-time': sends('restoreStack', { features: ['backups', 'databases'], weight: 2 }, async (turn) => {
+    const database = await turn.database();
+    if (database === undefined) return;
+    const { stack, path } = database;
+    const atMs = turn.run.world.nowMs() - 1_000 * turn.dice.int('seconds ago', 1, 30);
+    const at = new Date(atMs).toISOString();
+    const { request, plan, dryRun } = await planRestore(turn.client, stack, { at, only: [DATABASE] });
+    return {
+      command: `restore ${stack} --only ${DATABASE} --at ${at}`,
+      request,
+      dryRun,
+      stops: appsAndDatabasesOf(stack),
+      discards: [path],
+      // The simulated server dates a row by the poll that finds it, which a fault can delay.
+      restoresTo: plan?.takenAt,
+    };
+  }),
+
   'undo-restore': sends('restoreStack', { ...backups, weight: 1 }, async (turn) => {
     const backup = await chooseBackup(turn, ({ cause }) => cause === 'restore');
     return backup && restoreInPlace(turn, backup);

@@ -140,6 +140,11 @@ const replicaColumns: readonly Column<DatabaseStats['replicas'][number]>[] = [
   },
 ];
 
+function recoveryText({ ranges, off }: NonNullable<Database['recovery']>): string {
+  const times = ranges.map(({ fromAt, toAt = 'now' }) => `${fromAt} to ${toAt}`.replaceAll('.000', '')).join(', ');
+  return [times, off?.detail].filter(Boolean).join('. ') || 'once its first base backup is done';
+}
+
 async function showDatabase(
   session: Session,
   flags: { readonly url?: boolean; readonly readUrl?: boolean },
@@ -176,6 +181,7 @@ async function showDatabase(
     ['size', stats.sizeBytes === undefined ? undefined : formatBytes(stats.sizeBytes)],
     ['connections', stats.maxConnections ? `${stats.connections} of ${stats.maxConnections}` : stats.problem?.detail],
     ['volume', database.volume],
+    ['restorable', database.recovery && recoveryText(database.recovery)],
     ['last backup', lastBackupText(lastBackup)],
     ['linked to', linkedTargetsOf(links) || undefined],
   ] as const;

@@ -10,6 +10,7 @@ import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/de
 import { type ForkFlags, forkOptionsOf, withForkFlags } from '../../flags/fork.ts';
 import { option, repeatable } from '../../flags/option.ts';
 import { healthyDeadlineOption } from '../../flags/stack.ts';
+import { parsePastTime } from '../../parse/backup.ts';
 import { parseName } from '../../parse/values.ts';
 import { parseVolumeName } from '../../parse/volume.ts';
 import type { Session } from '../../session.ts';
@@ -48,7 +49,7 @@ const HELP: ShortHelp = {
     'shoal restore shop --at yesterday --as shop-old --ttl 1d',
   ],
   flags: {
-    at: 'Use the last backup before this time',
+    at: 'PostgreSQL gets this second, other data the backup before it',
     backup: "Use one of 'shoal backup ls STACK' (default: the latest)",
     only: 'Restore only this volume, database or app',
     table: 'Copy only this table back into the live database',
@@ -61,7 +62,12 @@ const HELP: ShortHelp = {
 export const restoreCommands: CommandModule = { add: addRestore };
 
 function addRestore(program: Command, handle: Handle): void {
-  const command = withBackupChoiceFlags(withShortHelp(program.command('restore'), HELP))
+  const at = option(
+    '--at <time>',
+    "A time such as '2 hours ago', '2027-01-31 12:00' or 'latest'. PostgreSQL gets that second, other data the backup before it",
+    (text) => (text === 'latest' ? text : parsePastTime(text)),
+  );
+  const command = withBackupChoiceFlags(withShortHelp(program.command('restore'), HELP), at)
     .description('Return a stack to a backup, even if it was removed. The current data is backed up first')
     .argument('<stack>')
     .addOption(repeatable('--only <name>', 'Restore only the data of this volume, database or app'))
@@ -94,7 +100,7 @@ async function restore(session: Session, flags: RestoreFlags, [name = '']: reado
   if (!needsConfirmation || flags.yes || flags.confirm) session.info(consequence);
   if (needsConfirmation) await confirm(session, flags, stack, consequence);
   // A backup that has finished since the plan must not take the place of the confirmed one.
-  const confirmed = { backup: plan.backup, at: undefined, acceptedRisks: plan.risks?.map(({ id }) => id) };
+  const confirmed = { backup: plan.backup, at: plan.at, acceptedRisks: plan.risks?.map(({ id }) => id) };
   await startRestore(session, flags, stack, { ...request, ...confirmed, replaceTable }, plan);
 }
 
@@ -125,7 +131,7 @@ function requestOf(flags: RestoreFlags): Request {
 function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, table, risks = [] }: RestorePlan): string {
   const named = (isReplaced: boolean) =>
     volumes
-      .filter((each) => each.isReplaced === isReplaced)
+      .filter((each) => each.isReplaced === isReplaced && !each.recoveredTo)
       .map((each) => (each.database ? `database ${each.stack}/${each.database}` : `volume ${volumeName(each)}`))
       .join(', ');
   const [replaced, created] = [named(true), named(false)];
@@ -136,9 +142,15 @@ function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, table, 
     table?.isReplaced === false && 'That table does not exist now, and is created.',
     table?.isReplaced && 'That table exists: all its rows are replaced, and kept in the schema shoal_replaced.',
     replaced && `Everything written since then is lost in ${replaced}.`,
+    ...volumes.map(
+      ({ stack, name, database = name, recoveredTo, isReplaced }) =>
+        recoveredTo &&
+        `${stack}/${database} gets its data of ${pastTimeText(recoveredTo)}${isReplaced ? ', and loses every later commit' : ''}.`,
+    ),
     ...risks.map(({ needsConfirmation, detail }) => needsConfirmation && detail),
     stoppedApps.length > 0 && `It stops and starts ${stoppedApps.join(', ')}.`,
-    replaced && (noUndo ? 'You cannot undo this.' : 'The current data is backed up first, so you can undo this.'),
+    volumes.some(({ isReplaced }) => isReplaced) &&
+      (noUndo ? 'You cannot undo this.' : 'The current data is backed up first, so you can undo this.'),
   ];
   return printable(sentences.filter(Boolean).join('\n'));
 }

@@ -9,6 +9,9 @@ export function isBeingRestored(view: CatalogView, backupId?: string): boolean {
   const isWanted = ({ backup }: { readonly backup?: string }) => backupId === undefined || backup === backupId;
   return runningOperationsOf(view).some((operation) => {
     if (isStackOperation(operation)) return isCopying(operation) && isWanted(operation.input);
-    return isRestore(operation) && !operation.isCommitted && isWanted(operation.input);
+    if (!isRestore(operation) || operation.isCommitted) return false;
+    return (
+      isWanted(operation.input) || operation.input.volumes.some(({ data }) => data.replay && isWanted(data.replay))
+    );
   });
 }

@@ -38,6 +38,7 @@ export async function listMeshBackups({ restic, repository, signal }: Offsite) {
   );
   const all = backupsAmong(snapshots);
   return {
+    snapshots,
     backups: all.filter(({ backupId }) => withCatalog.has(backupId)),
     ids: new Set(all.map(({ backupId }) => backupId)),
   };
@@ -52,7 +53,7 @@ export async function readOffsiteBackup(offsite: Offsite, backupId: string | und
   const { restic, repository, signal } = offsite;
   const { address } = repository;
   const repositoryId = await restic.open(repository, false, signal);
-  const { backups: all, ids } = await listMeshBackups(offsite);
+  const { backups: all, ids, snapshots } = await listMeshBackups(offsite);
   const chosen = all.find((backup) => backupId === undefined || backup.backupId === backupId);
   if (chosen === undefined) throw new ShoalError('not-found', msg('offsite-restore.backup-not-found', { address }));
   // A mesh that was restored has only later backups than the old one, unless both have run at the same time.
@@ -87,7 +88,18 @@ export async function readOffsiteBackup(offsite: Offsite, backupId: string | und
     if (isChanged) notes.push(msg('offsite-restore.note-target', { target: target.name }));
     const hash = (text: string) => createHash('sha256').update(text).digest('hex');
     return initialRecords(
-      { records, meshes, stacks: ofStacks, target, blobs, notes, member: host.member, hash },
+      {
+        records,
+        meshes,
+        stacks: ofStacks,
+        target,
+        blobs,
+        notes,
+        member: host.member,
+        hash,
+        snapshots,
+        isLatest: backupId === undefined,
+      },
       host.kinds,
     );
   };

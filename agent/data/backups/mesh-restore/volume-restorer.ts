@@ -1,7 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
-import type { StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
@@ -15,6 +14,7 @@ import { isContainerOf, linkedVolumes, usesOfAll } from '../../../storage/volume
 import { isVolumeWork, volumesOf } from '../../../storage/volumes/core/operations.ts';
 import { copyRecords, stewardKeyOf } from '../../../storage/volumes/records.ts';
 import { isStackStopped } from '../../../workloads/apps/core/stopped-stacks.ts';
+import { withReplayServer } from '../wal/core/chains.ts';
 import type { MeshRestoreDeps } from './deps.ts';
 
 const ACTOR = { id: 'shoal', role: 'admin' } as const;
@@ -24,7 +24,7 @@ const RETRY_MS = { first: 10_000, max: 30 * 60_000 };
 const MOVE_RETRY_MS = 5 * 60_000;
 const HOSTS_NAMED_MAX = 3;
 
-type PendingCopy = VolumeCopy & { readonly backup: string; readonly data: StoredData };
+type PendingCopy = VolumeCopy & { readonly backup: string; readonly data: RestoredData };
 
 /** What happens next to volumes that replicas mount together. */
 type Step =
@@ -181,11 +181,17 @@ export class VolumeRestorer {
   }
 
   async #start(stack: string, step: Extract<Step, { hostId: HostId }>, signal: AbortSignal): Promise<void> {
-    const { runner } = this.#deps;
+    const { runner, records } = this.#deps;
     const [{ hostId }, context] = [step, { actor: ACTOR, signal }];
     if (step.kind === 'move')
       return void (await runner.run({ kind: 'volume.move', stack, volume: step.volume, toHostId: hostId }, context));
-    const volumes = step.pending.map(({ volume, data, id: replaces }) => ({ stack, volume, hostId, data, replaces }));
+    const volumes = step.pending.map(({ volume, data, id: replaces }) => ({
+      stack,
+      volume,
+      hostId,
+      data: data.replay ? { ...data, replay: withReplayServer(records, data.replay) } : data,
+      replaces,
+    }));
     const { id = '', backup } = step.pending[0] ?? {};
     await runner.run({ kind: 'backup.restore', stack, ...(backup && { backup }), volumes }, context);
     const { count = 0, hostIds = [] } = this.#attempts.get(id) ?? {};

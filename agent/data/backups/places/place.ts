@@ -23,6 +23,8 @@ export interface Transfer {
 
 export interface PutOptions extends Transfer {
   readonly backupId: string;
+  /** No operation keeps the content, so a record must refer to it within minutes. */
+  readonly isWithoutOperation?: boolean;
   /** Its quota applies, and the copies stay on the hosts that it may use. */
   readonly stack?: string;
   /** The disk budget of default backups applies. */

@@ -9,6 +9,7 @@ import type { BackupsModuleDeps } from '../deps.ts';
 
 export type RestoreModuleDeps = DeploysModuleDeps &
   BackupsModuleDeps &
+  WalServices &
   DatabasesServices &
   BlobsServices & { readonly blobs: Blobs; readonly platform: ForksApi & VolumesApi };
 

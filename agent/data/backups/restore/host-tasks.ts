@@ -66,7 +66,7 @@ async function fill(deps: RestoreDeps, share: Share): Promise<string[]> {
   let doneBytes = 0;
   for (const { stack, volume, data } of targets) {
     const onProgress = (bytes: number) => progress({ bytes: doneBytes + Math.min(bytes, data.sizeBytes) });
-    await deps.places.firstOf(data, async (place, ref) => {
+    const filled = await deps.places.firstOf(data, async (place, ref) => {
       const copy = await host.localCopies.stage(stack, volume, restore.id, signal);
       try {
         await place.fill(ref, { host, dockerName: copy.dockerName }, { signal, onProgress });
@@ -75,8 +75,10 @@ async function fill(deps: RestoreDeps, share: Share): Promise<string[]> {
         await deps.volumeHost.write([expiry(copy, deps.clock.nowMs())]);
         throw error;
       }
-      copyIds.push(copy.id);
+      return copy;
     });
+    if (data.replay) await deps.wal.replay(data.replay, host.hostId, filled.dockerName, signal);
+    copyIds.push(filled.id);
     signal.throwIfAborted();
     doneBytes += data.sizeBytes;
   }

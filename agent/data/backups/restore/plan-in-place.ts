@@ -177,7 +177,14 @@ export class InPlacePlanner {
     const database = this.#databases.find(({ record }) => record.stack === stack && record.volume === volume)?.record
       .name;
     const isReplaced = currentCopy(this.#deps.records, stack, volume) !== undefined;
-    return { stack, name: volume, sizeBytes: data.sizeBytes, isReplaced, ...(database && { database }) };
+    return {
+      stack,
+      name: volume,
+      sizeBytes: data.sizeBytes,
+      isReplaced,
+      ...(database && { database }),
+      ...(data.replay && { recoveredTo: data.replay.at }),
+    };
   }
 
   /** Drafts the switch, and all that comes before the deploy of the source. */

@@ -27,6 +27,7 @@ import type { RestoreDeps } from './deps.ts';
 import { needsOfUpload } from './plan-definition.ts';
 import type { PlannedRestore } from './plan-in-place.ts';
 import { InPlacePlanner } from './plan-in-place.ts';
+import { withLatestIfLost, withReplays } from './plan-replays.ts';
 import { planTable } from './table/plan-table.ts';
 
 /** A drill leaves this much of a host's disk to production. */
@@ -61,10 +62,7 @@ function checkOptions(request: RestoreRequest): void {
     );
   if (request.as) refuseAny(IN_PLACE_ONLY, (flags) => msg('restores.not-with', { flags, other: '--as' }));
   else refuseAny({ ...FORK_ONLY, ...(isNow && { at: '--at now' }) }, (flags) => msg('restores.needs-as', { flags }));
-  if (request.at)
-    refuseAny(isNow ? STORED_ONLY : { backup: '--backup' }, (flags) =>
-      msg('restores.not-with', { flags, other: `--at ${request.at}` }),
-    );
+  if (isNow) refuseAny(STORED_ONLY, (flags) => msg('restores.not-with', { flags, other: `--at ${request.at}` }));
 }
 
 /** Reads the backup that a request means, with only the place that it names. @throws ShoalError not-found, and the errors of places */
@@ -80,6 +78,11 @@ async function openBackup(
   const found = id ? findBackup(records, { stack, id }, context.actor) : candidates[0];
   if (found === undefined || (place && !found.places.includes(place)))
     throw new ShoalError('not-found', msg('restores.not-found', { stack }));
+  if (Date.parse(found.takenAt) > Date.parse(request.at ?? ''))
+    throw new ShoalError(
+      'invalid-request',
+      msg('restores.not-with', { flags: [`--backup ${id}`], other: `--at ${request.at}` }),
+    );
   const narrow = <T extends StoredData>(data: T): T => ({
     ...data,
     refs: data.refs.filter((ref) => ref.place === (place ?? ref.place)),
@@ -90,7 +93,7 @@ async function openBackup(
     ...(found.definition && { definition: narrow(found.definition) }),
   };
   const old = backup.definition && (await readDefinition(deps, backup, context.signal));
-  const saved = selectSaved(records, backup, old, request);
+  const saved = await withReplays(deps, selectSaved(records, backup, old, request), request, context.signal);
   // The fork of a table restore has the same mark, and only one database.
   const isDrill = (request.drill !== undefined && !request.only) || request.isDrill;
   const notices = [
@@ -133,7 +136,8 @@ function forkOptionsOf(name: string, request: RestoreOptions, stored?: StoredSta
 }
 
 /** Plans any restore. It changes nothing. */
-async function prepare(deps: RestoreDeps, stack: string, request: RestoreOptions, context: PlanContext) {
+async function prepare(deps: RestoreDeps, stack: string, given: RestoreOptions, context: PlanContext) {
+  const request = withLatestIfLost(deps, stack, given);
   if (request.table) return planTable(deps, stack, request, context, (fork) => planRestore(deps, stack, fork, context));
   const saved = request.at === 'now' ? undefined : await openBackup(deps, stack, request, context);
   const { plan, ...planned }: PlannedRestore =
@@ -151,7 +155,7 @@ async function prepare(deps: RestoreDeps, stack: string, request: RestoreOptions
     ...(plan.risks ?? []),
   ];
   const facts = saved
-    ? { backup: saved.backup.id, takenAt: saved.backup.takenAt }
+    ? { backup: saved.backup.id, takenAt: saved.backup.takenAt, ...(request.at && { at: request.at }) }
     : { takenAt: timestamp({ nowMs: deps.clock.nowMs() }) };
   return { ...planned, plan: { ...plan, ...facts, risks, notices: [...(saved?.notices ?? []), ...plan.notices] } };
 }

@@ -170,6 +170,7 @@ async function copyAndStore(
           name,
           isEmpty,
           ...(isLive && { isLive }),
+          ...(copy && { copiedAt: timestamp({ nowMs: Date.parse(copy.takenAt) + copy.pausedMs }) }),
           ...(dataSince && { dataSince }),
           ...stored.data,
         });

@@ -18,6 +18,8 @@ import { BACKUPS_STEWARD_KEY, backupDeletionRecords, targetStateRecords } from '
 import { schedulesUsing } from '../schedules/core/schedules.ts';
 import { meshScheduleRecord, scheduleRecords } from '../schedules/records.ts';
 import { unlistWhere } from '../update-records.ts';
+import { sortLogSnapshots } from '../wal/core/offsite-log.ts';
+import { walArchiveRecords } from '../wal/records.ts';
 import { openRepository } from './check-target.ts';
 import { operationOnTarget, refusePrune } from './core/decisions.ts';
 import { planPrune } from './core/plan-prune.ts';
@@ -26,6 +28,8 @@ import { syncIndex } from './index-backups.ts';
 
 /** A daily check reads one of this many parts of the data. */
 const CHECK_PARTS = 30;
+/** The upload of a database's log may still hold a lock. No new one starts during the maintenance. */
+const UPLOAD_WAIT = { attempts: 12, delayMs: 5_000 };
 const POSTPONE_MS = 5 * 60_000;
 const stepNames = { prune: 'prune-repository', check: 'check-repository' } as const;
 const actor: Actor = { id: 'schedule', role: 'admin' };
@@ -50,10 +54,12 @@ async function prune(deps: BackupsDeps, target: string, signal: AbortSignal): Pr
   if (refused !== undefined) throw new ShoalError(refused.code, refused.codedDetail);
   const { repository } = openTarget(deps, target);
   const known = backupsIn(records, target);
-  const { manifests, data } = planPrune(snapshots, { meshId, known, deletedIds, nowMs: clock.nowMs() });
+  const { kept, replaced } = sortLogSnapshots(records, snapshots, target, meshId);
+  const others = snapshots.filter(({ id }) => !kept.has(id) && !replaced.has(id));
+  const { manifests, data } = planPrune(others, { meshId, known, deletedIds, nowMs: clock.nowMs() });
   await unlistWhere(deps, (place, id) => place === target && deletedIds.has(id));
   await restic.forget(repository, manifests, signal);
-  await restic.forget(repository, data, signal);
+  await restic.forget(repository, [...data, ...replaced], signal);
   await storeEach(deps, deletions, ({ key }) => ({ key, value: undefined }));
   await restic.prune(repository, signal);
 }
@@ -87,7 +93,15 @@ export const defineMaintenance = (deps: BackupsDeps, work: TargetWork): Operatio
           const { passedChecks = 0 } = targetStateOf(records, target);
           return restic.check(openTarget(deps, target).repository, 1 + (passedChecks % parts), parts, signal);
         },
-        NO_TIMEOUT,
+        {
+          ...NO_TIMEOUT,
+          retry: ({ code }, attempt) =>
+            code === 'in-progress' &&
+            attempt <= UPLOAD_WAIT.attempts &&
+            deps.catalog.keys(walArchiveRecords.prefix()).length > 0
+              ? UPLOAD_WAIT.delayMs
+              : undefined,
+        },
       );
     },
   });

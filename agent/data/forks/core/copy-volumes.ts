@@ -1,7 +1,6 @@
 import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
-import type { StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { ExtraSpec, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
@@ -63,9 +62,16 @@ export function volumesToCopy(view: CatalogView, { source, stack, apps, database
 }
 
 /** Returns where a backup has the data of a volume, given as `STACK/VOLUME`. */
-export function dataIn({ volumes }: BackupRecord, from: string): StoredData | undefined {
-  const found = volumes.find(({ stack, name }) => `${stack}/${name}` === from);
-  return found && { refs: found.refs, sizeBytes: found.sizeBytes, addedBytes: found.addedBytes };
+export function dataIn({ volumes }: BackupRecord, from: string): RestoredData | undefined {
+  const found: RestoredVolume | undefined = volumes.find(({ stack, name }) => `${stack}/${name}` === from);
+  return (
+    found && {
+      refs: found.refs,
+      sizeBytes: found.sizeBytes,
+      addedBytes: found.addedBytes,
+      ...(found.replay && { replay: found.replay }),
+    }
+  );
 }
 
 /** Returns the host that the plan of a stack has chosen for the replica that mounts a volume. That of a global app stays on its host. */

@@ -1,13 +1,12 @@
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
-import type { StoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 
 /** A volume of a fork, and the host that gets it. */
 export interface ForkVolume extends Pick<RestoreTarget, 'stack' | 'volume' | 'hostId' | 'settings'> {
   /** The volume of the source, as `STACK/VOLUME`. */
   readonly from: string;
   /** Absent if the data comes from a backup that the fork takes of its source. */
-  readonly data?: StoredData;
+  readonly data?: RestoredData;
 }
 
 /** What the first deploy of a fork does besides deploying its apps, in this order. */

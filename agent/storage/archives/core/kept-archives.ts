@@ -1,5 +1,4 @@
 import type { Digest } from '../../../../protocol/digest.ts';
-import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { StoredArchive } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { BlobClaim } from '../../../../protocol/schemas/images/image.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';
@@ -8,8 +7,8 @@ import { stackAt } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { hiddenBlobRecords } from '../../../images/blobs/records.ts';
-import { backupRecords, meshBackupRecords, seedRecords } from '../records.ts';
-import { archivesOf, storedBytesOf } from './archives-of.ts';
+import { backupRecords, meshBackupRecords, seedRecords, walPieceRecords } from '../records.ts';
+import { archivesIn, archivesOf, storedBytesOf } from './archives-of.ts';
 
 /** The record of a backup can reach a host later than the end of its operation. */
 const AFTER_OPERATION_MS = 5 * 60_000;
@@ -25,7 +24,7 @@ export interface KeptArchive {
 }
 
 /** A backup follows the transfers of its stack, and stays with its team when the stack is removed. */
-function teamOf(view: CatalogView, { stack, stackCreatedAt, owner }: BackupRecord): string | undefined {
+function teamOf(view: CatalogView, { stack, stackCreatedAt, owner }: BackupOrigin): string | undefined {
   if (stackCreatedAt !== undefined && stackAt(view, stack)?.createdAt === stackCreatedAt)
     return ownerOf(view, 'stack', stack);
   return owner && view.get(teamRecords.key(owner.team))?.createdAt === owner.createdAt ? owner.team : undefined;
@@ -65,6 +64,8 @@ export function keptArchives(view: CatalogView, nowMs: number) {
   for (const { value } of view.list(meshBackupRecords.prefix())) keep(archivesOf(value), ofStack());
   for (const { value } of view.list(backupRecords.prefix()))
     keep(archivesOf(value), { team: teamOf(view, value), isOfStack: true, isBudgeted: value.isDefault === true });
+  for (const { value } of view.list(walPieceRecords.prefix()))
+    keep(archivesIn([value.data]), { team: teamOf(view, value), isOfStack: true, isBudgeted: true });
   const recorded = archives.size;
   for (const { digest, claim } of view.list(hiddenBlobRecords.prefix()).map(({ value }) => value))
     if (claim && !archives.has(digest) && nowMs < expiryMsOf(view, claim))

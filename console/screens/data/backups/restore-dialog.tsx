@@ -12,8 +12,10 @@ import { t } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
 import { Collapsible } from '../../../ui/collapsible.tsx';
 import { ActionDialog, STAY_OPEN } from '../../../ui/dialog.tsx';
+import { Field } from '../../../ui/field.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { ChoiceField, TextField } from '../../../ui/text-field.tsx';
+import { localInput } from '../../inspection/logs/log-filters.ts';
 import { LimitFields } from '../../stacks/deploys/forks/limit-fields.tsx';
 import { StackPlanView } from '../../stacks/deploys/stack-plan-view.tsx';
 import { usePlanConfirmation } from '../../stacks/deploys/use-plan-confirmation.tsx';
@@ -31,14 +33,18 @@ const timeoutMs = 330_000;
 
 interface Props {
   readonly stack: string;
-  /** Without a backup, the dialog forks the running stack. */
+  /** Without a backup or a range, the dialog forks the running stack. */
   readonly backup?: Backup | undefined;
   /** Starts with only the data of these parts selected. */
   readonly only?: readonly string[] | undefined;
+  /** Asks for a time to restore the database in `only` to, starting with the end of this range. */
+  readonly range?: RecoveryRange | undefined;
 }
 
 /** Asks what to restore and where, shows the plan, and opens the operation. */
-export function RestoreDialog({ stack, backup, only }: Props) {
+export function RestoreDialog({ stack, backup, only, range }: Props) {
+  const [time, setTime] = useState(() => localInput(range?.toAt ? Date.parse(range.toAt) : Date.now()));
+  const source = range ? { at: new Date(time).toJSON(), only: [...(only ?? [])] } : { at: 'now' };
   const allParts = backup ? partsOf(backup) : [];
   const [draft, change] = useForm<RestoreDraft>({
     ...blankRestore,
@@ -56,13 +62,15 @@ export function RestoreDialog({ stack, backup, only }: Props) {
       ...body,
       acceptedRisks,
       replaceTable: plan?.table?.isReplaced,
-      ...(backup ? { backup: backup.id } : { at: 'now' }),
+      ...(backup ? { backup: backup.id } : source),
     },
     timeoutMs,
   };
   const title = backup
     ? text('restoreTitle', { stack, time: timeOf(backup.takenAt) })
-    : forkText('title', { source: stack });
+    : range
+      ? text('restoreToTime')
+      : forkText('title', { source: stack });
   const review = async () => {
     setPlan(await call('planRestore', request));
     // The plan does not have the edits that were made while it loaded.
@@ -71,8 +79,26 @@ export function RestoreDialog({ stack, backup, only }: Props) {
   };
   if (plan === undefined)
     return (
-      <ActionDialog title={title} action={stackText('plan')} canSubmit={body !== undefined} onSubmit={review}>
-        <RestoreFields stack={stack} backup={backup} draft={draft} change={change} />
+      <ActionDialog
+        title={title}
+        action={stackText('plan')}
+        canSubmit={body !== undefined && time !== ''}
+        onSubmit={review}
+      >
+        {range && (
+          <Field label={text('recoveryTime')}>
+            {(props) => (
+              <input
+                {...props}
+                type="datetime-local"
+                step={1}
+                value={time}
+                onInput={({ currentTarget }) => setTime(currentTarget.value)}
+              />
+            )}
+          </Field>
+        )}
+        <RestoreFields stack={stack} range={range} backup={backup} draft={draft} change={change} />
       </ActionDialog>
     );
   const isRefused = plan.notices.some(({ level }) => level === 'error');
@@ -83,7 +109,7 @@ export function RestoreDialog({ stack, backup, only }: Props) {
   return (
     <ActionDialog
       title={title}
-      action={backup ? text('restore') : forkText('fork')}
+      action={backup || range ? text('restore') : forkText('fork')}
       isDanger={mustConfirm}
       canSubmit={!isRefused && isConfirmed && (!mustConfirm || typed === name)}
       onSubmit={() => follow(call('restoreStack', request))}
@@ -106,7 +132,7 @@ interface FieldsProps extends Props {
   readonly change: (change: Partial<RestoreDraft>) => void;
 }
 
-function RestoreFields({ stack, backup, draft, change }: FieldsProps) {
+function RestoreFields({ stack, backup, range, draft, change }: FieldsProps) {
   const { to, parts, as, ttl } = draft;
   const volumes = useVolumes().value?.map(volumeName) ?? [];
   const field = (key: 'as' | 'ttl' | 'into' | 'table') => ({
@@ -125,11 +151,11 @@ function RestoreFields({ stack, backup, draft, change }: FieldsProps) {
       database: to === 'table' ? (databases.find((each) => parts.includes(each)) ?? databases[0] ?? '') : '',
     });
   const destinations = (['stack', 'fork', 'volume', 'table'] as const)
-    .filter((value) => value !== 'table' || databases.length > 0)
+    .filter((value) => value !== 'table' || range || databases.length > 0)
     .map((value) => ({ value, label: text(`to.${value}`) }));
   return (
     <>
-      {backup ? (
+      {backup || range ? (
         <ChoiceField label={text('destination')} value={to} choices={destinations} onChoice={choose} />
       ) : (
         <p>{forkText('description')}</p>
@@ -204,12 +230,12 @@ function PlanView({ plan }: { readonly plan: RestorePlan }) {
           {text(table.isReplaced ? 'tableReplaced' : 'tableCreated', { name: table.name, database: table.database })}
         </Status>
       )}
-      {(table ? [] : plan.volumes).map(({ stack, name, database = name, sizeBytes, isReplaced }) => (
+      {(table ? [] : plan.volumes).map(({ stack, name, database = name, sizeBytes, isReplaced, recoveredTo }) => (
         <div key={`${stack}/${name}`} class="wrap">
           <strong>{`${stack}/${database}`}</strong> <span class="muted small">{formatBytes(sizeBytes)}</span>
           <p>
             <Status tone={isReplaced ? 'warn' : 'ok'}>
-              {text(isReplaced ? 'loses' : 'created', { time: timeOf(plan.takenAt) })}
+              {text(isReplaced ? 'loses' : 'created', { time: timeOf(recoveredTo ?? plan.takenAt) })}
             </Status>
             {stillRespondsWarning(current.find((each) => each.stack === stack && each.name === name))}
           </p>

@@ -28,6 +28,7 @@ import {
 import { type DatabaseId, DatabaseStatus, databaseTopics, engineOf, nameOf, paramsOf } from './display.tsx';
 import { DumpDialog, ImportDialog } from './dump-dialogs.tsx';
 import { DatabaseLinksPanel } from './links-panel.tsx';
+import { RecoveryPanel } from './recovery-panel.tsx';
 import { StatsPanel } from './stats-panel.tsx';
 
 type Props = { readonly database: Database };
@@ -99,6 +100,7 @@ function DatabaseView({ database }: Props) {
         <DetailsPanel database={database} />
         <StatsPanel database={database} />
         <DatabaseLinksPanel database={database} />
+        <RecoveryPanel database={database} />
         <Timeline stack={database.stack} part={database.name} />
       </div>
     </>

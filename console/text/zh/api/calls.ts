@@ -134,4 +134,6 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.uplink.record': '发布工作主机的主机记录',
   'calls.uplink.view': '保存其网格视图',
   'calls.uplink.write': '保存工作主机的记录',
+  'calls.wal.flush': '存储数据库的最新日志',
+  'calls.wal.replay': '开始重放数据库日志',
 };

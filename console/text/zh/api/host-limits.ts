@@ -23,6 +23,7 @@ export const hostLimits: Record<keyof typeof english, string> = {
   'host-limits.name-shell-connections': '终端连接',
   'host-limits.name-ssh-connections': 'SSH 连接',
   'host-limits.name-port-forwards': '转发连接',
+  'host-limits.name-database-logs': '数据库日志归档',
   'host-limits.name-database-dumps': '数据库转储和导入',
   'host-limits.name-file-transfers': '文件传输',
   'host-limits.name-commits': '镜像保存任务',

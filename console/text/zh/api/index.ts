@@ -105,6 +105,7 @@ import { uplink } from './uplink.ts';
 import { users } from './users.ts';
 import { volumeFiles } from './volume-files.ts';
 import { volumes } from './volumes.ts';
+import { wal } from './wal.ts';
 import { whatif } from './whatif.ts';
 import { workerData } from './worker-data.ts';
 import { workers } from './workers.ts';
@@ -215,6 +216,7 @@ export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...users,
   ...volumeFiles,
   ...volumes,
+  ...wal,
   ...whatif,
   ...workerData,
   ...workers,

@@ -31,8 +31,9 @@ export const BackupOrigin = Type.Object({
 });
 export type BackupOrigin = Type.Static<typeof BackupOrigin>;
 
-export const BackupCause = Type.Enum(['manual', 'schedule', 'release-command', 'restore', 'fork', 'upload'], {
-  description: 'Why it was taken. `restore` has the data that a restore has replaced.',
+export const BackupCause = Type.Enum(['manual', 'schedule', 'release-command', 'restore', 'fork', 'upload', 'base'], {
+  description:
+    'Why it was taken. `restore` has the data that a restore has replaced. `base` starts the log archive of a database.',
 });
 export type BackupCause = Type.Static<typeof BackupCause>;
 
@@ -60,11 +61,14 @@ export const BackedUpVolume = Type.Object({
   /** Only the volume of another stack has an owner of its own. */
   ...BackupOrigin.properties,
   hostId: HostIdSchema,
+  /** No write after this time is in it. Absent if it was read in place. */
+  copiedAt: Type.Optional(Timestamp),
   /** When the volume was created or last reset. */
   dataSince: Type.Optional(Timestamp),
   settings: Type.Pick(VolumeRecord, ['sharing', 'multiWriter', 'image', 'createdAt']),
 });
 export type BackedUpVolume = Type.Static<typeof BackedUpVolume>;
+export type RestoredVolume = BackedUpVolume & RestoredData;
 
 /** Data that is not backed up, on purpose. `name` is a volume or a host path. */
 export const LeftOut = Type.Object({

@@ -7,14 +7,14 @@ import { imagePushFields } from '../../images/image-requests.ts';
 import { deployOptions } from '../../stacks/stack-options.ts';
 import { VolumeCopy, VolumeRecord } from '../../storage/volume.ts';
 import { TableRestore } from './restore.ts';
-import { BackupId, StoredData } from './stored-data.ts';
+import { BackupId, RestoredData } from './stored-data.ts';
 
 /** One volume that a restore fills. */
 export const RestoreTarget = Type.Object({
   stack: Name,
   volume: VolumeName,
   hostId: HostIdSchema,
-  data: StoredData,
+  data: RestoredData,
   /** They apply if the volume does not exist. */
   settings: Type.Optional(Type.Pick(VolumeRecord, ['sharing', 'multiWriter', 'image'])),
   /** When this data began. A later reset of the volume then no longer counts as a loss. */

@@ -13,8 +13,9 @@ const flag = (description: string) => Type.Optional(Type.Boolean({ description }
 export const RestoreRequest = requestBody('RestoreRequest', {
   backup: Type.Optional(Type.String({ ...BackupId, description: 'Default: the latest that has the requested parts.' })),
   at: Type.Optional(
-    Type.Union([Timestamp, Type.Literal('now')], {
-      description: 'Use the last backup from before this time. With `as`, `now` copies the running stack.',
+    Type.Union([Timestamp, Type.Literal('now'), Type.Literal('latest')], {
+      description:
+        'Use the last backup from before this time. PostgreSQL databases get exactly this time, or with `latest` the end of their log archive. With `as`, `now` copies the running stack.',
     }),
   ),
   place: Type.Optional(Type.String({ ...PlaceName, description: 'Read only from this place.' })),
@@ -57,12 +58,19 @@ export const RestorePlan = Type.Object(
     /** Absent for `at: now`. Send it as `backup` to restore what was planned. */
     backup: Type.Optional(BackupId),
     takenAt: Timestamp,
+    at: Type.Optional(Type.String({ description: 'Send it with `backup` to restore what was planned.' })),
     volumes: Type.Array(
       Type.Object({
         stack: Name,
         name: VolumeName,
         database: Type.Optional(Name),
         sizeBytes: Bytes,
+        recoveredTo: Type.Optional(
+          Type.String({
+            ...Timestamp,
+            description: 'The database gets this time from its log archive, instead of `takenAt`.',
+          }),
+        ),
         isReplaced: Type.Boolean({ description: 'It has data now, and loses what was written since `takenAt`.' }),
       }),
     ),

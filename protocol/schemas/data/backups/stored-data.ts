@@ -1,5 +1,5 @@
 import Type from 'typebox';
-import { Bytes, Name } from '../../foundation/common.ts';
+import { Bytes, Name, Timestamp } from '../../foundation/common.ts';
 import { DigestSchema } from '../../images/image.ts';
 
 /** A backup has the ULID of the operation that has taken it. */
@@ -45,3 +45,32 @@ export const StoredData = Type.Object({
   addedBytes: Bytes,
 });
 export type StoredData = Type.Static<typeof StoredData>;
+
+/** The container that replays a log. `path` is where it mounts the volume. */
+export const ReplayServer = Type.Object({
+  image: Type.String(),
+  resolvedImage: Type.Optional(Type.String()),
+  user: Type.Optional(Type.String()),
+  runtime: Type.Optional(Type.String()),
+  path: Type.String(),
+  login: Type.String(),
+});
+
+/** The archived log with which a restore rolls a backup of a database forward to the time `at`. */
+const WalReplay = Type.Object({
+  stack: Name,
+  database: Name,
+  chain: BackupId,
+  backup: BackupId,
+  /** When that backup was taken. */
+  baseMs: Type.Integer(),
+  at: Timestamp,
+  /** The position that the chain had reached. Absent if it has nothing after the backup. */
+  end: Type.Optional(Type.String()),
+  server: Type.Optional(ReplayServer),
+});
+export type WalReplay = Type.Static<typeof WalReplay>;
+
+/** What a restore fills a volume with. */
+export const RestoredData = Type.Object({ ...StoredData.properties, replay: Type.Optional(WalReplay) });
+export type RestoredData = Type.Static<typeof RestoredData>;

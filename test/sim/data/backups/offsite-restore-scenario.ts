@@ -47,7 +47,12 @@ export const memberOf = (mesh: MemoryMesh, { id, name }: MemoryHost) => ({
 /** Restores a backup on h1 of another world, whose hosts have the names of the old ones. Its h2 can `join` later. */
 export async function onRestored(
   old: MemoryMesh,
-  options: { readonly backupId?: string; readonly memoryBytes?: number; readonly address?: string },
+  options: {
+    readonly backupId?: string;
+    readonly memoryBytes?: number;
+    readonly address?: string;
+    readonly localImages?: string[];
+  },
   play: (mesh: MemoryMesh) => Promise<void>,
 ): Promise<void> {
   const { backupId, address, ...size } = options;

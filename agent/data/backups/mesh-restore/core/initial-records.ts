@@ -20,7 +20,12 @@ import {
 } from '../../../../foundation/hosts/records.ts';
 import { parseHistoryKey } from '../../../../foundation/mesh/core/records/keys.ts';
 import type { CatalogRecord } from '../../../../foundation/mesh/core/records/record.ts';
-import { backupRecords, meshBackupRecords, seedRecords } from '../../../../storage/archives/records.ts';
+import {
+  backupRecords,
+  meshBackupRecords,
+  seedRecords,
+  walPieceRecords,
+} from '../../../../storage/archives/records.ts';
 import { copyKey } from '../../../../storage/volumes/core/copies.ts';
 import { copyRecords, deletionRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
 import { dnsZoneRecords } from '../../../../traffic/dns/records.ts';
@@ -31,14 +36,18 @@ import { appRecords, restoreRecord, stackRecords, versionRecords } from '../../.
 import { type AnyBackup, isOffSite, joinData, onlyIn } from '../../core/places.ts';
 import { targetRecords } from '../../places/records.ts';
 import { meshScheduleRecord } from '../../schedules/records.ts';
+import { walArchiveRecords } from '../../wal/records.ts';
 import { offsiteRestoreRecord } from '../records.ts';
 import { restoredConstraints, withoutPins } from './drop-pins.ts';
 import type { RestoreInput } from './restore-input.ts';
 import { listed, notesOf } from './restore-notes.ts';
+import { restoredLogs } from './restored-logs.ts';
 import { newRecords, restoredRecords, valuesOf } from './restored-records.ts';
 
 /** These describe the hosts of the old mesh, or data that only they had. Subnets would make the tunnel contact those hosts. */
 const droppedKinds = [
+  walArchiveRecords,
+  walPieceRecords,
   assignmentRecords,
   hostIntentRecords,
   restartRecords,
@@ -70,9 +79,9 @@ export function initialRecords(input: RestoreInput, kinds: readonly AnyRecordKin
       ? record
       : { ...record, value: JSON.stringify({ ...JSON.parse(record.value), ...changes }) };
   });
-  const placeholders = placeholdersOf(input);
+  const { placeholders, ...logs } = restoredLogs(input, placeholdersOf(input));
   const pins = unpinned.size === 0 ? [] : [msg('offsite-restore.note-pins', listed([...unpinned]))];
-  const notes = [...input.notes, ...pins, ...notesOf(input, placeholders)];
+  const notes = [...input.notes, ...pins, ...logs.notes, ...notesOf(input, placeholders)];
   const shown = notes.slice(0, offsiteRestoreLimits.notes - 1);
   if (shown.length < notes.length) shown.push(msg('offsite-restore.note-more', { count: notes.length - shown.length }));
   const writes = [
@@ -87,6 +96,7 @@ export function initialRecords(input: RestoreInput, kinds: readonly AnyRecordKin
         notes: shown.map((note) => toDetail(note, offsiteRestoreLimits.detailLength)),
       },
     },
+    ...logs.writes,
     ...placeholders.map((copy) => ({ key: copyKey(copy), value: copy })),
   ];
   return [...kept, ...newRecords(writes, member)];

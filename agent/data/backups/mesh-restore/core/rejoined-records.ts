@@ -10,16 +10,24 @@ import {
   repositoryRecords,
   tagRecords,
 } from '../../../../images/registry/records.ts';
-import { backupRecords, meshBackupRecords, seedRecords } from '../../../../storage/archives/records.ts';
+import {
+  backupRecords,
+  meshBackupRecords,
+  seedRecords,
+  walPieceRecords,
+} from '../../../../storage/archives/records.ts';
 import { copyRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
 import { lanLeaseRecords } from '../../../../traffic/network/records.ts';
 import { withoutDeploys } from '../../../../workloads/apps/core/stacks.ts';
 import { restoreRecord, stackRecords } from '../../../../workloads/apps/records.ts';
 import { meshScheduleRecord, scheduleRecords } from '../../schedules/records.ts';
+import { walArchiveRecords } from '../../wal/records.ts';
 import { valuesOf } from './restored-records.ts';
 
 /** These say which data exists, how long it is kept and which addresses are in use. The later version wins. */
 const dataKinds = [
+  walArchiveRecords,
+  walPieceRecords,
   volumeRecords,
   seedRecords,
   backupRecords,

@@ -12,6 +12,10 @@ export interface RestoreInput {
   /** The backups of stacks in the target, in the same order. */
   readonly stacks: readonly BackupRecord[];
   readonly target: BackupTargetRecord;
+  /** Everything in the target. */
+  readonly snapshots?: readonly ResticSnapshot[];
+  /** True unless the user has chosen a backup. Databases then replay their archived log. */
+  readonly isLatest?: boolean;
   /** The digests of the blobs that were restored. */
   readonly blobs: ReadonlySet<string>;
   readonly notes: readonly Message[];

@@ -57,7 +57,9 @@ export function meshPlace(deps: PlacesDeps): Place {
       const { archive, sizeBytes } = await archiveStore.write(indexer?.scan(bytes) ?? bytes, {
         ...ownerOf(options),
         signal,
-        operationId: backupId.replace(idPrefix.backup, idPrefix.operation) as OperationId,
+        ...(!options.isWithoutOperation && {
+          operationId: backupId.replace(idPrefix.backup, idPrefix.operation) as OperationId,
+        }),
         indexOf: (frameSizes) => indexer?.finish(frameSizes),
       });
       const diskBytes = 'volume' in content ? content.volume.sizeBytes : sizeBytes;

@@ -27,7 +27,7 @@ export interface SavedStack {
   readonly backup: BackupRecord;
   /** The stack's records of that time, and the current records of the mesh. Absent if the backup has only data. */
   readonly records: (CatalogView & { readonly saved: CatalogView }) | undefined;
-  readonly volumes: readonly BackedUpVolume[];
+  readonly volumes: readonly RestoredVolume[];
   /** The selected data that the backup should have, and lacks. */
   readonly missing: readonly string[];
   readonly leftOut: readonly LeftOut[];
@@ -44,7 +44,9 @@ export function candidatesOf(
 ): BackupRecord[] {
   const usable = all
     .filter(({ cause, places }) => cause !== 'restore' && cause !== 'fork' && (!place || places.includes(place)))
-    .filter(({ takenAt }) => at === undefined || Date.parse(takenAt) <= Date.parse(at))
+    .filter(({ takenAt, cause }) =>
+      at === undefined ? cause !== 'base' : at === 'latest' || Date.parse(takenAt) <= Date.parse(at),
+    )
     // An upload may be much older than its id.
     .sort((a, b) => Date.parse(b.takenAt) - Date.parse(a.takenAt));
   const prefer = (backups: BackupRecord[], test: (backup: BackupRecord) => unknown) =>

@@ -55,10 +55,10 @@ export function whyTargetStranded(
 }
 
 /** Returns the volume that gets stored data. That of a database goes to its current volume, which an upgrade or an import has changed. */
-export function targetFor(view: CatalogView, stored: BackedUpVolume, into?: RestoreRequest['into']): RestoreTarget {
+export function targetFor(view: CatalogView, stored: RestoredVolume, into?: RestoreRequest['into']): RestoreTarget {
   const { hostId, refs, sizeBytes, addedBytes, database, dataSince } = stored;
   const { createdAt: _, ...settings } = stored.settings;
-  const data = { refs, sizeBytes, addedBytes };
+  const data = { refs, sizeBytes, addedBytes, ...(stored.replay && { replay: stored.replay }) };
   if (into) return { stack: into.stack, volume: into.name, hostId, data };
   const volume = (database && readDatabase(view, stored.stack, database.name)?.volume) ?? stored.name;
   return { stack: stored.stack, volume, hostId, data, settings, ...(dataSince && { dataSince }) };

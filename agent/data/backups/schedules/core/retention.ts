@@ -93,7 +93,8 @@ function irreplaceableOf(backups: readonly ListedBackup[]) {
  * @param backups newest first
  */
 export function expiredBackups(backups: readonly ListedBackup[], keep: Retention): ListedBackup[] {
-  const all = backups.filter(isAutomatic);
+  // The log archive deletes its own bases.
+  const all = backups.filter((backup) => isAutomatic(backup) && backup.cause !== 'base');
   const targets = [...new Set(all.flatMap(({ places }) => places.filter(isOffSite)))];
   const kept = new Set(
     [all, ...targets.map((target) => all.filter(({ places }) => places.includes(target)))]
@@ -116,7 +117,7 @@ export function backupToGiveUp(
   // It may be nested in the message of a partial backup.
   if (!JSON.stringify(reason).includes('"code":"archives.over-budget"')) return undefined;
   const own = listedBackupsOf(view, stack).filter(
-    (each) => each.isDefault && each.id !== failedId && isOfCurrentStack(view, stack, each),
+    (each) => each.isDefault && each.cause !== 'base' && each.id !== failedId && isOfCurrentStack(view, stack, each),
   );
   const kept = [own[0], own.find(isComplete), ...irreplaceableOf(own)];
   return own.findLast((backup) => !kept.includes(backup) && !isBeingRestored(view, backup.id))?.id;

@@ -1,0 +1,90 @@
+import { notice } from '../../../../protocol/compose/notices.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
+import { selectParts, stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
+import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
+import { finishedBackups } from '../core/backups.ts';
+import { isSameOrigin, withCurrentOwners } from '../core/owners.ts';
+import { joinData, onlyIn } from '../core/places.ts';
+import {
+  basedChainsOf,
+  COMMIT_LAG_MS,
+  chooseReplay,
+  piecesToReplay,
+  restorableRangesOf,
+  walArchiveOf,
+  withReplayServer,
+} from '../wal/core/chains.ts';
+
+const RANGES_NAMED_MAX = 4;
+
+/** Makes a request without a time or a backup go to the end of the log, if it restores a database whose volume is lost. */
+export function withLatestIfLost<T extends RestoreRequest>(
+  { records, volumeHost }: RestoreDeps,
+  stack: string,
+  request: T,
+): T {
+  const { at, backup, only, isDrill } = request;
+  if (at || backup || isDrill) return request;
+  const all = stackDataOf(records, stack).volumes.map(({ volume, ...rest }) => ({ ...volume, ...rest }));
+  const isLost = (only?.length ? selectParts(records, stack, all, only).selected : all).some(
+    ({ database, copy }) =>
+      database && problemOfCopy(copy, volumeHost.stateOf) && walArchiveOf(records, database).chains.length > 0,
+  );
+  return isLost ? { ...request, at: 'latest' } : request;
+}
+
+/** Gives a saved PostgreSQL volume the base and the log for a time, or says why it cannot have that time. */
+async function planReplay(
+  deps: RestoreDeps,
+  saved: SavedStack,
+  volume: BackedUpVolume,
+  { at, place }: RestoreRequest,
+  signal: AbortSignal,
+): Promise<[RestoredVolume, StackNotice?]> {
+  const [{ records, wal }, { backup, records: old }] = [deps, saved];
+  if (at === undefined || old === undefined || volume.database?.engine !== 'postgres') return [volume];
+  const id = { stack: volume.stack, name: volume.database.name };
+  const database = `${id.stack}/${id.name}`;
+  const storedMs = walArchiveOf(records, id).chains.at(-1)?.end.completeMs ?? Infinity;
+  if (at === 'latest' || Date.parse(at) + COMMIT_LAG_MS >= storedMs) await wal.flush(id, signal);
+
+  // The caller may read this volume, and so the other backups of its owner.
+  const origin = id.stack === backup.stack ? backup : volume;
+  const backups = finishedBackups(records, id.stack)
+    .filter((each) => isSameOrigin(withCurrentOwners(records, each), origin) && (!place || each.places.includes(place)))
+    .map((each) => (place ? onlyIn(each, [place]) : each));
+  const archive = walArchiveOf(records, id);
+  const chosen = chooseReplay(archive, backups, at);
+  if (chosen === undefined || Date.parse(chosen.replay.at) < Date.parse(backup.takenAt)) {
+    const ranges = restorableRangesOf(basedChainsOf(archive, backups))
+      .slice(-RANGES_NAMED_MAX)
+      .map(({ fromAt, toAt }) => `${fromAt} - ${toAt}`);
+    if (ranges.length === 0 || at === 'latest')
+      return [volume, notice('warning', msg('wal.no-log', { database, at: backup.takenAt }))];
+    return [volume, notice('error', msg('wal.out-of-range', { database, at, ranges, stack: backup.stack }))];
+  }
+  const { base, replay } = chosen;
+  if (base.volume.name !== volume.name || base.volume.database?.version !== volume.database.version)
+    return [volume, notice('error', msg('wal.other-version', { ...id, database, at }))];
+  if (piecesToReplay(records, replay) === undefined)
+    return [volume, notice('error', msg('wal.incomplete', { database }))];
+  return [
+    { ...volume, ...joinData([base.volume]), replay: withReplayServer(old, replay) },
+    notice('note', msg('wal.replays', { database, at: replay.at })),
+  ];
+}
+
+/** Rolls the PostgreSQL databases of a saved stack forward to the time of a request. */
+export async function withReplays(
+  deps: RestoreDeps,
+  saved: SavedStack,
+  request: RestoreRequest,
+  signal: AbortSignal,
+): Promise<SavedStack> {
+  const planned = await Promise.all(saved.volumes.map((volume) => planReplay(deps, saved, volume, request, signal)));
+  return {
+    ...saved,
+    volumes: planned.map(([volume]) => volume),
+    notices: [...saved.notices, ...planned.flatMap(([, each]) => each ?? [])],
+  };
+}

@@ -1,0 +1,81 @@
+import { IN_MESH } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
+import { ownerOf } from '../../../../foundation/access/core/access.ts';
+import { valuesUnder } from '../../../../foundation/catalog/core/values-under.ts';
+import { archivesIn, storedBytesOf } from '../../../../storage/archives/core/archives-of.ts';
+import { walPieceRecords } from '../../../../storage/archives/records.ts';
+import { readDatabase } from '../../../../storage/volumes/core/database-owners.ts';
+import { finishedBackups } from '../../core/backups.ts';
+import { scheduleOf } from '../../schedules/core/schedules.ts';
+import { walArchiveRecords } from '../records.ts';
+import { basedChainsOf, logTargetsOf, walArchiveOf, walPiecesOf } from './chains.ts';
+
+const DAY_MS = 86_400_000;
+const WINDOW_DAYS_MIN = 7;
+/** The record of a piece or a backup can arrive before that of its chain. */
+const SETTLED_MS = 10 * 60_000;
+
+const meshBytesOf = (pieces: readonly WalPiece[]): number => storedBytesOf(archivesIn(pieces.map(({ data }) => data)));
+
+/** Checks whether all logs together exceed a budget, and that of a database exceeds its share: its team's, divided among that team's logs. */
+export function isOverLogShare(view: CatalogView, id: DatabaseId, budgetBytes: number): boolean {
+  if (meshBytesOf([...valuesUnder(view, walPieceRecords.prefix())]) <= budgetBytes) return false;
+  const byTeam = Map.groupBy(valuesUnder(view, walArchiveRecords.prefix()), ({ stack }) =>
+    ownerOf(view, 'stack', stack),
+  );
+  const shares = byTeam.size * (byTeam.get(ownerOf(view, 'stack', id.stack))?.length ?? 1);
+  return meshBytesOf(walPiecesOf(view, id)) > budgetBytes / shares;
+}
+
+interface Circumstances {
+  readonly nowMs: number;
+  /** True while the last chain is being received. */
+  readonly isOngoing: boolean;
+  readonly isOverShare: boolean;
+}
+
+/**
+ * Decides what an archive keeps, and which places need a new base. It reaches back as many days as daily backups are kept, and at least
+ * a week. Over its share of the disk, it gives up the log of its oldest base, but never that of its only one.
+ */
+export function planLogRetention(view: CatalogView, id: DatabaseId, { nowMs, isOngoing, isOverShare }: Circumstances) {
+  const [archive, backups] = [walArchiveOf(view, id), finishedBackups(view, id.stack)];
+  const oldestMs = nowMs - Math.max(WINDOW_DAYS_MIN, scheduleOf(view, id.stack).keep.daily) * DAY_MS;
+  const all = basedChainsOf(archive, backups, isOngoing);
+  // The last chain of a database that is down has its newest data, however old that is.
+  const current = readDatabase(view, id.stack, id.name) && all.at(-1)?.source ? all.at(-1) : undefined;
+  const inWindow = all
+    .filter((chain) => chain === current || chain.end.completeMs >= oldestMs)
+    .flatMap(({ bases }) => bases.filter((_, index) => (bases[index + 1]?.readyMs ?? Infinity) > oldestMs));
+  const isTrimmed = isOverShare && inWindow.length > 1;
+  const kept = inWindow.slice(isTrimmed ? 1 : 0);
+  const chains = all.flatMap(({ bases, ...chain }): WalChain | [] => {
+    const first = bases.find((base) => kept.includes(base));
+    if (first !== undefined) return { ...chain, sinceMs: first.takenMs };
+    // Log without a base is of no use.
+    return chain.id === current?.id
+      ? { ...chain, sinceMs: Math.max(chain.sinceMs, chain.end.readMs - SETTLED_MS) }
+      : [];
+  });
+  const pieces = walPiecesOf(view, id).filter(({ chain, to }) => {
+    const sinceMs = chains.find((each) => each.id === chain)?.sinceMs;
+    return to.readMs < (sinceMs ?? (all.some((each) => each.id === chain) ? Infinity : nowMs - SETTLED_MS));
+  });
+  const isUnused = (backup: BackupRecord) =>
+    backup.cause === 'base' &&
+    backup.only?.[0] === id.name &&
+    !kept.some((base) => base.backup === backup) &&
+    Date.parse(backup.takenAt) < (kept.at(-1)?.takenMs ?? oldestMs);
+  const fresh =
+    isOverShare && !isTrimmed
+      ? []
+      : (current?.bases ?? []).filter((base) => kept.includes(base) && base.takenMs > oldestMs);
+  const hasBase = (place: string) =>
+    fresh.some(({ volume }) => place === IN_MESH || volume.refs.some((ref) => ref.place === place));
+  return {
+    chains,
+    isTrimmed,
+    expiredPieces: pieces,
+    expiredBases: backups.filter(isUnused),
+    placesWithoutBase: isOngoing ? [IN_MESH, ...logTargetsOf(view, id.stack)].filter((place) => !hasBase(place)) : [],
+  };
+}

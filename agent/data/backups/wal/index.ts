@@ -1,0 +1,79 @@
+import { fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
+import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
+import { valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
+import { problemCheck } from '../../../foundation/hosts/extension-points.ts';
+import { databaseDetails } from '../../databases/extension-points.ts';
+import { finishedBackups } from '../core/backups.ts';
+import { hasSameOwner } from '../core/owners.ts';
+import { basedChainsOf, restorableRangesOf, timeTextOf, walArchiveOf, whyNotArchived } from './core/chains.ts';
+import { chainStartMsOf } from './core/offsite-log.ts';
+import { maintainArchives } from './maintain-archives.ts';
+import { flushLog, isChainOngoing, receiveLogs } from './receive-logs.ts';
+import { walArchiveRecords } from './records.ts';
+import { serveReplays } from './replay-log.ts';
+
+/** How long a gap is listed as a problem. */
+const GAP_SHOWN_MS = 86_400_000;
+
+const failureCodes = {
+  read: 'wal.failing-log',
+  store: 'wal.failing-log',
+  upload: 'wal.failing-upload',
+  base: 'wal.failing-base',
+} as const;
+
+export const walModule = {
+  records: [walArchiveRecords],
+  adds: { problemCheck, recovery: databaseDetails },
+};
+
+function* findArchiveProblems({ records, view }: CheckedState): Generator<Finding> {
+  for (const { stack, database: app, chains, failures } of valuesUnder(records, walArchiveRecords.prefix())) {
+    // A database that is down has its own problem.
+    if (!view.containersOf(stack, app).some(({ ready }) => ready)) continue;
+    const database = `${stack}/${app}`;
+    for (const [code, failure] of new Map(failures.map((each) => [failureCodes[each.work], each])))
+      yield {
+        kind: 'archive.failing',
+        stack,
+        app,
+        key: code,
+        message: msg(code, { database }),
+        evidence: fromDetail(failure),
+      };
+    const [gap, last] = [chains.findLast(({ isAfterGap }) => isAfterGap), chains.at(-1)];
+    if (gap && last?.source && last.end.completeMs - chainStartMsOf(gap.id) < GAP_SHOWN_MS)
+      yield { kind: 'archive.gap', stack, app, message: msg('wal.gap', { database, at: timeTextOf(gap.sinceMs) }) };
+  }
+}
+
+/** Creates the services that archive the write-ahead log of PostgreSQL databases, and replay it. */
+export function createWalModule(base: WalModuleDeps) {
+  const deps: WalDeps = { ...base, records: catalogViewOf(base.catalog) };
+  const { records } = deps;
+  const stopped = new AbortController();
+  const { replay, removeHelpers } = serveReplays(deps);
+  deps.controllers.define({ name: 'wal-helpers', reconcile: removeHelpers });
+  if (!deps.isWorkerHost) {
+    receiveLogs(deps, stopped.signal);
+    maintainArchives(deps);
+  }
+
+  const adds: Implementations<typeof walModule.adds> = {
+    problemCheck: findArchiveProblems,
+    recovery(database) {
+      if (database.engine !== 'postgres') return {};
+      const [off, isOngoing] = [whyNotArchived(records, database), isChainOngoing(deps, database)];
+      const backups = finishedBackups(records, database.stack).filter((each) => hasSameOwner(records, each));
+      const ranges = restorableRangesOf(basedChainsOf(walArchiveOf(records, database), backups, isOngoing), isOngoing);
+      return { recovery: { ranges, ...(off && { off: toDetail(off) }) } };
+    },
+  };
+  const wal = {
+    replay,
+    flush: (id: DatabaseId, signal: AbortSignal) => flushLog(deps, id, signal),
+  };
+  return { services: { wal }, adds, stop: () => stopped.abort() };
+}
+
+export type WalServices = ReturnType<typeof createWalModule>['services'];

@@ -1,0 +1,104 @@
+import { PassThrough } from 'node:stream';
+import { frameOf } from '../../agent/data/backups/archive.ts';
+import { dropSlotCommand, readLogCommand, replayCommand } from '../../agent/data/backups/wal/scripts.ts';
+
+/*
+ * The write-ahead log of a simulated PostgreSQL server, whose data is the file `rows`. The file `wal` is one endless segment, with a
+ * line for each change that a poll has found. `slot` exists while the server has the archive's slot.
+ */
+type Files = Map<string, string>;
+type Commit = [atMs: number, keptLength: number, added: string];
+
+const commitsIn = (wal: string): Commit[] => wal.split('\n').flatMap((line) => (line ? [JSON.parse(line)] : []));
+const rowsAfter = (commits: readonly Commit[]) =>
+  commits.reduce((rows, [, kept, added]) => rows.slice(0, kept) + decodeURI(added), '');
+const linesOf = (commits: readonly Commit[]) => commits.map((commit) => `${JSON.stringify(commit)}\n`).join('');
+
+/** Returns the function that answers the queries of one session. */
+function serverOn(files: Files, clock: Clock) {
+  let logged = rowsAfter(commitsIn(files.get('wal') ?? ''));
+  return (sql: string): string | undefined => {
+    const [rows = '', wal = '', nowMs] = [files.get('rows'), files.get('wal'), Math.floor(clock.nowMs())];
+    if (sql.startsWith('DO')) return void files.set('slot', '');
+    if (sql.includes('system_identifier')) return `1 ${2 ** 30} 1024 ${nowMs}`;
+    const [, file, offset, size] = /pg_wal\/([\w.]+)', (\d+), (\d+)/.exec(sql) ?? [];
+    const isGone = file?.endsWith('.history') || Number(offset) < Number(files.get('wal-deleted') ?? 0);
+    if (file) return isGone ? '' : wal.slice(Number(offset), Number(offset) + Number(size));
+    const kept = rows.startsWith(logged) ? logged.length : 0;
+    if (rows !== logged || wal === '') files.set('wal', wal + linesOf([[nowMs, kept, encodeURI(rows.slice(kept))]]));
+    logged = rows;
+    return `${nowMs} 00000001 ${files.get('wal')?.length} ${nowMs}`;
+  };
+}
+
+/** Returns the exit code. It fails if the log has a hole, or is of another history than the base. */
+function replayOn(files: Files, input: string): number {
+  const [day, time] = input.split(' ');
+  const base = files.get('wal') ?? '';
+  let wal = base;
+  for (const { 0: header, 1: offset, 2: size, index } of input.matchAll(/[0-9A-F]{24} (\d+) (\d+)\n/g)) {
+    const bytes = input.slice(index + header.length, index + header.length + Number(size));
+    const known = wal.slice(Number(offset), Number(offset) + bytes.length);
+    if (Number(offset) > wal.length || !bytes.startsWith(known)) return 1;
+    wal += bytes.slice(known.length);
+  }
+  const later = commitsIn(wal.slice(base.length)).filter(([atMs]) => atMs <= Date.parse(`${day}T${time}:00`));
+  if (later.length > 0) files.set('rows', rowsAfter([...commitsIn(base), ...later]));
+  files.set('wal', base + linesOf(later));
+  files.delete('slot');
+  return 0;
+}
+
+function walExec(engine: FakeEngine, clock: Clock, engineId: string, script: string): Exec {
+  const container = () => engine.containers.find((each) => each.engineId === engineId);
+  const files = engine.volumes.get(Object.values(container()?.volumes ?? {})[0] ?? '')?.files ?? new Map();
+  const [output, exit, answer] = [
+    new PassThrough({ objectMode: true }),
+    Promise.withResolvers<number>(),
+    serverOn(files, clock),
+  ];
+  const end = (exitCode: number) => {
+    exit.resolve(exitCode);
+    output.end();
+  };
+  let input = '';
+  return {
+    id: 'wal',
+    output,
+    async write(bytes) {
+      while (container()?.state === 'paused') await new Promise<void>((resolve) => clock.after(100, resolve));
+      if (container()?.state !== 'running' || output.writableEnded) return end(137);
+      input += Buffer.from(bytes);
+      if (script !== readLogCommand[2]) return;
+      for (const value of input.split(/^(?=COPY|DO)/m).flatMap((sql) => answer(sql) ?? []))
+        output.write({
+          stream: 'stdout',
+          bytes: Buffer.concat([Buffer.alloc(21), frameOf(Buffer.from(value)), Buffer.alloc(2)]),
+        });
+      input = '';
+    },
+    endInput() {
+      if (script === dropSlotCommand[2]) files.delete('slot');
+      end(script === replayCommand[2] && !output.writableEnded ? replayOn(files, input) : 0);
+    },
+    resize: async () => {},
+    exitCode: () => exit.promise,
+    kill: async () => end(129),
+  };
+}
+
+/** Lets an engine answer the scripts of the log archive, which every PostgreSQL database gets, even if a test replaces its `exec`. */
+export function simulateWal(engine: FakeEngine, clock: Clock): void {
+  const scripts = [readLogCommand, dropSlotCommand, replayCommand].map((command) => command[2]);
+  const wrap =
+    (other: Engine['exec']): Engine['exec'] =>
+    async (engineId, request, signal) => {
+      const script = request.command[2] ?? '';
+      return scripts.includes(script) ? walExec(engine, clock, engineId, script) : other(engineId, request, signal);
+    };
+  let exec = wrap(engine.exec.bind(engine));
+  const set = (other: Engine['exec']) => {
+    exec = wrap(other);
+  };
+  Object.defineProperty(engine, 'exec', { get: () => exec, set, configurable: true });
+}
