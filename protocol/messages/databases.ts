@@ -39,7 +39,7 @@ export const databases = {
   'databases.cannot-unpack':
     "The database's image cannot unpack this file. Unpack it yourself: `{pipe} | shoal db import STACK/NAME - --yes`.",
   'databases.newer-archive':
-    'A newer pg_dump has written this archive. Run `shoal db upgrade` first, or convert it with the newer tools: `pg_restore -f - FILE | shoal db import STACK/NAME - --yes`.',
+    'A newer pg_dump has written this archive. Run `shoal db upgrade` first, or convert it with the newer tools: `{pipe} | shoal db import STACK/NAME - --yes`.',
   'databases.fix-dump':
     'If the dump needs an extension or a newer server, give the database an image that has it. Otherwise correct the dump, or dump again without that object. Then import again.',
   'databases.nothing-to-link':

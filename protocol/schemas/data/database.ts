@@ -34,7 +34,8 @@ const image = Type.String({
 });
 
 /** The database within a server that the connection string names. It needs no escaping in a URL. */
-export const LinkedName = Type.String({ pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}$' });
+export const LINKED_NAME = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}$/;
+export const LinkedName = Type.String({ pattern: LINKED_NAME.source });
 
 /** A volume, with the major version that can read it, the image that it was created with, and the database that links use in it. */
 export const DatabaseData = Type.Object({ volume: AppName, version, image, databaseName: LinkedName });

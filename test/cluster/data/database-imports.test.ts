@@ -37,6 +37,13 @@ describe('shoal db import', { tags: 'long' }, () => {
     expect(await asApp('SELECT current_database(), count(*) FROM t')).toBe('app|1000000');
   });
 
+  it('loses nothing if the unpacking ends while the server is busy', async () => {
+    await run(`{ echo 'CREATE TABLE t (v text);'
+      for n in {1..30}; do printf "SELECT pg_sleep(2.5); INSERT INTO t VALUES ('%0120000d');\\n" $n; done
+      } | gzip | gzip | shoal db import shop/db - --yes`);
+    expect(await asApp('SELECT count(*) FROM t')).toBe('30');
+  });
+
   it('needs a choice among several databases, and moves the linked app to it', async () => {
     const refused = await attempt('shoal db import shop/db all.gz --yes');
     expect([refused.exitCode, refused.err]).toEqual([2, expect.stringMatching(/app, old_shop.*--database-name/s)]);

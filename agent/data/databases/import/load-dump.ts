@@ -70,7 +70,7 @@ async function unpack(exec: Exec, file: Bytes, depth = 0): Promise<{ readonly st
     if (!(error instanceof ShoalError)) throw error;
     const { exitCode, output } = error.codedMessage.params;
     if (String(output).includes('unsupported version'))
-      throw new ShoalError('invalid-request', msg('databases.newer-archive'));
+      throw new ShoalError('invalid-request', msg('databases.newer-archive', { pipe: 'pg_restore -f - FILE' }));
     throw exitCode === COMMAND_NOT_FOUND ? refusal : error;
   });
 }

@@ -36,7 +36,7 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.incomplete-dump': '转储文件不完整：结尾没有“{ending}”。',
   'databases.cannot-unpack': '数据库的镜像无法解包此文件。请自行解包：`{pipe} | shoal db import STACK/NAME - --yes`。',
   'databases.newer-archive':
-    '此归档由更新版本的 pg_dump 写出。请先运行 `shoal db upgrade`，或用新版工具转换：`pg_restore -f - FILE | shoal db import STACK/NAME - --yes`。',
+    '此归档由更新版本的 pg_dump 写出。请先运行 `shoal db upgrade`，或用新版工具转换：`{pipe} | shoal db import STACK/NAME - --yes`。',
   'databases.fix-dump':
     '如果转储需要某个扩展或更新的服务器，请为数据库换用具备它的镜像。否则请修正转储，或在排除该对象后重新转储。然后再次导入。',
   'databases.nothing-to-link':

@@ -1,6 +1,5 @@
-import { Check } from 'typebox/value';
 import { type Message, msg } from '../../../../../protocol/messages/message.ts';
-import { LinkedName } from '../../../../../protocol/schemas/data/database.ts';
+import { LINKED_NAME } from '../../../../../protocol/schemas/data/database.ts';
 
 /** What an import may change or skip. Each has a message. */
 const changes = {
@@ -48,7 +47,7 @@ export function notesOf(lines: readonly string[]): Message[] {
 /** Decides which database of a loaded dump the links use. A single one takes their `current` name, unless the user has `chosen` it. */
 export function placeDatabases(lines: readonly string[], current: string, chosen: string | undefined): Loaded {
   const filled = namesIn(lines, 'filled');
-  const names = filled.filter((name) => Check(LinkedName, name)).slice(0, NAMES_SHOWN);
+  const names = filled.filter((name) => LINKED_NAME.test(name)).slice(0, NAMES_SHOWN);
   if (chosen !== undefined) return filled.includes(chosen) ? { source: chosen, target: chosen, names } : { names };
   if (filled.length > 1) return { names };
   const [source = current] = filled;
