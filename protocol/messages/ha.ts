@@ -40,5 +40,15 @@ export const ha = {
     'Writes to {database} wait, because fewer than two replicas work. Bring a host back, or continue on one server with `shoal db ha {database} --off --force`',
   'ha.replica-missing':
     'A replica of {database} is missing, and the loss of another would stop writes. If its host is removed or down for 10 minutes, it is replaced on a spare host, if there is one',
+  'ha.still-single':
+    'Database {database} is now a single server, without synchronous replication. {reason} When that is fixed, run `shoal db ha {database}`. Until then, restart any app that has a link for reads.',
+  'ha.restored-in-place':
+    'Database {database} starts on the restored data as a single server, and then gets new standbys. That needs three hosts. Otherwise it stays a single server.',
+  'ha.restored-single':
+    'Database {database} was highly available, and comes back as a single server. When three hosts can run it, run `shoal db ha {database}`.',
+  'ha.no-primary-to-copy':
+    'Database {database} had no steady primary to copy. Check it with `shoal db show {database}`, and try again.',
+  'ha.replica-volume':
+    'This volume belongs to one replica of a highly available database. Use {volume}, which stands for the whole database.',
   'ha.event-convert': 'A conversion of database {database} was started',
 } as const;

@@ -29,6 +29,7 @@ import { linksOf } from '../../traffic/network/core/database-links.ts';
 import { linkRecords, networkRecords } from '../../traffic/network/records.ts';
 import { appRecords, fileRecords, stackRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { secretRecords, secretVersionRecords } from '../../workloads/secrets/records.ts';
+import { withSingleServers } from '../databases/ha/core/single-servers.ts';
 import { checkFormat, damaged, encodeEntry, entryReader } from './archive.ts';
 import { imageManifestsOf, ownImagesOf } from './core/coverage.ts';
 import type { BackupsDeps } from './deps.ts';
@@ -172,7 +173,10 @@ function withSaved(current: CatalogView, writes: readonly Write[]): CatalogView 
   return { get: (key) => viewOf(key).get(key), list: (prefix) => viewOf(prefix).list(prefix) };
 }
 
-/** The saved records of a stack over the current ones of the mesh. `saved` has only saved ones, including networks, image manifests and tags. */
+/**
+ * The saved records of a stack over the current ones of the mesh, with each database as a single server. `saved` has only saved ones,
+ * unchanged, including networks, image manifests and tags.
+ */
 export type SavedDefinition = CatalogView & { readonly saved: CatalogView };
 
 /** Reads a stack, its linked databases and its images from a backup. The caller must have checked who may read it. */
@@ -196,5 +200,5 @@ export async function readDefinition(
     return others.length > 0 ? [...own, ...(await scan(databaseKinds, isOfDatabase))] : own;
   }
   const writes = definition ? await places.firstOf(definition, read) : [];
-  return { ...withSaved(current, writes), saved: overlay(EMPTY, writes) };
+  return { ...withSingleServers(withSaved(current, writes)), saved: overlay(EMPTY, writes) };
 }

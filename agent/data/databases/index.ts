@@ -11,7 +11,9 @@ import { appCommands, checkApp, checkSecret, checkVersion, checkVolume } from '.
 import { createDatabasesApi } from './databases-api.ts';
 import type { DatabasesDeps, DatabasesModuleDeps } from './deps.ts';
 import { convertOperation } from './ha/convert-database.ts';
+import { recordPrimaries } from './ha/record-primaries.ts';
 import { findReplicaProblems, replaceLostReplicas } from './ha/replace-replicas.ts';
+import { replicateAgain } from './ha/replicate-again.ts';
 import { rotatePassword } from './passwords/rotate-password.ts';
 import { ServerPasswords } from './passwords/server-passwords.ts';
 import { removeDatabase } from './remove-database.ts';
@@ -50,6 +52,7 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
   const api = createDatabasesApi(deps);
   const passwords = new ServerPasswords(deps);
   replaceLostReplicas(deps);
+  recordPrimaries(deps);
   const isOwn = (command: Command) =>
     deps.ownCommands.has(command) ||
     deps.senderOf(command)?.subject.type === 'database' ||
@@ -67,7 +70,11 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     upgrade: upgradeDatabase(deps),
     remove: removeDatabase(deps),
   };
-  return { api, services: { ...api, databaseTasks: deps.tasks }, adds };
+  return {
+    api,
+    services: { ...api, replicateAgain: replicateAgain.bind(undefined, deps), databaseTasks: deps.tasks },
+    adds,
+  };
 }
 
 export type DatabasesServices = ReturnType<typeof createDatabasesModule>['services'];

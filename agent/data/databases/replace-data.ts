@@ -17,9 +17,15 @@ import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import type { StepOptions } from '../../foundation/operations/steps.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
+import { inTurn } from '../../stacks/deploys/delete-parts.ts';
 import { currentCopy, readVolume } from '../../storage/volumes/core/copies.ts';
 import type { Replacement } from '../../storage/volumes/core/database-owners.ts';
-import { databaseImport, databaseUpgrade, readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import {
+  databaseImport,
+  databaseUpgrade,
+  primaryVolumeOf,
+  readDatabase,
+} from '../../storage/volumes/core/database-owners.ts';
 import { canFailOverAutomatically } from '../../storage/volumes/core/standby-copies.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
@@ -29,6 +35,10 @@ import { Server } from './container-tasks.ts';
 import { databaseWrite, dataOf, deployedVersionOf, fullNameOf, keptVolumesOf } from './core/databases.ts';
 import { helpersOf, isolated, withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';
+import { currentOf, toSingleServer } from './ha/conversion.ts';
+import { checkHosts } from './ha/convert-database.ts';
+import { asSingleServer } from './ha/core/specs.ts';
+import { replicateAgain } from './ha/replicate-again.ts';
 import { LoadTarget } from './import/load-dump.ts';
 import { linkedNameOf, loadUpload } from './import/load-upload.ts';
 import { restartClients } from './passwords/rotate-password.ts';
@@ -67,6 +77,7 @@ export function upgradeDatabase(deps: DatabasesDeps): OperationKind {
       const { database, from, to } = op.input;
       const { source, target } = helpersOf(op.record.id, database);
       await replacer.startNewServer();
+      await replacer.leaveReplicas();
       op.undo(`start-again ${database}`, (step) => replacer.startOnOldVolume(step), untilItWorks);
       await op.command(`stop ${database}`, { kind: 'app.undeploy', ...replacer.onApp });
       await replacer.startTemporary(source, from.volume, () => replacer.oldVersion);
@@ -85,6 +96,7 @@ export function upgradeDatabase(deps: DatabasesDeps): OperationKind {
         LOAD,
       );
       await replacer.switchOver([source, target]);
+      await replacer.replicate();
     },
   });
 }
@@ -127,8 +139,12 @@ export const importDatabase = (deps: DatabasesDeps): OperationKind =>
         { ...LOAD, isOnce: true },
       );
       replacer.databaseName = await linkedNameOf(op, loaded);
+      await replacer.leaveReplicas();
       await replacer.switchOver([target]);
-      await replacer.moveLinks();
+      await inTurn(
+        () => replacer.replicate(),
+        () => replacer.moveLinks(),
+      );
     },
   });
 
@@ -155,11 +171,14 @@ class DataReplacer {
   databaseName: string;
   readonly #deps: DatabasesDeps;
   readonly #op: Op<Replacement>;
+  /** The version of the app on the old volume. */
+  #appVersion: number;
 
   constructor(deps: DatabasesDeps, op: Op<Replacement>) {
     this.#deps = deps;
     this.#op = op;
     this.databaseName = op.input.to.databaseName;
+    this.#appVersion = op.input.from.appVersion;
     this.onApp = { stack: op.stack, app: op.input.database, cluster: op.input.from.cluster };
   }
 
@@ -167,7 +186,7 @@ class DataReplacer {
   get oldVersion(): Version {
     const { records } = this.#deps;
     const { stack, app: name } = this.onApp;
-    const { appVersion: version } = this.#op.input.from;
+    const version = this.#appVersion;
     const app = readApp(records, stack, name);
     const old = app && readVersion(records, app, version);
     if (old === undefined)
@@ -185,13 +204,52 @@ class DataReplacer {
       if (this.database.volume !== from.volume || !this.#isOnOldVolume || readVolume(records, stack, to.volume))
         throw new ShoalError('conflict', msg('databases.changed', { database: fullNameOf(this.database) }));
     });
+    if (op.input.ha)
+      await op.step('check replica hosts', (step) => checkHosts(this.#deps, this.database, this.#newVersion, step));
     op.atEnd((record) => this.#finish(record));
     op.undo(`delete-volume ${to.volume}`, (step) => step.run({ kind: 'volume.delete', stack, volume: to.volume }));
     await op.step(`create-volume ${to.volume}`, (step) => {
-      const plannedHostId = currentCopy(records, stack, from.volume)?.hostId;
+      const plannedHostId = currentCopy(records, stack, primaryVolumeOf(this.database))?.hostId;
       return step.run({ kind: 'volume.create', stack, volume: to.volume, ...(plannedHostId && { plannedHostId }) });
     });
     await this.startTemporary(helpersOf(op.record.id, database).target, to.volume, () => this.#newVersion);
+  }
+
+  /** Converts a highly available database to a single server, so that the volume that it keeps has the data of its primary. */
+  async leaveReplicas(): Promise<void> {
+    const [deps, op] = [this.#deps, this.#op];
+    if (op.input.ha === undefined) return;
+    this.#replicateAfterFailure();
+    const convert = async (step: StepScope) => {
+      await toSingleServer(deps, step, this.database, 'refuse');
+      return currentOf(deps, this.database).version.number;
+    };
+    this.#appVersion = await op.step(`leave-replicas ${op.input.database}`, convert, { isUninterruptible: true });
+  }
+
+  /** Converts it again. Clients have written to the new data by now, so a failure does not return to the old. */
+  async replicate(): Promise<void> {
+    const op = this.#op;
+    const { ha, database, to } = op.input;
+    if (ha === undefined) return;
+    await op.commit();
+    const failure = await failureOf(
+      op.step(`replicate ${database}`, async (step) => {
+        await step.write(() => this.#finish(op.record));
+        await replicateAgain(this.#deps, step, this.database, ha);
+      }),
+    );
+    if (failure === undefined) return;
+    op.note(msg('databases.switched', { image: to.image, volume: to.volume }));
+    throw failure;
+  }
+
+  #replicateAfterFailure(): void {
+    const { ha, database } = this.#op.input;
+    if (ha)
+      this.#op.undo(`replicate ${database}`, (step) => replicateAgain(this.#deps, step, this.database, ha), {
+        isUninterruptible: true,
+      });
   }
 
   /** Starts a server without a network. */
@@ -218,6 +276,7 @@ class DataReplacer {
     const { database, from, to } = op.input;
     for (const app of temporary) await op.command(`delete-app ${app}`, { kind: 'app.delete', stack, app });
     await op.commit();
+    this.#replicateAfterFailure();
     op.undo(`start-again ${database}`, (step) => this.startOnOldVolume(step), untilItWorks);
     await op.step(`copy-settings ${to.volume}`, (step) => this.#copySettings(step));
     await op.step(`start ${database}`, async (step) => {
@@ -262,7 +321,7 @@ class DataReplacer {
 
   async startOnOldVolume(step: StepScope): Promise<void> {
     if (!this.#isOnOldVolume) await step.run({ kind: 'app.undeploy', ...this.onApp });
-    await this.#deploy(step, { version: this.#op.input.from.appVersion });
+    await this.#deploy(step, { version: this.#appVersion });
   }
 
   get database(): DatabaseRecord {
@@ -275,13 +334,13 @@ class DataReplacer {
 
   get #isOnOldVolume(): boolean {
     const { stack, app: name } = this.onApp;
-    return deployedVersionOf(this.#deps.records, { stack, name })?.version.number === this.#op.input.from.appVersion;
+    return deployedVersionOf(this.#deps.records, { stack, name })?.version.number === this.#appVersion;
   }
 
   get #newVersion(): Runnable {
     const { resolvedImage: _image, platforms: _platforms, spec, ...old } = this.oldVersion;
     const to = { ...this.#op.input.to, databaseName: this.databaseName };
-    return { ...old, ...to, spec: withData(spec, this.database, to) };
+    return { ...old, ...to, spec: withData(asSingleServer(spec, this.database), this.database, to) };
   }
 
   #deploy(step: StepScope, fields: Partial<CommandOf<'app.deploy'>>): Promise<void> {
@@ -315,7 +374,6 @@ class DataReplacer {
   /** The record names the new volume only once the database is healthy on it. It lists the other one, if that exists. */
   #finish({ problem, isCommitted, steps }: SequentialRecord): Write[] {
     const [op, { records }] = [this.#op, this.#deps];
-    const { from } = op.input;
     const to = { ...op.input.to, databaseName: this.databaseName };
     const database = readDatabase(records, op.stack, op.input.database);
     if (database === undefined || database.volume === to.volume) return [];
@@ -325,7 +383,7 @@ class DataReplacer {
       return [databaseWrite({ ...database, ...dataOf(to), keptVolumes: [...kept, old] })];
     }
     const isDown = (findStep(steps, `start-again ${database.name}`)?.state ?? 'done') !== 'done';
-    const names = { database: fullNameOf(database), version: from.appVersion };
+    const names = { database: fullNameOf(database), version: this.#appVersion };
     op.note(isDown ? msg('databases.not-reverted', names) : msg('databases.reverted'));
     if (!isCommitted && findStep(steps, `delete-volume ${to.volume}`)?.state === 'done') return [];
     op.note(msg('databases.new-volume-kept', { volume: to.volume }));

@@ -30,6 +30,7 @@ import { localContext, predictVerdict } from '../../workloads/apps/local-decisio
 import { appRecords } from '../../workloads/apps/records.ts';
 import { deployedVersionOf, fullNameOf, passwordSecretOf } from '../databases/core/databases.ts';
 import { serverFor } from '../databases/core/saved-server.ts';
+import { withSingleServers } from '../databases/ha/core/single-servers.ts';
 import { withPinnedImage } from '../databases/with-pinned-image.ts';
 import type { ForkOptions, PlannedFork } from './api.ts';
 import { copyDefinition, copySecrets, readSecret } from './copy-definition.ts';
@@ -116,7 +117,7 @@ export async function planFork(
 ): Promise<PlannedFork> {
   const { name: stack, stored, lift = [], ttlMs, healthyDeadlineMs, isDataOnly, drill } = options;
   const { secretValues, clock } = deps;
-  const old = { ...deps, records: stored?.records ?? deps.records };
+  const old = { ...deps, records: stored?.records ?? withSingleServers(deps.records) };
   const only = stored?.hasOnlyDatabases ? stored.backup.volumes : undefined;
   const running = readRunningStack(old, source, only !== undefined);
   const team = checkRequest(deps, source, options);

@@ -48,10 +48,12 @@ export const databaseImagePin = {
 };
 
 /** The image that was built for the replicas, and the digest of the one that it was built from. */
-const HighAvailability = Type.Object({
+export const HighAvailability = Type.Object({
   image: ResolvedImageName,
   platforms: Type.Optional(Platforms),
   base: Type.Object(databaseImagePin),
+  /** The replica that was last seen as the primary. It has the newest data while all are stopped. */
+  primary: Type.Optional(Type.Object({ replica: Type.Integer({ minimum: 0, maximum: 2 }), since: Timestamp })),
 });
 export type HighAvailability = Type.Static<typeof HighAvailability>;
 

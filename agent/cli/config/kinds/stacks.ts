@@ -136,12 +136,12 @@ const databases = defineKind({
   noun: 'database',
   path: 'stacks/*/databases/*',
   name: DatabaseName,
-  schema: Type.Pick(DatabaseRequest, ['engine', 'version', 'image', 'cluster', 'memoryBytes', 'constraints']),
-  resets: { cluster: 'default' },
+  schema: Type.Pick(DatabaseRequest, ['engine', 'version', 'image', 'cluster', 'memoryBytes', 'constraints', 'ha']),
+  resets: { cluster: 'default', ha: false },
   needs: 'database.create',
-  routes: ['createDatabase', 'deleteDatabase'],
+  routes: ['createDatabase', 'convertDatabase', 'deleteDatabase'],
   read: (mesh) =>
-    mesh.fromItems(mesh.list('listDatabases'), async ({ stack, name, engine, image, status }) => {
+    mesh.fromItems(mesh.list('listDatabases'), async ({ stack, name, engine, image, status, ha }) => {
       if (status === 'removed') return undefined;
       const running = await runningVersionOf(stack, name, mesh);
       if (running === undefined)
@@ -159,15 +159,18 @@ const databases = defineKind({
         ...(memoryBytes && { memoryBytes }),
         ...(constraints && { constraints }),
         cluster: running.deployment.cluster,
+        ha: ha !== undefined,
       };
       return { names: [stack, name], values };
     }),
   async review(update) {
     refuseChange(update, ['engine', 'cluster'], 'give the database a new name');
     refuseChange(update, ['version', 'image'], `run it first: shoal db upgrade ${update.names.join('/')}`);
+    // A line that is missing in a file must not end synchronous replication.
+    if (update.before?.ha) refuseChange(update, ['ha'], `run it first: shoal db ha ${update.names.join('/')} --off`);
     return {};
   },
-  async put({ names: [stack = '', name = ''], values, change, before }, mesh, runner) {
+  async put({ names: [stack = '', name = ''], values, change: { ha, ...change }, before }, mesh, runner) {
     const { api } = mesh;
     const running = before && (await runningVersionOf(stack, name, mesh));
     if (!running)
@@ -175,7 +178,9 @@ const databases = defineKind({
     const { version, deployment } = running;
     const body = { cluster: deployment.cluster, spec: { ...version.spec, ...change } };
     const query = { keepImageOf: String(version.number) };
-    await runner.follow(await api.send('deploy', { params: { stack, app: name }, query, body }));
+    if (Object.keys(change).length > 0)
+      await runner.follow(await api.send('deploy', { params: { stack, app: name }, query, body }));
+    if (ha) await runner.follow(await api.send('convertDatabase', { params: { stack, database: name }, body: { ha } }));
   },
   dataOf: async () => 'its data and its password',
   remove: async ({ names: [stack = '', database = ''] }, { api }, runner) =>

@@ -19,7 +19,9 @@ interface Place {
 
 const databaseOf = async ({ stack, name }: Volume, mesh: Mesh) =>
   (await mesh.list('listDatabases')).find(
-    (each) => each.stack === stack && (each.volume === name || each.keptVolumes.some(({ volume }) => volume === name)),
+    (each) =>
+      each.stack === stack &&
+      ([each.volume, `${each.volume}-etcd`].includes(name) || each.keptVolumes.some(({ volume }) => volume === name)),
   );
 
 /** Replicas and images create these by themselves. */
@@ -96,7 +98,7 @@ const settingsIn = (place: Place): Kind =>
 
 async function volumeOmissions(volume: Volume, of: Stack, mesh: Mesh): Promise<string[]> {
   const database = await databaseOf(volume, mesh);
-  if (database && (database.status === 'removed' || database.volume !== volume.name))
+  if (database && (database.status === 'removed' || database.keptVolumes.some((kept) => kept.volume === volume.name)))
     return [`all of it, because it has the old data of database ${database.name}`];
   const { backup, backupMode, backupCommand, standbyIntervalMs } = volume;
   const hasSettings = (backup ?? backupMode ?? backupCommand) !== undefined || standbyIntervalMs;

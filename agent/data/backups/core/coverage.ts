@@ -11,6 +11,7 @@ import {
   stackDataOf,
   writablePathsOf,
 } from '../../../stacks/deploys/core/stack-data.ts';
+import { withSingleServers } from '../../databases/ha/core/single-servers.ts';
 
 /**
  * Lists the data of a stack that its backups leave out.
@@ -43,7 +44,8 @@ export function leftOutOf(
 }
 
 /** Lists the deployed images of a stack and its linked databases that were pushed to the mesh. */
-export function ownImagesOf(view: CatalogView, stack: string): BackupRecord['images'] {
+export function ownImagesOf(catalog: CatalogView, stack: string): BackupRecord['images'] {
+  const view = withSingleServers(catalog);
   const linked = linkedDatabasesOf(view, stack).flatMap((database) =>
     deployedVersions(view, database.stack).filter(({ app }) => app === database.name),
   );

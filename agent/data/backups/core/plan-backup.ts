@@ -54,7 +54,10 @@ export function planStackBackup(
   const wanted = all.filter(({ isOptedOut }) => !isOptedOut || cause === 'restore' || cause === 'fork');
   const { selected, unknown } = only ? selectParts(view, stack, all, only) : { selected: wanted, unknown: [] };
   const deploy = currentDeployOf(view, stack);
-  const state = [deploy?.operationId, selected.map(({ copy, database }) => [copy.id, database?.version])];
+  const state = [
+    deploy?.operationId,
+    selected.map(({ copy, database }) => [copy.id, database?.version, database?.ha?.primary]),
+  ];
   return {
     volumes: selected.slice(0, limits.backupVolumes),
     surplus: selected.slice(limits.backupVolumes),
@@ -83,6 +86,11 @@ export function replacementOf(
   const holder = databaseOperationOf(view, database) ?? lockHolderOf(view, { stack, name: volumeLockOf(name) });
   return holder?.kind === 'volume-move' ? undefined : holder;
 }
+
+/** Checks whether a database has got another primary since the plan. A former one may be halfway through a rewind. */
+export const hasNewPrimary = (view: CatalogView, { database }: PlannedVolume): boolean =>
+  database?.ha !== undefined &&
+  readDatabase(view, database.stack, database.name)?.ha?.primary?.since !== database.ha.primary?.since;
 
 /** Lists the volumes of a backup whose database has switched to other data since, or is doing so. */
 export const switchedDatabases = (view: CatalogView, { volumes }: BackupRecord): BackedUpVolume[] =>
@@ -121,7 +129,9 @@ export function replicaSets(view: CatalogView, all: readonly PlannedVolume[], or
   return [...Map.groupBy(all, ({ copy }) => copy.hostId)].flatMap(([hostId, ofHost]) =>
     joinedBy(ofHost, linksOf).map((volumes): VolumeSet => {
       const modes = volumes.map(({ volume }) => order.mode ?? backupSettingOf(view, volume, 'backupMode') ?? 'pause');
-      const mode = (['stop', 'pause'] as const).find((each) => modes.includes(each)) ?? 'live';
+      const wanted = (['stop', 'pause'] as const).find((each) => modes.includes(each)) ?? 'live';
+      // A primary that is stopped hands over its role, which would spoil every copy.
+      const mode = wanted === 'stop' && volumes.some(({ database }) => database?.ha) ? 'pause' : wanted;
       return { hostId, volumes, mode: order.isStopped ? 'stopped' : mode };
     }),
   );

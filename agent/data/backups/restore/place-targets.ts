@@ -2,6 +2,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
+import { haDatabaseOn, haVolumesOf } from '../../../storage/volumes/core/database-owners.ts';
 import { linkedVolumes } from '../../../storage/volumes/core/mounts.ts';
 import { usersOf } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
@@ -24,7 +25,9 @@ export async function placeTargets(
   for (const target of targets) {
     const { stack, volume } = target;
     const linked = linkedVolumes(records, stack, volume);
-    const holder = linked
+    const database = haDatabaseOn(records, stack, volume);
+    // A restore ends the other replicas of a database, which makes room on their hosts.
+    const holder = [...linked, ...(database ? haVolumesOf(records, database) : [])]
       .flatMap((name) => currentCopy(records, stack, name)?.hostId ?? [])
       .find((hostId) => volumeHost.stateOf(hostId) === 'up');
     const key = usersOf(records, [target]).length > 0 ? `${stack}/${linked.toSorted()[0]}` : target.hostId;

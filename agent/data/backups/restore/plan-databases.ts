@@ -1,13 +1,15 @@
 import { msg } from '../../../../protocol/messages/message.ts';
+import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { BackedUpVolume } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { recreationIn } from '../../../stacks/deploys/running-stack.ts';
-import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { haSecretOf, haVolumesOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { type SavedServer, serverFor } from '../../databases/core/saved-server.ts';
+import { withSingleServers } from '../../databases/ha/core/single-servers.ts';
 import { readSecret } from '../../forks/copy-definition.ts';
 import { linksTo } from '../../links/core/links.ts';
 import type { RestoredDatabase } from './core/changes.ts';
@@ -38,7 +40,7 @@ export function planDatabase(
   stored: BackedUpVolume,
   { into, isDataOnly }: RestoreRequest,
 ): PlannedDatabase[] {
-  const { records } = deps;
+  const records = withSingleServers(deps.records);
   const { stack, volume } = targetFor(records, stored, into);
   const current = records.list(databaseRecords.prefix(stack)).find(({ value }) => value.volume === volume)?.value;
   const { saved, data } = savedDatabaseOf(old, stored);
@@ -72,9 +74,22 @@ export function planDatabase(
   // The backup of a removed database has no server that could replace the current one.
   if (engine !== base.engine || (current && !deploy && current.engine !== engine))
     draft.report('error', msg('restores.other-engine', { database, engine }));
-  const isSameName = current?.databaseName === databaseName;
-  const server = deploy && !(isDataOnly && isSameServer && isSameName && running) && serverFor(deploy, base, record);
-  return [{ record, ...(encryptedPassword && { encryptedPassword }), ...server }];
+  const { ha } = readDatabase(deps.records, stack, name) ?? {};
+  if (ha) draft.report('warning', msg('ha.restored-in-place', { database }));
+  else if (!current && old && readDatabase(old.saved, stack, name)?.ha)
+    draft.report('warning', msg('ha.restored-single', { database }));
+  const unchanged = isDataOnly && isSameServer && current?.databaseName === databaseName && running;
+  const wanted = unchanged ? ha && unchanged : deploy;
+  const server = wanted && serverFor(wanted, base, record);
+  return [{ record, ...(encryptedPassword && { encryptedPassword }), ...server, ...(ha && { ha }) }];
+}
+
+/** Returns the commands that delete the standbys, the etcd data and the credentials of a database that has become a single server. */
+export function replicaDeletionsOf(view: CatalogView, { record, ha }: PlannedDatabase): Command[] {
+  if (ha === undefined) return [];
+  const { stack, name } = record;
+  const volumes = haVolumesOf(view, record).map((volume): Command => ({ kind: 'volume.delete', stack, volume }));
+  return [...volumes, { kind: 'secret.delete', stack, secret: haSecretOf(name) }];
 }
 
 /** Reports a database that others use, or that the stack no longer does. */

@@ -22,7 +22,7 @@ import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { describeApp } from '../../../stacks/deploys/present.ts';
 import { isError } from '../../../stacks/deploys/stack-planner.ts';
 import { activation, copiesOf, copyKey, currentCopy, volumeWrite } from '../../../storage/volumes/core/copies.ts';
-import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { haDatabaseOn, primaryVolumeOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
@@ -54,7 +54,7 @@ import { distinctApps, draftCopyOf, targetFor, usersOf } from './core/targets.ts
 import type { RestoreDeps } from './deps.ts';
 import { placeTargets } from './place-targets.ts';
 import type { PlannedDatabase } from './plan-databases.ts';
-import { changedSecret, planDatabase, reportShared } from './plan-databases.ts';
+import { changedSecret, planDatabase, replicaDeletionsOf, reportShared } from './plan-databases.ts';
 import type { SavedApps } from './plan-definition.ts';
 import { planSource, reviewOf, savedAppsOf } from './plan-definition.ts';
 import { reportData, reportDefinition, reportLostTargets, reportOtherDeploy } from './report-in-place.ts';
@@ -169,7 +169,8 @@ export class InPlacePlanner {
   }
 
   #isAvailable({ stack, volume }: RestoreTarget): boolean {
-    const copy = currentCopy(this.#deps.records, stack, volume);
+    const database = haDatabaseOn(this.#deps.records, stack, volume);
+    const copy = currentCopy(this.#deps.records, stack, database ? primaryVolumeOf(database) : volume);
     return copy !== undefined && problemOfCopy(copy, this.#deps.volumeHost.stateOf) === undefined;
   }
 
@@ -221,7 +222,8 @@ export class InPlacePlanner {
       ...placed.map((target) => activation(records, draftCopyOf(records, target))),
     ]);
     const images = apply(definition || servers.length > 0 ? imageCommandsOf(records, this.#saved) : []);
-    const objects = apply(this.#objects(targets, [...servers, ...others]));
+    const deletions = this.#databases.flatMap((database) => replicaDeletionsOf(records, database));
+    const objects = apply([...deletions, ...this.#objects(targets, [...servers, ...others])]);
     const companions = [...servers, ...apps].flatMap(
       (deploy) => draftApp(draft, deploy.stack, asPinnedApp(deploy)) ?? [],
     );

@@ -8,7 +8,7 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { currentDeployOf } from '../../../stacks/deploys/core/history.ts';
 import { releaseCommandJobOf } from '../../../stacks/deploys/core/release-command-jobs.ts';
-import { fullNameOf, stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
+import { fullNameOf, keyOfVolume, stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
 import { ordinaryAppsOf } from '../../../stacks/deploys/running-stack.ts';
 import { takenRoutesOf } from '../../../traffic/ingress/core/route-decisions.ts';
@@ -41,7 +41,7 @@ export function reportData(
     warn(draft, taken, (routes) => msg('stopped-stacks.routes-taken', { routes }));
   }
   const restored = targets.map(fullNameOf);
-  const all = into ? [] : stackDataOf(records, stack).volumes.map(({ copy }) => fullNameOf(copy));
+  const all = into ? [] : stackDataOf(records, stack).volumes.map(({ volume }) => keyOfVolume(volume));
   const kept = all.filter((name) => !restored.includes(name));
   warn(draft, kept, (names) => msg('restores.not-restored', { names }));
 }

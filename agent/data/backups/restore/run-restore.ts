@@ -18,6 +18,7 @@ import { fullNameOf, keyOfVolume } from '../../../stacks/deploys/core/stack-data
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { containersOf } from '../../../stacks/deploys/stop-stack.ts';
 import { copiesOf, copyKey, currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
+import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
@@ -115,6 +116,8 @@ class Restore {
       (runningOperationOf(records, stack) || deployStateOf(records, stack)?.operationId !== this.#changes.basedOn)
     )
       throw changed(stack);
+    for (const { record, ha } of this.#changes.databases)
+      if (readDatabase(records, record.stack, record.name)?.ha?.image !== ha?.image) throw changed(keyOfVolume(record));
     for (const target of input.volumes) {
       const refused = refuseTarget(records, stack, target);
       if (refused !== undefined) throw new ShoalError(refused.code, refused.codedDetail);

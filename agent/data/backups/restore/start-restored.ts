@@ -11,6 +11,7 @@ import type { StepScope, Steps } from '../../../foundation/operations/step-scope
 import { failureOf } from '../../../foundation/operations/steps.ts';
 import { RETRY_DELAYS_MS } from '../../../stacks/deploys/core/dependencies.ts';
 import { actingFor } from '../../../stacks/deploys/core/stack-actor.ts';
+import { keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 import { inTurn } from '../../../stacks/deploys/delete-parts.ts';
 import { awaitFirstStart } from '../../../stacks/deploys/deploy-app.ts';
 import { containersOf, healthOf } from '../../../stacks/deploys/stop-stack.ts';
@@ -54,10 +55,16 @@ export function startRestored(deps: RestoreDeps, op: Op<RestoreInput>, changes: 
       },
     ] as const;
   const ofSource = source ? [[`deploy ${op.stack}`, (step: StepScope) => step.run(source)] as const] : [];
+  const conversions = changes.databases.flatMap(({ record, ha }) =>
+    ha
+      ? [[`replicate ${keyOfVolume(record)}`, (step: StepScope) => deps.replicateAgain(step, record, ha)] as const]
+      : [],
+  );
   const start = async (step: StepScope) => {
     await sendToAllHosts(deps, operationRecords.key(op.record.id), step);
     await inTurn(
       () => step.all(changes.servers.map(deployStep), { keepsGoing: true }),
+      () => step.all(conversions, { keepsGoing: true }),
       () => runCommands(deps, step, 'link-databases', changes.links),
       () => step.all([...ofSource, ...changes.apps.map(deployStep)], { keepsGoing: true }),
       () => (hasFailedStep(step) ? step.step('keep-apps', (inner) => keepApps(deps, inner, changes)) : undefined),

@@ -5,19 +5,22 @@ import { msg } from '../../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
 import { errorOf } from '../../../foundation/operations/core/lifecycle.ts';
 import { failureOf } from '../../../foundation/operations/steps.ts';
-import { backupSettingOf, keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
+import { backupSettingOf, fullNameOf, keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 import { dropWrites } from '../../../storage/archives/core/drop-writes.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import type { VolumeRef } from '../../../storage/volumes/point-in-time.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
+import { holderOf } from '../../databases/ha/core/replicas.ts';
 import { leftOutOf } from '../core/coverage.ts';
 import { isAllOrNothing } from '../core/operations.ts';
 import { backupFailure, isOffSite, sumOf, withFailures } from '../core/places.ts';
 import {
   describePlanned,
+  hasNewPrimary,
   type PlannedVolume,
   planStackBackup,
   replacementOf,
@@ -104,6 +107,8 @@ export class StackCopier {
         key: id,
         waitMs: BUSY_WAIT_MS,
       };
+    const failover = this.#failoverOf(volume);
+    if (failover !== undefined) return failover;
     if (problem?.status === 'missing') return { error: new ShoalError('conflict', problem.reason), key: '', waitMs: 0 };
     if (state !== 'down' && state !== 'gone') return undefined;
     return {
@@ -111,6 +116,20 @@ export class StackCopier {
       key: hostId,
       waitMs: HOST_WAIT_MS,
     };
+  }
+
+  /** Returns an obstacle if the replicas of a database run, and the planned copy is not that of their primary. */
+  #failoverOf(volume: PlannedVolume) {
+    const { deps, isStopped } = this.#run;
+    const { stack, database, copy } = volume;
+    if (database?.ha === undefined || isStopped) return undefined;
+    const running = deps.view
+      .containersOf(stack, database.name)
+      .filter((each) => isReachable(each) && each.wanted !== 'stopped');
+    const isOutdated = hasNewPrimary(deps.records, volume);
+    if (!isOutdated && (running.length === 0 || holderOf(running, 'primary')?.hostId === copy.hostId)) return undefined;
+    const error = new ShoalError('conflict', msg('ha.no-primary-to-copy', { database: keyOfVolume(database) }));
+    return { error, key: copy.id, waitMs: isOutdated ? 0 : HOST_WAIT_MS };
   }
 
   async #waitFor(listVolumesNow: () => readonly PlannedVolume[]): Promise<void> {
@@ -145,7 +164,7 @@ export class StackCopier {
     await Promise.all(
       [...byHost].map(async ([hostId, sets]) => {
         const ofHost = sets.flatMap((set) => set.volumes);
-        const result = await this.#runTask({ hostId, mode, volumes: ofHost }, together);
+        const result = await this.#copySet({ hostId, mode, volumes: ofHost }, together);
         if (!(result instanceof ShoalError)) results.push(result);
         else if (isAllOrNothing(cause) || result.codedMessage.code.endsWith('too-slow'))
           results.push(failedSet(ofHost, result));
@@ -185,7 +204,7 @@ export class StackCopier {
     for (let attempt = 1; ; attempt++) {
       await this.#waitFor(() => set.volumes);
       const [obstacle] = set.volumes.flatMap((volume) => this.obstacleOf(volume) ?? []);
-      const result = obstacle?.error ?? (await this.#runTask(set, this.#pauseOf([set.hostId])));
+      const result = obstacle?.error ?? (await this.#copySet(set, this.#pauseOf([set.hostId])));
       if (!(result instanceof ShoalError)) return result;
       if (result.code !== 'host-unreachable' || attempt >= ATTEMPTS_MAX) return failedSet(set.volumes, result);
     }
@@ -196,15 +215,28 @@ export class StackCopier {
     return { id: `${this.#run.step.record.id}/${this.#run.deps.clock.random()}`, hostIds };
   }
 
+  /** The copy of a highly available database counts only if its replica is still the primary afterwards. */
+  async #copySet(set: VolumeSet, together: { id: string; hostIds: HostId[] }): Promise<CopiedVolumes | ShoalError> {
+    const result = await this.#runTask(set, together);
+    if (!set.volumes.some(({ database }) => database?.ha)) return result;
+    for (const { copy } of set.volumes) this.#waitingSince.delete(copy.id);
+    await this.#waitFor(() => set.volumes.filter((volume) => this.#failoverOf(volume)));
+    if (result instanceof ShoalError) return result;
+    const [failover] = set.volumes.flatMap((volume) => this.#failoverOf(volume) ?? []);
+    if (failover === undefined) return underPlannedNames(result, set);
+    await this.#run.step.write(() => dropWrites(result.volumes));
+    return failover.error;
+  }
+
   async #runTask(
     { hostId, mode, volumes }: VolumeSet,
     together: { id: string; hostIds: HostId[] },
   ): Promise<CopiedVolumes | ShoalError> {
     const { deps, step, id: backupId, places, command, isDefault = false, freedBytes = 0, isStopped } = this.#run;
     const { stack } = step.record;
-    const wanted = volumes.map(({ stack, name, copy, volume }) => ({
+    const wanted = volumes.map(({ stack, copy, volume }) => ({
       stack,
-      name,
+      name: copy.volume,
       copyId: copy.id,
       command: isStopped ? [] : (command ?? backupSettingOf(deps.records, volume, 'backupCommand') ?? []),
     }));
@@ -287,6 +319,19 @@ export class StackCopier {
       error: first && errorOf({ ...first.failure, code: first.code }),
     };
   }
+}
+
+/** Gives the data of a primary the name of its database's volume, whichever replica it is. */
+function underPlannedNames(result: CopiedVolumes, { volumes }: VolumeSet): CopiedVolumes {
+  const planned = new Map(volumes.map(({ stack, name, copy }) => [fullNameOf(copy), { stack, name }]));
+  return {
+    ...result,
+    volumes: result.volumes.map((each) => ({ ...each, ...planned.get(keyOfVolume(each)) })),
+    failed: result.failed.map((each) => {
+      const volume = planned.get(each.key);
+      return volume ? { ...each, key: keyOfVolume(volume) } : each;
+    }),
+  };
 }
 
 /** One stack whose record cannot be stored must not fail the backup of the whole mesh. */

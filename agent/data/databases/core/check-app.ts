@@ -106,6 +106,8 @@ export function checkVolume(view: CatalogView, command: CommandOf<'volume.update
     checkNotBusy(view, record);
     if (record.ha && command.kind === 'volume.update' && command.standbyIntervalMs)
       throw new ShoalError('conflict', msg('ha.no-standby'));
+    if (command.kind === 'volume.update' && ofReplicas.includes(command.volume))
+      throw new ShoalError('conflict', msg('ha.replica-volume', { volume: `${record.stack}/${record.volume}` }));
     if (command.kind === 'volume.update' && command.multiWriter === true)
       throw new ShoalError('conflict', msg('databases.one-replica', { database: fullNameOf(record) }));
   }

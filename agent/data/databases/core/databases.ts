@@ -205,14 +205,15 @@ export function replaceData(
   const busy = refuseBusy(view, record);
   if (busy) return busy;
   const deployed = deployedVersionOf(view, record);
-  if (deployed?.deployment.replicas !== 1) return refuse('conflict', msg('databases.not-running', { database }));
+  if (!deployed?.deployment.replicas) return refuse('conflict', msg('databases.not-running', { database }));
   const id = runningOperation(view, deployed.deployment)?.id;
   if (id !== undefined) return refuse('in-progress', msg('databases.busy', { database, id }));
   if (keptVolumesOf(view, record).length >= KEPT_VOLUMES_MAX)
     return refuse('conflict', msg('databases.too-many-volumes', { database, max: KEPT_VOLUMES_MAX }));
   const isUpgrade = command.kind === 'database.upgrade';
-  const { image } = isUpgrade ? command : deployed.version.spec;
-  const { resolvedImage, platforms } = isUpgrade ? command : deployed.version;
+  const { ha } = record;
+  const { image } = isUpgrade ? command : ha ? record : deployed.version.spec;
+  const { resolvedImage, platforms } = isUpgrade ? command : (ha?.base ?? deployed.version);
   const version = versionOfImage(record.engine, image);
   if (typeof version !== 'string') return version;
   if (isUpgrade && compareMajorVersions(version, record.version) <= 0)
@@ -220,6 +221,7 @@ export function replaceData(
   const volume = nextVolumeName(view, record, record);
   const input = {
     database: record.name,
+    ...(ha && { ha }),
     from: { volume: record.volume, cluster: deployed.deployment.cluster, appVersion: deployed.version.number },
     ...(!isUpgrade && command.databaseName !== undefined && { chosenName: command.databaseName }),
     to: {

@@ -39,7 +39,8 @@ export async function checkHosts(
   throw new ShoalError('unplaceable', msg('common.lines', { lines: [msg('ha.needs-hosts'), ...lines] }));
 }
 
-async function checkServer(deps: DatabasesDeps, step: StepScope, id: DatabaseId): Promise<void> {
+/** Checks that a running single server can become highly available. @throws ShoalError conflict, unplaceable */
+export async function checkServer(deps: DatabasesDeps, step: StepScope, id: DatabaseId): Promise<void> {
   const what = msg('databases.waiting-for-server', { database: fullNameOf(id) });
   const { deployment } = await step.wait(what, () => deployedVersionOf(deps.records, id), { timeoutMs: 30_000 });
   await step.join(runningOperation(deps.records, deployment)?.id);

@@ -3,7 +3,7 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { nextDataOf } from '../../../storage/volumes/core/database-owners.ts';
+import { haSecretOf, haVolumesOf, nextDataOf } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
 import type { PinnedDocument } from './change-set.ts';
 import { notice } from './draft.ts';
@@ -14,7 +14,9 @@ type Part = 'app' | 'volume' | 'secret';
 /** Returns the database that an app, volume or secret of a stack belongs to, as `stack/name`. */
 export function databaseOf(view: CatalogView, stack: string, part: Part, name: string): string | undefined {
   const found = view.list(databaseRecords.prefix(stack)).find(({ value: database }) => {
-    if (part !== 'volume') return name === (part === 'app' ? database.name : database.passwordSecret);
+    if (part === 'app') return name === database.name;
+    if (part === 'secret') return [database.passwordSecret, haSecretOf(database.name)].includes(name);
+    if (haVolumesOf(view, database).includes(name)) return true;
     return [database, ...database.keptVolumes, nextDataOf(view, database)].some((data) => data?.volume === name);
   });
   return found && `${stack}/${found.value.name}`;

@@ -8,7 +8,12 @@ import { isSystemPath } from '../../../../protocol/system-paths.ts';
 import { valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
-import { nextDataOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import {
+  haVolumesOf,
+  nextDataOf,
+  primaryVolumeOf,
+  readDatabase,
+} from '../../../storage/volumes/core/database-owners.ts';
 import { baseName, normalPath, workloadsOf } from '../../../storage/volumes/core/mounts.ts';
 import { databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { databaseKeyOf, linksOf } from '../../../traffic/network/core/database-links.ts';
@@ -20,6 +25,7 @@ export type VolumeRef = Pick<VolumeRecord, 'stack' | 'name'>;
 /** A local volume that has a copy. */
 export interface StackVolume {
   readonly volume: VolumeRecord;
+  /** For a highly available database, this is the copy of its primary, which may belong to another volume. */
   readonly copy: VolumeCopy;
   /** Present if a database runs on it. A linked one may be in another stack. */
   readonly database?: DatabaseRecord;
@@ -48,7 +54,7 @@ export const backupSettingOf = <Key extends 'backup' | 'backupMode' | 'backupCom
 /**
  * Returns the data that belongs together with a stack: all its volumes, and the current volumes of its linked databases.
  * `retired` has those that an upgrade or an import of a database has replaced, and `leftOut` what Shoal cannot copy.
- * A volume that has never held anything is in no list.
+ * A volume that has never held anything is in no list, and neither are those that high availability adds.
  */
 export function stackDataOf(view: CatalogView, stack: string) {
   const own = [...valuesUnder(view, databaseRecords.prefix(stack))];
@@ -57,6 +63,7 @@ export function stackDataOf(view: CatalogView, stack: string) {
   const unused = own
     .flatMap((each) => [each.keptVolumes, nextDataOf(view, each) ?? []].flat())
     .map(({ volume }) => volume);
+  const ofReplicas = own.flatMap((each) => (each.ha ? haVolumesOf(view, each) : []));
   const mounts = workloadsOf(view, stack).flatMap((workload) => workload.mounts);
   const volumes: StackVolume[] = [];
   const retired: StackVolume[] = [];
@@ -66,11 +73,12 @@ export function stackDataOf(view: CatalogView, stack: string) {
     ...linked.flatMap((each) => readVolume(view, each.stack, each.volume) ?? []),
   ]) {
     const { name, nfs, plugin, image } = volume;
-    const copy = currentCopy(view, volume.stack, name);
+    const database = databases.get(keyOfVolume(volume));
+    if (database === undefined && ofReplicas.includes(name)) continue;
+    const copy = currentCopy(view, volume.stack, database ? primaryVolumeOf(database) : name);
     if (nfs ?? plugin) leftOut.push({ reason: nfs ? 'nfs' : 'plugin', stack: volume.stack, name });
     // A copy for an image's empty `VOLUME` does not tie its replica to a host, but a restored one would.
     if (nfs || plugin || copy === undefined || (copy.isDisposable && image)) continue;
-    const database = databases.get(keyOfVolume(volume));
     const hasNoBackup =
       volume.stack === stack && mounts.some((mount) => mount.name === baseName(name) && mount.noBackup);
     const isOptedOut = !(backupSettingOf(view, volume, 'backup') ?? !hasNoBackup);

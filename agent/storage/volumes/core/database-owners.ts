@@ -4,6 +4,7 @@ import {
   DatabaseName,
   type DatabaseRecord,
   databaseImagePin,
+  HighAvailability,
   LinkedName,
 } from '../../../../protocol/schemas/data/database.ts';
 import { AppName, Name } from '../../../../protocol/schemas/foundation/common.ts';
@@ -33,6 +34,16 @@ export const haVolumesOf = (view: CatalogView, record: Pick<DatabaseRecord, 'sta
     .flatMap(({ data, etcd }) => [data, etcd])
     .filter((name) => name !== record.volume && view.get(volumeRecords.key(record.stack, name)) !== undefined);
 
+/** Returns the highly available database that has a volume: its own, that of a standby, or one of etcd. */
+export const haDatabaseOn = (view: CatalogView, stack: string, volume: string): DatabaseRecord | undefined =>
+  view
+    .list(databaseRecords.prefix(stack))
+    .find(({ value }) => value.ha && [value.volume, ...haVolumesOf(view, value)].includes(volume))?.value;
+
+/** Names the volume that has the newest data of a database. */
+export const primaryVolumeOf = (record: DatabaseRecord): string =>
+  replicaVolumesOf(record)[record.ha?.primary?.replica ?? 0]?.data ?? record.volume;
+
 export const databaseLock = (name: string): string => `database ${name}`;
 
 /** The input of an import or an upgrade. Both fill a new volume, and then switch the database to it. */
@@ -40,6 +51,8 @@ const Replacement = Type.Object({
   database: DatabaseName,
   /** The deployment that a failure returns to. */
   from: Type.Object({ volume: AppName, cluster: Name, appVersion: Type.Integer({ minimum: 1 }) }),
+  /** Present if the database is highly available before and afterwards. */
+  ha: Type.Optional(HighAvailability),
   to: Type.Object({ ...DatabaseData.properties, ...databaseImagePin }),
   /** The database of an import's dump that a user has chosen for the links. `to` has their name from before. */
   chosenName: Type.Optional(LinkedName),

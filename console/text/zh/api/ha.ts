@@ -36,5 +36,13 @@ export const ha: Record<keyof typeof english, string> = {
     '{database} 正常工作的副本少于两个，写入正在等待。请恢复一台主机，或用 `shoal db ha {database} --off --force` 以单服务器继续运行',
   'ha.replica-missing':
     '{database} 缺少一个副本，再失去一个将无法写入。其主机被移除或停机 10 分钟后，如有空闲主机，副本会在其上重建',
+  'ha.still-single':
+    '数据库 {database} 现在是单个服务器，没有同步复制。{reason} 解决后请运行 `shoal db ha {database}`。在此之前，请重启使用只读链接的应用。',
+  'ha.restored-in-place':
+    '数据库 {database} 会先以单个服务器在恢复的数据上启动，然后获得新的备库。这需要三台主机，否则它将保持为单个服务器。',
+  'ha.restored-single':
+    '数据库 {database} 原为高可用，恢复后是单个服务器。有三台主机可以运行它时，请运行 `shoal db ha {database}`。',
+  'ha.no-primary-to-copy': '数据库 {database} 没有可供复制的稳定主库。请用 `shoal db show {database}` 检查后重试。',
+  'ha.replica-volume': '此卷属于高可用数据库的一个副本。请使用代表整个数据库的 {volume}。',
   'ha.event-convert': '已开始转换数据库 {database}',
 };

@@ -43,6 +43,7 @@ import type { RestoreInput } from './restore-input.ts';
 import { listed, notesOf } from './restore-notes.ts';
 import { restoredLogs } from './restored-logs.ts';
 import { newRecords, restoredRecords, valuesOf } from './restored-records.ts';
+import { withoutReplicas } from './without-replicas.ts';
 
 /** These describe the hosts of the old mesh, or data that only they had. Subnets would make the tunnel contact those hosts. */
 const droppedKinds = [
@@ -64,7 +65,8 @@ const droppedKinds = [
 const PLACEHOLDER_NAME = 'not-restored';
 
 /** Returns the first catalog of a mesh that is restored from an off-site backup. It is paused, and names no old host. */
-export function initialRecords(input: RestoreInput, kinds: readonly AnyRecordKind[]): CatalogRecord[] {
+export function initialRecords(saved: RestoreInput, kinds: readonly AnyRecordKind[]): CatalogRecord[] {
+  const input = withoutReplicas(saved);
   const { records, meshes, member, target } = input;
   const [{ id: backupId, takenAt: backedUpAt }] = meshes;
   const [hostId, restoredAt] = [member.hostId as HostId, member.joinedAt];

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../../../protocol/errors.ts';
 import type { OperationId } from '../../../../../protocol/ids.ts';
 import type { Command, CommandOf } from '../../../../../protocol/schemas/commands.ts';
-import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
+import type { DatabaseRecord, HighAvailability } from '../../../../../protocol/schemas/data/database.ts';
 import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView, DecideContext, Write } from '../../../../foundation/catalog/core/verdict.ts';
@@ -19,6 +19,8 @@ export interface RestoredDatabase {
   readonly record: DatabaseRecord;
   /** Present if it differs from the current one. */
   readonly encryptedPassword?: string;
+  /** Present if it is highly available now. It is restored as a single server, and then converted again. */
+  readonly ha?: HighAvailability;
 }
 
 /** What a restore in place does besides replacing data, in this order. Any steward can perform it without planning again. */

@@ -14,7 +14,7 @@ import { operationType } from '../../../../foundation/operations/core/operation-
 import { fullNameOf } from '../../../../stacks/deploys/core/stack-data.ts';
 import { splitContent } from '../../../../stacks/deploys/core/stacks.ts';
 import { currentCopy, readVolume, volumeWrite } from '../../../../storage/volumes/core/copies.ts';
-import { databaseLock } from '../../../../storage/volumes/core/database-owners.ts';
+import { databaseLock, haDatabaseOn } from '../../../../storage/volumes/core/database-owners.ts';
 import { volumeLockOf } from '../../../../storage/volumes/core/operations.ts';
 import { hostNameOf, refuseWork } from '../../../../storage/volumes/core/start-operation.ts';
 import { mayHold } from '../../../../storage/volumes/core/worker-volumes.ts';
@@ -47,6 +47,8 @@ export function refuseTarget(view: CatalogView, restored: string, target: Restor
   const { stack, volume: name, hostId, replaces } = target;
   const [volume, current] = [fullNameOf(target), currentCopy(view, stack, name)];
   if (!isSameTeam(view, restored, stack)) return refuse('conflict', msg('restores.transferred', { stack }));
+  const { volume: own = name } = haDatabaseOn(view, stack, name) ?? {};
+  if (own !== name) return refuse('conflict', msg('ha.replica-volume', { volume: `${stack}/${own}` }));
   if (!mayUseHost(view, ownerOf(view, 'stack', stack), hostId)) return refuse('conflict', msg('teams.host-reserved'));
   if (current?.hostId !== hostId && !mayHold(view, hostId, stack, name, true))
     return refuse('conflict', msg('worker-data.not-allowed', { host: hostNameOf(view, hostId), volume }));

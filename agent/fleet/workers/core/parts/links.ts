@@ -30,7 +30,9 @@ export const linksPart: ViewPart = {
 /** Keeps the parts of the connection string. */
 function redactedDatabase(database: DatabaseRecord): ViewRecord {
   const { stack, name, engine, user, databaseName, passwordSecret, createdAt } = database;
-  const hidden = { volume: HIDDEN, version: '0', image: HIDDEN, keptVolumes: [] };
+  // A link for reads leads to the standbys only if there are some.
+  const ha = database.ha && { ha: { image: `hidden@sha256:${'0'.repeat(64)}`, base: {} } };
+  const hidden = { volume: HIDDEN, version: '0', image: HIDDEN, keptVolumes: [], ...ha };
   const value: DatabaseRecord = { stack, name, engine, user, databaseName, passwordSecret, createdAt, ...hidden };
   return { key: databaseRecords.key(stack, name), value };
 }
