@@ -13,7 +13,7 @@ import { RealHost } from '../../framework/real-host.ts';
 import { SmtpServer } from '../../framework/smtp-server.ts';
 
 const PEBBLE = join(import.meta.dirname, '../../cluster/traffic/serve-pebble.ts');
-const IMAGES = ['python:3.13-slim', 'redis:7', 'nginx:alpine', 'postgres:18=postgres-18'];
+const IMAGES = ['python:3.13-slim', 'redis:7', 'nginx:alpine', 'postgres:15-bookworm=postgres-apt'];
 
 /**
  * Starts all that is not part of the mesh, on the registry's machine: Knot for example.com, Unbound as the resolver of hosts and

@@ -48,6 +48,8 @@ export async function startSite() {
   const values: readonly (readonly [string | RegExp, string])[] = [
     ['https://git.example.com/shop.git', repository.url],
     ['s3:https://s3.example.com/backups/shoal', bucket.address],
+    // Only this stand-in has the packages that high availability installs.
+    ['--engine postgres', '$& --image postgres:15-bookworm'],
     ['KEY_ID', bucket.accessKeyId ?? ''],
     ['smtp.example.com', `${smtp.settings.host} --port ${smtp.settings.port}`],
     [/.* setting set acme .*/, `$& --directory ${acme.directory}`],

@@ -32,7 +32,7 @@ const certificateOf = async (site: Site, url: string) => (await site.visit(url))
 const containersOf = async (site: Site, app: string): Promise<Container[]> =>
   JSON.parse(await site.inspect(`shoal ps ${app} --json`));
 const standbyAtMs = async (site: Site) =>
-  Date.parse(JSON.parse(await site.inspect('shoal volume show shop/postgres-data-1 --json')).standby.takenAt);
+  Date.parse(JSON.parse(await site.inspect('shoal volume show shop/visits --json')).standby.takenAt);
 
 /** Waits until visitors get a commit, with all that the user has set up, and its containers have replaced the old ones. */
 async function waitUntilLive(site: Site, commit: string): Promise<void> {
@@ -157,6 +157,8 @@ const loseHost: Step = async (site, reader) => {
   assert.match(advice, /You cannot safely lose/);
   const commands = new Set(advice.match(/(?<=^ +\$ ).*/gm));
   assert(commands.delete('shoal host add --worker'), advice);
+  assert(commands.delete('shoal db ha shop/postgres'), advice);
+  await reader.type('shoal db ha shop/postgres', [[/to confirm/, 'shop/postgres']]);
   for (const command of commands) await reader.type(command);
   reader.transcript.push(
     await eventually('every member to be safe', async () => {
@@ -166,15 +168,11 @@ const loseHost: Step = async (site, reader) => {
     }),
   );
   const [, host = ''] =
-    /^shop-postgres\S+ +(\S+)/m.exec(await reader.next('shoal ps')) ?? assert.fail('it names no host');
+    /^(?=.*\bprimary\b)shop-postgres\S+ +(\S+)/m.exec(await reader.next('shoal ps')) ?? assert.fail('it names no primary');
 
   await using visitors = keepOrdering(site);
   const { orders } = visitors;
-  const copiedAtMs = await eventually('a standby copy with new orders', async () => {
-    const atMs = await standbyAtMs(site);
-    assert(orders.some(({ id, endedAtMs }) => id !== undefined && endedAtMs < atMs));
-    return atMs;
-  });
+  await eventually('visitors to write', async () => assert(orders.length >= STEADY_ORDERS));
   assert.deepEqual(
     orders.filter(({ id }) => id === undefined),
     [],
@@ -195,25 +193,21 @@ const loseHost: Step = async (site, reader) => {
 
   const stored = new Set(await page<string[]>(site, '/orders'));
   const lost = orders.filter(({ id }) => id !== undefined && !stored.has(id));
-  assert.deepEqual(
-    lost.filter(({ sentAtMs, endedAtMs }) => endedAtMs < copiedAtMs || sentAtMs > offAtMs),
-    [],
-  );
+  assert.deepEqual(lost, [], 'acknowledged orders were lost');
   const secondsOf = (atMs = cutAtMs) => ((atMs - cutAtMs) / 1_000).toFixed(0);
   const [first, last] = [later().find(({ id }) => id !== undefined), later().findLast(({ id }) => id === undefined)];
   reader.note(
     `first write ${secondsOf(first?.endedAtMs)} s after the power cut; last failed one sent after ${secondsOf(last?.sentAtMs)} s`,
   );
-  reader.note(`${lost.length} orders lost, with a standby copy from ${secondsOf(copiedAtMs)} s`);
   await eventually('DNS to leave out the lost host', () => assertResolvesToLiveHosts(site, SHOP));
 
   const mail = await eventually('the e-mail', async () => site.smtp.mails[1] ?? assert.fail('none has arrived'));
   reader.transcript.push(`Subject: ${mail.subject}\n${mail.text}`);
   assert(mail.subject.includes(`Host ${host} was lost`), mail.subject);
-  assert.match(mail.text, new RegExp(`Failed over shop/postgres-data-1 from ${host}`));
+  assert.match(mail.text, /shop\/postgres/);
   await reader.offTheClock(async () => {
     const sinceMs = Date.now();
-    await eventually('updates of the new standby', async () => assert((await standbyAtMs(site)) > sinceMs + QUIET_MS));
+    await eventually('updates of the standby of Redis', async () => assert((await standbyAtMs(site)) > sinceMs + QUIET_MS));
     assert.deepEqual(site.smtp.mails.slice(2), []);
   });
 };
@@ -257,6 +251,7 @@ const loseEveryHost: Step = async (site, reader) => {
     [/secret key/, bucket.secretAccessKey ?? ''],
   ]);
   assert.match(report, /volumes +2 of 2 restored/);
+  assert.match(report, /comes back as a single server.*shoal db ha shop\/postgres/s);
   assert.match(report, /app office\/web: .*host add --worker/);
   site.setRecords(recordsIn(report));
   await eventually('DNS to give out the fresh machine', () => assertResolvesToLiveHosts(site, SHOP));
