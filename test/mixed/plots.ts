@@ -70,6 +70,16 @@ export const plots: readonly Plot[] = [
     ],
   },
   {
+    features: ['backups', 'databases'],
+    membersMin: 3,
+    steps: [
+      { what: 'create-database', choices: { stack: 0, standby: false }, gapMs: 12_000 },
+      { what: 'convert-database', gapMs: 30_000 },
+      { what: 'power-cut', choices: { 'hits a steward': false, 'hits data': true }, forMs: 30_000, gapMs: 12_000 },
+      { what: 'back-up', gapMs: 10_000 },
+    ],
+  },
+  {
     features: ['previews'],
     steps: [
       { what: 'connect-git', choices: works, gapMs: 10_000 },

@@ -168,7 +168,8 @@ const loseHost: Step = async (site, reader) => {
     }),
   );
   const [, host = ''] =
-    /^(?=.*\bprimary\b)shop-postgres\S+ +(\S+)/m.exec(await reader.next('shoal ps')) ?? assert.fail('it names no primary');
+    /^(?=.*\bprimary\b)shop-postgres\S+ +(\S+)/m.exec(await reader.next('shoal ps')) ??
+    assert.fail('it names no primary');
 
   await using visitors = keepOrdering(site);
   const { orders } = visitors;
@@ -207,7 +208,9 @@ const loseHost: Step = async (site, reader) => {
   assert.match(mail.text, /shop\/postgres/);
   await reader.offTheClock(async () => {
     const sinceMs = Date.now();
-    await eventually('updates of the standby of Redis', async () => assert((await standbyAtMs(site)) > sinceMs + QUIET_MS));
+    await eventually('updates of the standby of Redis', async () =>
+      assert((await standbyAtMs(site)) > sinceMs + QUIET_MS),
+    );
     assert.deepEqual(site.smtp.mails.slice(2), []);
   });
 };

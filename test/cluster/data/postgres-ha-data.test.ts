@@ -7,7 +7,8 @@ const IMAGE = 'postgres:15-bookworm';
 const PATIENT = { timeout: 300_000, interval: 2_000 };
 const ORDERS = "SELECT string_agg(id::text, ',' ORDER BY id) FROM orders";
 const NOW = `SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
-const STANDBYS = "SELECT string_agg(sync_state, ',' ORDER BY sync_state) FROM pg_stat_replication WHERE usename = 'shoal_ha'";
+const STANDBYS =
+  "SELECT string_agg(sync_state, ',' ORDER BY sync_state) FROM pg_stat_replication WHERE usename = 'shoal_ha'";
 
 describe('the data of a highly available PostgreSQL database', { tags: 'long', timeout: 900_000 }, () => {
   let cluster: RealCluster;
@@ -21,9 +22,11 @@ describe('the data of a highly available PostgreSQL database', { tags: 'long', t
   }
   const sql = async (stack: string, query: string, variable = 'DATABASE_URL') =>
     (await run(`shoal exec -i ${stack}/web -- sh -c 'psql -qAt -v ON_ERROR_STOP=1 "$${variable}"'`, query)).out;
-  const serversOf = async (stack: string): Promise<Container[]> => JSON.parse((await run(`shoal ps ${stack}/db --json`)).out);
+  const serversOf = async (stack: string): Promise<Container[]> =>
+    JSON.parse((await run(`shoal ps ${stack}/db --json`)).out);
   const primaryHostOf = async (stack: string) =>
-    (await serversOf(stack)).find((each) => isPrimary(each) && each.hostStatus === 'alive')?.hostName ?? expect.fail('there is no primary');
+    (await serversOf(stack)).find((each) => isPrimary(each) && each.hostStatus === 'alive')?.hostName ??
+    expect.fail('there is no primary');
 
   async function expectReplicated(stack: string, orders: string): Promise<void> {
     await expect.poll(() => sql(stack, STANDBYS), PATIENT).toBe('async,sync');
@@ -82,8 +85,11 @@ describe('the data of a highly available PostgreSQL database', { tags: 'long', t
   });
 
   it('imports its own dump', async () => {
-    const [dump, orders] = [`${cluster.diskOf(cluster.host(Number(via.slice(1))))}/db.sql.gz`, await sql('shop', ORDERS)];
-    await run(`shoal db dump shop/db >${dump}`);
+    const [dump, orders] = [
+      `${cluster.diskOf(cluster.host(Number(via.slice(1))))}/db.sql.gz`,
+      await sql('shop', ORDERS),
+    ];
+    await run(`shoal db dump shop/db -o ${dump}`);
     await sql('shop', 'DELETE FROM orders');
     await run(`shoal db import shop/db ${dump} --yes`);
     await expectReplicated('shop', orders);

@@ -57,6 +57,13 @@ export const databaseActions: Readonly<Record<string, Action>> = {
     const command = `db rm ${path}${flags({ volumes })}`;
     return { command, request: { params, query: { volumes } }, stops: [path], discards: volumes ? [path] : [] };
   }),
+  'convert-database': sends('convertDatabase', { ...databases, weight: 1.5 }, async (turn) => {
+    const database = await turn.database();
+    if (database === undefined) return;
+    const { path, params } = database;
+    const ha = database.ha === undefined;
+    return { command: `db ha ${path}${ha ? '' : ' --off'}`, request: { params, body: { ha } }, stops: [path] };
+  }),
   'upgrade-database': sends('upgradeDatabase', { ...databases, weight: 1.5 }, async (turn) => {
     const [database, version] = [await turn.database(), turn.dice.pick('version', ['17.2', '18', '18'])];
     if (database === undefined) return;

@@ -1,3 +1,4 @@
+import { primaryVolumeOf } from '../../../agent/storage/volumes/core/database-owners.ts';
 import type { Run } from '../run.ts';
 import { DATABASE, storeOf } from '../test-app.ts';
 
@@ -61,7 +62,9 @@ export class Ledger {
     const [stack = '', own = ''] = name.split('/');
     const admin = this.#run.admin();
     const database = own === DATABASE && (await admin.get('getDatabase', { params: { stack, database: own } }));
-    const volume = await admin.get('getVolume', { params: { stack, volume: database ? database.volume : own } });
+    const volume = await admin.get('getVolume', {
+      params: { stack, volume: database ? primaryVolumeOf(database) : own },
+    });
     const copies = await this.#run.world.volumes();
     return copies.find(({ host, name }) => host === volume?.hostName && name === volume.dockerName)?.rows;
   }

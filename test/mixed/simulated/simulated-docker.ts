@@ -41,7 +41,7 @@ export function simulateDocker(host: MemoryHost, clock: Clock): void {
   const create = engine.create.bind(engine);
   engine.create = (request, signal) => {
     const health = { command: ['true'], intervalMs: 1_000, timeoutMs: 1_000, retries: 3, startPeriodMs: 0 };
-    return create(request.image.includes('postgres') ? { ...request, health, command: [] } : request, signal);
+    return create(/postgres|-ha@/.test(request.image) ? { ...request, health, command: [] } : request, signal);
   };
   engine.exec = async (engineId, { command }, signal) => {
     const container = await engine.inspect(engineId, signal);

@@ -2,8 +2,10 @@ import assert from 'node:assert';
 import { assemble } from '../../../agent/daemon/assemble.ts';
 import { recordKinds } from '../../../agent/daemon/modules.ts';
 import type { Log } from '../../../agent/foundation/lib/log.ts';
+import { inRole } from '../../../agent/traffic/network/core/network-state.ts';
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
 import type { HostId } from '../../../protocol/ids.ts';
+import { FakePatroni } from '../../framework/fake-patroni.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { createMeshRobot } from '../../framework/mesh-robot.ts';
@@ -34,6 +36,7 @@ export class SimulatedWorld implements World {
     isPassphraseStored: true,
   };
   readonly #mesh: MemoryMesh;
+  #patroni: FakePatroni | undefined;
   readonly #witness: Witness;
   readonly #api: SendToAgent;
   readonly #faults = new Map<HostId, HostFaults>();
@@ -80,6 +83,7 @@ export class SimulatedWorld implements World {
       host.volumeFiles.cloneMs = { live: 100, final: 100 };
       host.volumeFiles.closeMs = 400;
     }
+    this.#patroni = new FakePatroni(mesh);
     for (const tag of ['17', '17.2', '18'])
       putUpstream(mesh, testImage(`postgres:${tag}`, 100), 'library/postgres', tag, 'https://registry-1.docker.io');
     mesh.buildSteps = ({ target, secrets }) => {
@@ -167,7 +171,7 @@ export class SimulatedWorld implements World {
     const { clock, hosts, network } = this.#mesh;
     const endpoints =
       domain === undefined
-        ? via.dataplane.state?.apps.find((each) => each.stack === stack && each.app === app)?.endpoints
+        ? inRole(via.dataplane.state?.apps.find((each) => each.stack === stack && each.app === app))?.endpoints
         : via.proxy.state?.routes.find((route) => route.host === domain && !route.skipReason)?.backend.endpoints;
     const open = endpoints?.filter(({ weight }) => weight > 0) ?? [];
     const { address } = open[Math.floor(clock.random() * open.length)] ?? {};
@@ -182,7 +186,8 @@ export class SimulatedWorld implements World {
       if (container === undefined) continue;
       const files = filesOf(host, container);
       if (files !== undefined && host.disk.isFull) return undefined;
-      files?.set('rows', `${files.get('rows') ?? ''}${row}\n`);
+      const append = () => files?.set('rows', `${files.get('rows') ?? ''}${row}\n`);
+      if (!this.#patroni?.commit(host, container, append)) return undefined;
       const { labels, engineId } = container;
       return {
         stack: labels[labelKeys.stack] ?? '',

@@ -4,12 +4,13 @@ import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import { backupRecords } from '../../../../agent/storage/archives/records.ts';
 import { liveSecrets } from '../../../../agent/workloads/secrets/core/usage.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
+import type { FakePatroni } from '../../../framework/fake-patroni.ts';
 import { begin, deployed } from '../../framework/agent-scenario.ts';
 import { atEveryStep } from '../../framework/every-step.ts';
 import { backUp, onRestored, signal } from '../backups/offsite-restore-scenario.ts';
 import { restoresOf } from '../backups/restore/scenario.ts';
 import { putTarget } from '../backups/scenario.ts';
-import { type FakePatroni, withHaDatabase } from './ha-scenario.ts';
+import { withHaDatabase } from './ha-scenario.ts';
 import { Databases, gzipped, onDb } from './scenario.ts';
 
 function siteOf(db: Databases, patroni: FakePatroni) {
