@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
 import { backupRecords } from '../../../../agent/storage/archives/records.ts';
@@ -196,7 +196,7 @@ it(
   }),
 );
 
-for (const kind of ['restore', 'database-upgrade'] as const)
+describe.for(['restore', 'database-upgrade'] as const)('%s', { tags: 'long' }, (kind) => {
   atEveryStep(kind, {
     name: `${kind} of a highly available database`,
     run: (play) =>
@@ -221,3 +221,4 @@ for (const kind of ['restore', 'database-upgrade'] as const)
         }),
       )(),
   });
+});

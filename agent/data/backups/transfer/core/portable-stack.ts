@@ -57,7 +57,8 @@ const PortableDefinition = Type.Object({
   files: list(FileRecord),
   routes: list(RouteRecord),
   links: list(DatabaseLinkRecord),
-  databases: list(DatabaseRecord, limits.backupVolumes),
+  // `ha` pins images, which the upload would not check.
+  databases: list(Type.Omit(DatabaseRecord, ['ha']), limits.backupVolumes),
   volumes: list(Type.Omit(VolumeRecord, ['nfs', 'plugin', 'plannedHostId'])),
   /** The volumes that had data, whether or not the backup has it. */
   filled: list(VolumeName),
