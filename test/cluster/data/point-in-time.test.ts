@@ -1,9 +1,12 @@
+import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { BackupServers } from '../../framework/backup-servers.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
 
-describe('point-in-time recovery', { tags: 'long' }, () => {
+describe('point-in-time recovery', { tags: 'long', timeout: 400_000 }, () => {
   let cluster: RealCluster;
+  let servers: BackupServers;
 
   async function run(script: string, input?: string): Promise<string> {
     const { exitCode, out, err } = await runInCluster(cluster, 'h1', ['bash', '-ec', script], input);
@@ -20,13 +23,19 @@ describe('point-in-time recovery', { tags: 'long' }, () => {
     psql(`${sql}; SELECT to_char((now() + '1 ms') AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"');`);
 
   beforeAll(async () => {
-    cluster = await RealCluster.up({ purpose: 'pitr', hosts: 2 });
+    cluster = await RealCluster.up({ purpose: 'pitr', hosts: 3 });
+    servers = await BackupServers.start(await cluster.script('pid', 'h1'), cluster.host(1).ip);
     await cluster.script('registry');
     await cluster.script('registry', 'push', 'postgres:15');
     await run('shoal image upstream set docker.io --url http://registry.test:5000');
-    await run('shoal db create shop/db --engine postgres --version 15');
+    await run(
+      'shoal host set h2 --label data=yes; shoal db create shop/db --engine postgres --version 15 --constraint data==yes',
+    );
   });
-  afterAll(() => cluster?.down());
+  afterAll(async () => {
+    await servers?.[Symbol.asyncDispose]();
+    await cluster?.down();
+  });
 
   it('gets a dropped table back, across a restart and a restore', async () => {
     await isArchiving();
@@ -43,10 +52,44 @@ describe('point-in-time recovery', { tags: 'long' }, () => {
     expect(await psql('SELECT count(*) FROM t; SELECT count(*) FROM pg_replication_slots', 'old')).toBe('300001\n0');
   });
 
-  it('restores a time after the last commit', async () => {
+  it('restores the last commit after the loss of its host', async () => {
     await isArchiving();
-    await psql('CREATE TABLE last AS SELECT 7');
-    await run('shoal restore shop --only db --at latest --as new');
-    expect(await psql('TABLE last', 'new')).toBe('7');
+    await run('shoal stack rm old --volumes --yes; shoal host set h1 --label data=yes');
+    // The archive may lack the last 5 s.
+    await psql('CREATE TABLE last AS SELECT 7; SELECT pg_sleep(4);');
+    await cluster.script('off', 'h2');
+    await waitFor(
+      'the loss is known',
+      async () => (await run('shoal volume show shop/db-data-1')).includes('shoal restore'),
+      120_000,
+    );
+    await run('shoal restore shop --only shop/db-data-1 --yes');
+    expect(await psql('TABLE last')).toBe('7');
+  });
+
+  it('replays the off-site log in a restored mesh', async () => {
+    const [site, h3] = [new BackupSite(cluster, servers), cluster.host(3)];
+    await run('shoal host rm h2 --force --yes');
+    await site.addSftpTarget('nas');
+    await isArchiving();
+    await run('shoal backup schedule --cron @yearly --to nas --yes; shoal backup create');
+    // The target may lack the last 90 s.
+    await psql('INSERT INTO last VALUES (8); SELECT pg_sleep(75);');
+    await Promise.all([cluster.host(1).stop('agent'), h3.stop('agent')]);
+    await rm(cluster.dataDirOf(h3), { recursive: true });
+    const restore = `shoal agent restore ${(await servers.sftp('nas')).address} --ssh-key-file key --passphrase-file pass`;
+    await site.run(
+      `SHOAL_DOCKER_SOCKET=$(echo $DOCKER_HOST | cut -c8-) ${restore} --name h3 --advertise ${h3.ip}`,
+      'h3',
+    );
+    await h3.start('agent');
+    await waitFor('the agent', () => site.run('shoal host set h3 --label data=yes; echo done', 'h3'));
+    const rows = await waitFor(
+      'the server',
+      () => site.run("shoal db shell shop/db -- -Atc 'TABLE last' </dev/null", 'h3'),
+      120_000,
+    );
+    expect(rows).toBe('7\n8');
+    expect(await site.run('shoal agent restore show', 'h3')).toContain('shop/db gets all commits up to');
   });
 });
