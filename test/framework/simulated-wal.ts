@@ -1,6 +1,9 @@
 import { PassThrough } from 'node:stream';
 import { frameOf } from '../../agent/data/backups/archive.ts';
 import { dropSlotCommand, readLogCommand, replayCommand } from '../../agent/data/backups/wal/scripts.ts';
+import type { Engine, Exec } from '../../agent/foundation/docker/engine.ts';
+import type { FakeEngine } from '../../agent/foundation/docker/engine-fake.ts';
+import type { Clock } from '../../agent/foundation/lib/clock.ts';
 
 /*
  * The write-ahead log of a simulated PostgreSQL server, whose data is the file `rows`. The file `wal` is one endless segment, with a

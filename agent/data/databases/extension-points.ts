@@ -1,3 +1,4 @@
+import type { Database, DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
 import { definePoint } from '../../foundation/lib/extensions.ts';
 
 export const databaseDetails = definePoint<(database: DatabaseRecord) => Pick<Database, 'recovery'>>({

@@ -3,6 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { FORK_LIMITS, FORK_NAMES_MAX } from '../../../protocol/fork-limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Command, CommandOf } from '../../../protocol/schemas/commands.ts';
+import type { RestoredVolume } from '../../../protocol/schemas/data/backups/backup.ts';
 import type { ForkOrigin } from '../../../protocol/schemas/data/fork-origin.ts';
 import type { StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
@@ -32,7 +33,7 @@ import { deployedVersionOf, fullNameOf, passwordSecretOf } from '../databases/co
 import { serverFor } from '../databases/core/saved-server.ts';
 import { withSingleServers } from '../databases/ha/core/single-servers.ts';
 import { withPinnedImage } from '../databases/with-pinned-image.ts';
-import type { ForkOptions, PlannedFork } from './api.ts';
+import type { ForkOptions, PlannedFork, StoredStack } from './api.ts';
 import { copyDefinition, copySecrets, readSecret } from './copy-definition.ts';
 import { draftDatabases } from './core/copy-databases.ts';
 import { plannedHostOf, volumesToCopy } from './core/copy-volumes.ts';

@@ -1,8 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { RecoveryRange } from '../../../protocol/schemas/data/database.ts';
 import { BackupServers } from '../../framework/backup-servers.ts';
 import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
+import { BackupSite } from './backup-site.ts';
 
 describe('point-in-time recovery', { tags: 'long', timeout: 400_000 }, () => {
   let cluster: RealCluster;

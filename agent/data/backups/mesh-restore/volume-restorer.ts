@@ -1,6 +1,7 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import { fromDetail, type Message, msg } from '../../../../protocol/messages/message.ts';
 import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import type { RestoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';

@@ -6,6 +6,7 @@ import type { VolumesApi } from '../../../storage/volumes/api.ts';
 import type { DatabasesServices } from '../../databases/index.ts';
 import type { ForksApi } from '../../forks/api.ts';
 import type { BackupsModuleDeps } from '../deps.ts';
+import type { WalServices } from '../wal/index.ts';
 
 export type RestoreModuleDeps = DeploysModuleDeps &
   BackupsModuleDeps &

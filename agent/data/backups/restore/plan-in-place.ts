@@ -79,10 +79,10 @@ export class InPlacePlanner {
     const stack = given.into?.stack ?? backup.stack;
     const id = runningOperationOf(records, stack)?.id;
     if (id !== undefined) throw new ShoalError('in-progress', msg('stacks.in-progress', { stack, id }));
-    const undoesData = backup.cause === 'restore' && backup.only !== undefined;
+    const isOfData = (backup.cause === 'restore' || backup.cause === 'base') && backup.only !== undefined;
     const request = {
       ...given,
-      isDataOnly: Boolean(given.isDataOnly || given.only?.length || given.into || undoesData || !old),
+      isDataOnly: Boolean(given.isDataOnly || given.only?.length || given.into || isOfData || !old),
     };
     const actor = actingFor(records, stack, sender.actor);
     this.#deps = deps;

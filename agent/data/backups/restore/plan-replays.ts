@@ -1,5 +1,8 @@
 import { notice } from '../../../../protocol/compose/notices.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import type { BackedUpVolume, RestoredVolume } from '../../../../protocol/schemas/data/backups/backup.ts';
+import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
+import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import { selectParts, stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import { finishedBackups } from '../core/backups.ts';
@@ -14,6 +17,8 @@ import {
   walArchiveOf,
   withReplayServer,
 } from '../wal/core/chains.ts';
+import type { SavedStack } from './core/saved-stack.ts';
+import type { RestoreDeps } from './deps.ts';
 
 const RANGES_NAMED_MAX = 4;
 

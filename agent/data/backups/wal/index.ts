@@ -1,12 +1,16 @@
 import { fromDetail, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
+import type { CheckedState, Finding } from '../../../foundation/hosts/extension-points.ts';
 import { problemCheck } from '../../../foundation/hosts/extension-points.ts';
+import type { Implementations } from '../../../foundation/lib/extensions.ts';
+import type { DatabaseId } from '../../databases/core/databases.ts';
 import { databaseDetails } from '../../databases/extension-points.ts';
 import { finishedBackups } from '../core/backups.ts';
 import { hasSameOwner } from '../core/owners.ts';
 import { basedChainsOf, restorableRangesOf, timeTextOf, walArchiveOf, whyNotArchived } from './core/chains.ts';
 import { chainStartMsOf } from './core/offsite-log.ts';
+import type { WalDeps, WalModuleDeps } from './deps.ts';
 import { maintainArchives } from './maintain-archives.ts';
 import { flushLog, isChainOngoing, receiveLogs } from './receive-logs.ts';
 import { walArchiveRecords } from './records.ts';

@@ -1,7 +1,10 @@
 import { crc32 } from 'node:zlib';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import type { ContainerId } from '../../../../protocol/ids.ts';
 import { idPrefix, ulid } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import type { WalChain } from '../../../../protocol/schemas/data/backups/wal.ts';
+import type { LogPoint } from './core/positions.ts';
 import {
   historyFileOf,
   nextPoint,
@@ -11,7 +14,9 @@ import {
   segmentFileOf,
   timelineAt,
 } from './core/positions.ts';
+import type { LogWrite } from './frames.ts';
 import { LOG_WRITE_BYTES_MAX } from './frames.ts';
+import type { LogSession } from './log-session.ts';
 
 const PAGE_BYTES = 8_192;
 const HISTORY_BYTES_MAX = 64 * 1_024;

@@ -2,8 +2,10 @@ import { PassThrough } from 'node:stream';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
+import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Server } from '../../databases/container-tasks.ts';
 import { lsnTextOf } from './core/positions.ts';
+import type { WalDeps } from './deps.ts';
 import { readLogCommand, WAL_SLOT } from './scripts.ts';
 
 /** Longer than the pause of a backup. */

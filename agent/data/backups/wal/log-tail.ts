@@ -1,13 +1,17 @@
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import type { WalChain, WalEnd, WalPiece } from '../../../../protocol/schemas/data/backups/wal.ts';
 import { WAL_CHAINS_MAX } from '../../../../protocol/schemas/data/backups/wal.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import { archivesIn } from '../../../storage/archives/core/archives-of.ts';
 import { stewardKeyOf } from '../../../storage/volumes/records.ts';
+import type { DatabaseId } from '../../databases/core/databases.ts';
 import { backupOriginOf } from '../core/owners.ts';
 import { joinData, sumOf } from '../core/places.ts';
 import { pieceKeyOf, walArchiveOf, walArchiveWrite, walPiecesOf } from './core/chains.ts';
 import { piecePathOf } from './core/offsite-log.ts';
 import { pointOf } from './core/positions.ts';
+import type { WalDeps } from './deps.ts';
+import type { LogWrite } from './frames.ts';
 import { encodeLogWrite, encodePiece } from './frames.ts';
 
 /** A smaller and younger piece is stored again with the log that follows it, so that a quiet database needs few records. */

@@ -1,7 +1,9 @@
 import Type from 'typebox';
 import { staleReason } from '../../../../protocol/container-status.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
 import { defaultBackups } from '../../../../protocol/schemas/data/backups/default-backups.ts';
 import { Name } from '../../../../protocol/schemas/foundation/common.ts';
+import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import { ownerRecords } from '../../../foundation/access/records.ts';
 import { resourceRecords } from '../../../foundation/catalog/core/resource-records.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
@@ -19,10 +21,12 @@ import { databaseRecords, volumeRecords } from '../../../storage/volumes/records
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { drain } from '../../databases/byte-streams.ts';
 import type { Server } from '../../databases/container-tasks.ts';
+import type { DatabaseId } from '../../databases/core/databases.ts';
 import { deployedVersionOf } from '../../databases/core/databases.ts';
 import { readyContainerOf } from '../../databases/server-of.ts';
 import { scheduleRecords } from '../schedules/records.ts';
 import { pieceKeyOf, walArchiveOf, walPiecesOf, whyNotArchived } from './core/chains.ts';
+import type { WalDeps } from './deps.ts';
 import { LogReceiver } from './log-receiver.ts';
 import { walArchiveRecords } from './records.ts';
 import { dropSlotCommand } from './scripts.ts';

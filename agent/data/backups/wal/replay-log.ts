@@ -1,9 +1,12 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../../protocol/errors.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
 import { ulid } from '../../../../protocol/ids.ts';
 import { parseResolvedImage } from '../../../../protocol/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import type { WalReplay } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import { ReplayServer } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import type { WalPiece } from '../../../../protocol/schemas/data/backups/wal.ts';
 import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { HELPER_PREFIX } from '../../../foundation/docker/engine.ts';
 import type { Bytes } from '../../../foundation/mesh/byte-streams.ts';
@@ -16,6 +19,8 @@ import { sumOf } from '../core/places.ts';
 import { requireDiskSpace } from '../places/deps.ts';
 import { COMMIT_LAG_MS, piecesToReplay } from './core/chains.ts';
 import { lsnTextOf, pointOf } from './core/positions.ts';
+import type { WalDeps } from './deps.ts';
+import type { LogWrite } from './frames.ts';
 import { decodePiece, LOG_WRITE_BYTES_MAX } from './frames.ts';
 import { replayCommand } from './scripts.ts';
 

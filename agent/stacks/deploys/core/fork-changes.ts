@@ -1,5 +1,6 @@
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
+import type { RestoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 
 /** A volume of a fork, and the host that gets it. */
 export interface ForkVolume extends Pick<RestoreTarget, 'stack' | 'volume' | 'hostId' | 'settings'> {

@@ -1,4 +1,5 @@
 import type { Digest } from '../../../../protocol/digest.ts';
+import type { BackupOrigin } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { StoredArchive } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { BlobClaim } from '../../../../protocol/schemas/images/image.ts';
 import { ownerOf } from '../../../foundation/access/core/access.ts';

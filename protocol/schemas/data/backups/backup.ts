@@ -6,6 +6,7 @@ import { command, requestBody } from '../../foundation/request.ts';
 import { DigestSchema } from '../../images/image.ts';
 import { backupPreparation, VolumeRecord } from '../../storage/volume.ts';
 import { DatabaseRecord } from '../database.ts';
+import type { RestoredData } from './stored-data.ts';
 import { BackupId, PlaceName, PlaceNames, ResticId, StoredData } from './stored-data.ts';
 
 export const BACKUP_DETAIL_MAX = 640;

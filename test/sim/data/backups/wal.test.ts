@@ -1,9 +1,13 @@
 import { expect, it } from 'vitest';
-import { begin } from '../../framework/agent-scenario.ts';
+import { planLogRetention } from '../../../../agent/data/backups/wal/core/log-retention.ts';
+import { walPieceRecords } from '../../../../agent/storage/archives/records.ts';
+import { begin, onMesh } from '../../framework/agent-scenario.ts';
+import { atEveryStep } from '../../framework/every-step.ts';
 import { Databases, withDatabase } from '../databases/scenario.ts';
 import { backUp, onRestored, signal } from './offsite-restore-scenario.ts';
 import { restoresOf } from './restore/scenario.ts';
-import { putTarget, repository, scheduleCommand } from './scenario.ts';
+import { backupsAt, putTarget, repository, scheduleCommand } from './scenario.ts';
+import { HOUR_MS, scheduleOn } from './schedule-scenario.ts';
 
 const only = ['db'];
 const rangesOf = (db: Databases) => db.record?.recovery?.ranges ?? [];
@@ -133,3 +137,64 @@ it(
     });
   }),
 );
+
+it('follows a rename, and deletes log and bases after a week', () =>
+  onMesh({ hosts: 1, localImages: ['postgres:17'] }, async (mesh) => {
+    const db = new Databases(mesh);
+    await db.create();
+    await isArchiving(db);
+    const at = await commit(db, 'one');
+    await db.finished(await begin(mesh, 1, { kind: 'stack.rename', stack: 'team', to: 'shop' }));
+    await commit(db, 'two');
+    await restoresOf(mesh, 'shop').restore({ only, at });
+    expect(db.rows).toBe('one');
+    await mesh.advance(10_000);
+    const countPieces = () => mesh.host(1).services.catalog.keys(walPieceRecords.prefix()).length;
+    const countBases = () => backupsAt(mesh.host(1)).filter(({ cause }) => cause === 'base').length;
+    await mesh.run(1, { kind: 'backup.schedule', stack: 'shop', isEnabled: false });
+    await scheduleOn(mesh).sleep(6 * 24 * HOUR_MS);
+    expect([countPieces() > 0, countBases()]).toEqual([true, 2]);
+    await scheduleOn(mesh).sleep(2 * 24 * HOUR_MS);
+    expect([countPieces(), countBases()]).toEqual([0, 0]);
+  }));
+
+it(
+  'gives up the log of its oldest base when it is over its share of the disk',
+  withDatabase(async (db, mesh) => {
+    const plan = (laterMs: number) =>
+      planLogRetention(
+        mesh.host(1).platform.resources.view,
+        { stack: 'team', name: 'db' },
+        { nowMs: mesh.clock.nowMs() + laterMs, isOngoing: true, isOverShare: true },
+      );
+    await isArchiving(db);
+    await commit(db, 'one');
+    expect(plan(0)).toMatchObject({ isTrimmed: false, placesWithoutBase: [] });
+    expect(plan(HOUR_MS)).toMatchObject({ expiredPieces: [], expiredBases: [], placesWithoutBase: ['mesh'] });
+    await restoresOf(mesh, 'team').backUp();
+    expect(plan(HOUR_MS)).toMatchObject({
+      expiredPieces: [{}],
+      expiredBases: [{ cause: 'base' }],
+      placesWithoutBase: [],
+    });
+  }),
+);
+
+atEveryStep('restore', {
+  name: 'a restore to a time',
+  run: (play) =>
+    withDatabase((db, mesh) =>
+      play(mesh, async () => {
+        await isArchiving(db);
+        const at = await commit(db, 'wanted');
+        await commit(db, 'later');
+        return {
+          start: (via) => restoresOf(mesh, 'team', () => via).start({ only, at }),
+          async check({ isCommitted }) {
+            await mesh.until('one server', () => db.servers.length === 1);
+            expect(db.rows).toBe(isCommitted ? 'wanted' : 'later');
+          },
+        };
+      }),
+    )(),
+});

@@ -14,6 +14,7 @@ import { restoreRecord } from '../../../../agent/workloads/apps/records.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { restoresOf } from '../../data/backups/restore/scenario.ts';
 import { backupsAt, putTarget, restoreOf } from '../../data/backups/scenario.ts';
 import { Databases } from '../../data/databases/scenario.ts';
 import { begin, deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
@@ -280,7 +281,7 @@ it('backs up and restores a stack that spans two workers in one pause', { tags: 
   }),
 );
 
-it('dumps and upgrades a database on a worker', { tags: ['long'] }, () =>
+it('dumps, upgrades and recovers a database on a worker', { tags: ['long'] }, () =>
   onMesh({ hosts: 4, workers: [4], latencyMs: 1, localImages: ['postgres:17', 'postgres:18'] }, async (mesh) => {
     const databases = new Databases(mesh);
     await mesh.run(1, {
@@ -296,5 +297,9 @@ it('dumps and upgrades a database on a worker', { tags: ['long'] }, () =>
     expect(await databases.dump()).toBe('saved');
     expect((await databases.finished(await databases.upgrade())).problem).toBeUndefined();
     expect([databases.rows, volumeOn(mesh.host(1), databases.record?.volume).hostName]).toEqual(['saved', 'h4']);
+    await mesh.until('a base', () => databases.record?.recovery?.ranges.some(({ toAt }) => !toAt) === true);
+    databases.servers[0]?.files.set('rows', 'archived');
+    await restoresOf(mesh, 'team').restore({ only: ['db'], at: 'latest' });
+    expect(databases.rows).toBe('archived');
   }),
 );

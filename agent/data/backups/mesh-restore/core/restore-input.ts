@@ -3,6 +3,7 @@ import type { BackupTargetRecord } from '../../../../../protocol/schemas/data/ba
 import type { BackupRecord, MeshBackupRecord } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import type { MemberRecord } from '../../../../../protocol/schemas/foundation/member.ts';
 import type { CatalogRecord } from '../../../../foundation/mesh/core/records/record.ts';
+import type { ResticSnapshot } from '../../places/restic/restic.ts';
 
 /** What the first catalog of a restored mesh is made from. */
 export interface RestoreInput {

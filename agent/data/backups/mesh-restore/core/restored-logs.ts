@@ -1,10 +1,13 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
+import type { Message } from '../../../../../protocol/messages/template.ts';
+import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
 import { firstNameOf } from '../../../../foundation/catalog/core/stack-id.ts';
 import { databaseRecords } from '../../../../storage/volumes/records.ts';
 import { stackRecords } from '../../../../workloads/apps/records.ts';
 import { chooseReplay, pieceKeyOf, piecesAfter, walArchiveWrite } from '../../wal/core/chains.ts';
 import { archivesInTarget } from '../../wal/core/offsite-log.ts';
 import { walArchiveRecords } from '../../wal/records.ts';
+import type { RestoreInput } from './restore-input.ts';
 import { valuesOf } from './restored-records.ts';
 
 /** Returns the records of the log archives in a target, and lets each database's placeholder replay its log as far as that reaches. */

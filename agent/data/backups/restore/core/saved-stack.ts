@@ -1,7 +1,12 @@
 import { notice, noticeOf } from '../../../../../protocol/compose/notices.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../../protocol/schemas/commands.ts';
-import type { BackedUpVolume, BackupRecord, LeftOut } from '../../../../../protocol/schemas/data/backups/backup.ts';
+import type {
+  BackedUpVolume,
+  BackupRecord,
+  LeftOut,
+  RestoredVolume,
+} from '../../../../../protocol/schemas/data/backups/backup.ts';
 import type { RestoreRequest } from '../../../../../protocol/schemas/data/backups/restore.ts';
 import type { StackNotice } from '../../../../../protocol/schemas/stacks/stack-document.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';

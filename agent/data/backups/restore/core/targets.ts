@@ -1,5 +1,5 @@
 import type { Message } from '../../../../../protocol/messages/template.ts';
-import type { BackedUpVolume } from '../../../../../protocol/schemas/data/backups/backup.ts';
+import type { BackedUpVolume, RestoredVolume } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import type { RestoreRequest } from '../../../../../protocol/schemas/data/backups/restore.ts';
 import type { RestoreTarget } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';

@@ -1,9 +1,13 @@
+import type { BackupRecord } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import { IN_MESH } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
+import type { WalChain, WalPiece } from '../../../../../protocol/schemas/data/backups/wal.ts';
 import { ownerOf } from '../../../../foundation/access/core/access.ts';
 import { valuesUnder } from '../../../../foundation/catalog/core/values-under.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { archivesIn, storedBytesOf } from '../../../../storage/archives/core/archives-of.ts';
 import { walPieceRecords } from '../../../../storage/archives/records.ts';
 import { readDatabase } from '../../../../storage/volumes/core/database-owners.ts';
+import type { DatabaseId } from '../../../databases/core/databases.ts';
 import { finishedBackups } from '../../core/backups.ts';
 import { scheduleOf } from '../../schedules/core/schedules.ts';
 import { walArchiveRecords } from '../records.ts';
@@ -11,6 +15,7 @@ import { basedChainsOf, logTargetsOf, walArchiveOf, walPiecesOf } from './chains
 
 const DAY_MS = 86_400_000;
 const WINDOW_DAYS_MIN = 7;
+const BASE_INTERVAL_MS = 10 * 60_000;
 /** The record of a piece or a backup can arrive before that of its chain. */
 const SETTLED_MS = 10 * 60_000;
 
@@ -65,10 +70,9 @@ export function planLogRetention(view: CatalogView, id: DatabaseId, { nowMs, isO
     backup.only?.[0] === id.name &&
     !kept.some((base) => base.backup === backup) &&
     Date.parse(backup.takenAt) < (kept.at(-1)?.takenMs ?? oldestMs);
-  const fresh =
-    isOverShare && !isTrimmed
-      ? []
-      : (current?.bases ?? []).filter((base) => kept.includes(base) && base.takenMs > oldestMs);
+  // A new base lets the next run trim the log. Each pauses the database, so they do not follow each other closely.
+  const freshMs = isOverShare && !isTrimmed ? nowMs - BASE_INTERVAL_MS : oldestMs;
+  const fresh = (current?.bases ?? []).filter((base) => kept.includes(base) && base.takenMs > freshMs);
   const hasBase = (place: string) =>
     fresh.some(({ volume }) => place === IN_MESH || volume.refs.some((ref) => ref.place === place));
   return {

@@ -1,9 +1,12 @@
 import { idPrefix, timeOfUlid } from '../../../../../protocol/ids.ts';
+import type { WalArchive, WalEnd, WalPiece } from '../../../../../protocol/schemas/data/backups/wal.ts';
 import { WAL_CHAINS_MAX } from '../../../../../protocol/schemas/data/backups/wal.ts';
 import { valuesUnder } from '../../../../foundation/catalog/core/values-under.ts';
+import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { compareText } from '../../../../foundation/lib/core/order.ts';
 import { walPieceRecords } from '../../../../storage/archives/records.ts';
 import { originOf } from '../../places/restic/layout.ts';
+import type { ResticSnapshot } from '../../places/restic/restic.ts';
 
 const END = '([0-9A-F]{24}-\\d{1,14}-\\d{1,14})';
 const PATH = new RegExp(
