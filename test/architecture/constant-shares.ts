@@ -9,7 +9,7 @@ export const divided = `
   audit/index:SEARCHES_MAX audit/index:WAITING_SEARCHES_MAX builds/git-program:QUERIES_MAX builds/git-program:QUERIES_PER_FORGE_MAX
   builds/git-program:QUERIES_WAITING_MAX builds/place-build:BUILDS_PER_HOST_MAX
   builds/uploaded-contexts:PARALLEL_MAX builds/uploaded-contexts:UPLOADS_MAX events/event-recorder:MAX_PER_MINUTE
-  databases/container-tasks:TASKS_MAX databases/uploads:UPLOADS_MAX
+  databases/container-tasks:TASKS_MAX databases/container-tasks:LASTING_MAX databases/uploads:UPLOADS_MAX
   files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX registry/listener:CONNECTIONS_MAX registry/registry:REQUESTS_MAX
   blobs/swarm:DOWNLOADS_MAX blobs/tracker-service:FETCHES_MAX blobs/tracker-service:SMALL_FETCHES_MAX registry/upload-sessions:SESSIONS_MAX
   builds/place-build:COORDINATED_MAX blobs/worker-reads:READS_MAX blobs/worker-reads:READS_PER_WORKER_MAX
@@ -59,7 +59,7 @@ export const notShared = {
     docker/brief-pauses:RECENT_EXECS_MAX
     runtime/bidder:UNAWARDED_MAX runtime/supervisor:GONE_MAX users/attempt-limit:KEYS_MAX`,
   'applies to one stack, team or user': `
-    backups/start-backup:QUEUED_MAX
+    backups/start-backup:QUEUED_MAX backups/log-receiver:FLUSHES_MAX backups/log-reader:HISTORY_BYTES_MAX backups/frames:LOG_WRITE_BYTES_MAX
     teams/own-hosts:HOSTS_EVER_MAX teams/own-hosts:HOSTS_MAX hosts/tokens:TEAM_TOKENS_MAX
     builds/definitions:DEFINITIONS_PER_STACK_MAX builds/queue:queueLimits
     files/mesh-files:SESSIONS_PER_ACTOR_MAX quotas/quota-guard:MAX_WAITING_PER_TEAM ssh/keys:KEYS_PER_OWNER_MAX ssh/listen-ssh:PER_ACTOR_MAX

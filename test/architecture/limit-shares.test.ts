@@ -78,7 +78,11 @@ const constantOf = (file: string, name: string) =>
 it('serves a peer more streams than all limits of streams allow together', () => {
   const files = constantOf('inspection/files/container-streams', 'STREAMS_MAX');
   const capacities: Record<string, number> = {
-    'agent/data/databases/container-tasks.ts': constantOf('data/databases/container-tasks', 'TASKS_MAX'),
+    // Only workers get these streams.
+    'agent/data/backups/wal/replay-log.ts': 0,
+    'agent/data/databases/container-tasks.ts':
+      constantOf('data/databases/container-tasks', 'TASKS_MAX') +
+      constantOf('data/databases/container-tasks', 'LASTING_MAX'),
     'agent/data/databases/uploads.ts': constantOf('data/databases/uploads', 'UPLOADS_MAX'),
     'agent/inspection/files/container-streams.ts': files.script + files.export + 1,
     'agent/inspection/logs/access/access-source.ts': limits.logStreams,

@@ -18,7 +18,7 @@ import { taskCommandOf } from './scripts.ts';
 /** Concurrent dumps and loads on one host. */
 const TASKS_MAX = 16;
 /** One for each database on a host. */
-const LASTING_MAX = 1_024;
+const LASTING_MAX = 128;
 const ERROR_TEXT_BYTES = 1_024;
 const LOAD_OUTPUT_BYTES = 1_024 * 1_024;
 const ZLIB_CHUNK_BYTES = 64 * 1_024;

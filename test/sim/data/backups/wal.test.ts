@@ -144,7 +144,7 @@ it('follows a rename, and deletes log and bases after a week', () =>
     await db.create();
     await isArchiving(db);
     const at = await commit(db, 'one');
-    await db.finished(await begin(mesh, 1, { kind: 'stack.rename', stack: 'team', to: 'shop' }));
+    await db.finished(await begin(mesh, 1, { kind: 'stack.rename', stack: 'team', name: 'shop' }));
     await commit(db, 'two');
     await restoresOf(mesh, 'shop').restore({ only, at });
     expect(db.rows).toBe('one');
