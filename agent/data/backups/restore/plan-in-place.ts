@@ -32,11 +32,10 @@ import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { localContext, predictVerdict } from '../../../workloads/apps/local-decisions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { liveSecrets } from '../../../workloads/secrets/core/usage.ts';
+import { passwordUsersOf } from '../../databases/passwords/core/rotation.ts';
 import { withPinnedImage } from '../../databases/with-pinned-image.ts';
 import { plannedHostOf } from '../../forks/core/copy-volumes.ts';
 import { cronSettingsOf } from '../../forks/core/cron-settings.ts';
-import { clientsOf } from '../../links/core/clients.ts';
-import { linksTo } from '../../links/core/links.ts';
 import { scheduleCommandsOf } from '../schedules/core/schedules.ts';
 import type { RestoreChanges } from './core/changes.ts';
 import { switchWrites } from './core/changes.ts';
@@ -298,13 +297,11 @@ export class InPlacePlanner {
       this.#definition || isInBin(records, stack)
         ? records.list(appRecords.prefix(stack)).map(({ value }) => value)
         : [];
-    const clients = this.#databases
-      .flatMap(({ record, encryptedPassword }) =>
-        encryptedPassword || record.databaseName !== readDatabase(records, record.stack, record.name)?.databaseName
-          ? linksTo(records, record.stack, record.name)
-          : [],
-      )
-      .flatMap((link) => clientsOf(records, link));
+    const clients = this.#databases.flatMap(({ record, encryptedPassword }) =>
+      encryptedPassword || record.databaseName !== readDatabase(records, record.stack, record.name)?.databaseName
+        ? passwordUsersOf(records, record)
+        : [],
+    );
     // A job would not start again, and a skipped database may serve others.
     const restarted = [...all, ...clients].filter(
       (app) => app.mode !== 'job' && !readDatabase(records, app.stack, app.name),
