@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { DatabaseStats } from '../../../protocol/schemas/data/database.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import { PostgresWriter, queryPostgres } from '../../framework/postgres-writer.ts';
 import { RealCluster } from '../../framework/real-cluster.ts';
@@ -163,6 +164,21 @@ describe('a highly available database', { tags: 'long', timeout: 900_000 }, () =
     for (const power of ['off', 'on']) await Promise.all(hosts.map(script(power)));
     await untilComplete();
     await expectNoLoss('all hosts off', sinceMs);
+  });
+
+  it('switches over for a drain, moves the replica, and restarts', async () => {
+    const [host, sinceMs] = [await hostOf('primary'), Date.now()];
+    await shoal(`host drain ${host.name}`);
+    await expect.poll(async () => (await hostOf('primary')).name === host.name, PATIENT).toBe(false);
+    await shoal(`host drain ${host.name} --cancel`);
+    await untilComplete();
+    const used = (await replicas()).map(({ hostName }) => hostName);
+    await shoal(`volume move shop/db-data-1 --to ${hosts.find(({ name }) => !used.includes(name))?.name}`);
+    await shoal('restart shop/db');
+    await untilComplete();
+    await expectNoLoss('maintenance', sinceMs);
+    const { stats }: { stats: DatabaseStats } = JSON.parse(await shoal('db show shop/db --json'));
+    expect(stats.replicas.map(({ role }) => role).sort()).toEqual(['asynchronous', 'primary', 'synchronous']);
   });
 
   it('replaces the replica of a removed host', async () => {

@@ -37,7 +37,9 @@ export function whyMustKeepRunning(
   { moveId = '', isAtDeadline = false } = {},
 ): Message | undefined {
   const { stack, app: name, cluster, hostId } = container;
-  const app = container.ready && isObserved(container) ? readApp(view, stack, name) : undefined;
+  // An unhealthy replica still has a vote, and may be unhealthy only because its primary is down.
+  const app =
+    ['running', 'paused'].includes(container.phase) && isObserved(container) ? readApp(view, stack, name) : undefined;
   const deployment = app?.deployments.find((each) => each.cluster === cluster);
   const spec = app && readVersion(view, app, container.version)?.spec;
   if (deployment === undefined || !hasPrimary(spec)) return undefined;
@@ -50,7 +52,7 @@ export function whyMustKeepRunning(
   });
   const count = deployment.replicas - new Set(counted.map(({ replica }) => replica)).size;
   if (count > 0) return msg('roles.wait-replicas', { app: `${stack}/${name}`, count });
-  if (counted.every((each) => each.hostId === hostId)) return undefined;
+  if (!container.ready || counted.every((each) => each.hostId === hostId)) return undefined;
   // An election is under way, or no standby could be promoted yet.
   const held = counted.flatMap(({ roles = [] }) => roles.map((role) => role.name));
   const vacant = spec?.roles?.find((role) => !held.includes(role.name));

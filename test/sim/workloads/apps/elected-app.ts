@@ -33,6 +33,7 @@ export async function electedApp(mesh: MemoryMesh) {
     1,
     deployOf('db', 3, {
       maxPerHost: 1,
+      restartRules: { whenUnhealthy: false },
       roles: [{ name: 'primary', http: { port: 8008 } }],
       health: { tcp: { port: 5432 }, intervalMs: 1_000, startPeriodMs: 60_000 },
       volumes: [{ name: 'data', target: '/data', sharing: 'per-replica' }],

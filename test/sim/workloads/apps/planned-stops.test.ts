@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { verbatim } from '../../../../protocol/messages/message.ts';
 import { begin, drain, onMesh } from '../../framework/agent-scenario.ts';
 import { electedApp } from './elected-app.ts';
 
@@ -30,4 +31,17 @@ it('moves one replica at a time when two hosts are drained during a restart', ()
     for (const id of ids) expect((await mesh.finished(1, id, 200_000)).problem).toBeUndefined();
     expect(app.hosts().filter((number) => !drained.includes(number))).toHaveLength(3);
     app.expectOneAtATime();
+  }));
+
+it('keeps an unhealthy replica running at the deadline while the others are unhealthy too', () =>
+  onMesh({ hosts: 3, latencyMs: 10 }, async (mesh) => {
+    await electedApp(mesh);
+    mesh.prober.probe = async () => ({ isHealthy: false, detail: verbatim('') });
+    await mesh.until('no healthy replica', () =>
+      mesh
+        .host(1)
+        .platform.containers({ stack: 'team' })
+        .every(({ ready }) => !ready),
+    );
+    expect((await mesh.finished(1, await drain(mesh, 1, 2, 1_000))).problem?.detail).toContain('keeps running');
   }));
