@@ -1239,6 +1239,9 @@ export const en = {
   'standby.hint': 'Keeps a copy on another host. Each update pauses the app briefly.',
   'standby.interval': 'Interval',
   'standby.automatic': 'Fail over automatically (needs three members)',
+  'standby.delay': 'Failover delay',
+  'standby.delayHint':
+    'A host that returns within this time loses nothing. A failover loses the writes since the last update, and those that a frozen host acknowledges when it thaws. A PostgreSQL database loses no commit with high availability (shoal db ha).',
   'standby.manual': 'Wait for a manual failover',
   'standby.lastPause': 'Last pause',
   'standby.together': 'Fail over together',
@@ -1248,7 +1251,7 @@ export const en = {
   'standby.failOver': 'Fail over',
   'standby.failOverTitle': 'Fail over {name}',
   'standby.failOverDescription':
-    'The apps of {names} start on the standby on {host}. They lose the writes after {time}, which stay in the old copy.',
+    'The apps of {names} start on the standby on {host}. They lose the writes after {time}. If the old copy still exists, it keeps them.',
   'oldCopy.actions': 'Actions',
   'oldCopy.convert': 'Convert to a volume',
   'oldCopy.newName': 'Name of the new volume',

@@ -139,7 +139,7 @@ export const stacks = {
     'After the canaries of {name} have started, the deploy waits for: shoal rollout continue {stack}/{name}',
   'stacks.manual-standby': 'The standby of volume "{volume}" is updated every {interval}, without automatic failover.',
   'stacks.automatic-standby':
-    'The standby of volume "{volume}" is updated every {interval} and fails over automatically, so its apps stop while their host reaches no majority.',
+    'The standby of volume "{volume}" is updated every {interval} and fails over automatically. {terms}',
   'stacks.expires-in':
     'In {duration}, the stack is deleted without going to the bin, together with the volumes that were created since it became temporary.',
   'stacks.no-longer-expires': 'The stack no longer expires.',

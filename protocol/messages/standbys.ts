@@ -8,6 +8,13 @@ export const standbys = {
   'standbys.auto-needs-standby': 'Automatic failover needs a standby. Also set its interval, such as 1m.',
   'standbys.auto-needs-members':
     'Automatic failover needs at least three members, so that a majority remains when one is lost. Add a host, or fail over by hand.',
+  'standbys.delay-out-of-range': 'The failover delay must be between 30s and 24h. The default is 2m.',
+  'standbys.auto-terms':
+    'An automatic failover begins when the host has been lost for {delay}, so a reboot that takes less time loses nothing. It loses the writes since the last update of the standby. A host that thaws from a freeze after the failover can still acknowledge writes for some seconds, which are lost too. The apps stop while their host reaches no majority.',
+  'standbys.waiting':
+    'Volume "{volume}" fails over automatically when most members have not heard from {host} for {delay}. If it returns before that, nothing is lost. To fail over now and lose the writes after {takenAt}: shoal volume failover {volume}',
+  'standbys.replaced-data':
+    'Volume "{volume}" cannot fail over, because its standby has the data from before a restore, an import or a reset. Wait for its host, or restore it with shoal restore {stack}. To keep the standby as an old copy instead, run shoal volume set {volume} --no-standby.',
   'standbys.none':
     'Volume "{volume}" has no finished standby. Turn it on with shoal volume set {volume} --standby 1m, and check it with shoal volume show {volume}.',
   'standbys.source-is-up':
@@ -37,7 +44,7 @@ export const standbys = {
   'standbys.why-upgrading': 'The host is being upgraded.',
   'standbys.why-removed': 'The host is no longer a member.',
   'standbys.why-no-majority': 'No majority of the members confirms that the host is lost.',
-  'standbys.why-stale': 'The standby was {age} old when the host was lost, more than three intervals.',
+  'standbys.why-stale': 'The standby was more than three intervals old when the host was lost.',
   'standbys.why-incomplete': 'The standby has not been updated since the volumes or their settings changed.',
   'standbys.not-healthy':
     'The volume is now on {host}, but its app did not become healthy there in time. Check it with shoal status.',
@@ -45,11 +52,13 @@ export const standbys = {
   'standbys.old-copy-unavailable': 'The old copy is on {host}, which is unreachable. Try again when that host is back.',
   'standbys.event-requested': 'failover of volume {volume} was requested',
   'standbys.event-failed-over':
-    'Failed over {volumes} from {from} to {host}. The writes after {takenAt} are only in the old copy on {from}.',
+    'Failed over {volumes} from {from} to {host}. The writes after {takenAt} are only in the old copy on {from}. Shoal cannot confirm that the containers there have stopped.',
+  'standbys.event-failed-over-missing':
+    'Failed over {volumes} from {from} to {host}. The writes after {takenAt} are lost, because data is missing from Docker on {from}.',
   'standbys.event-failed-over-automatically':
-    'Failed over {volumes} from {from} to {host} automatically. About {lost} of writes, those after {takenAt}, are only in the old copy on {from}.',
+    'Failed over {volumes} from {from} to {host} automatically. Up to {lost} of writes, those after {takenAt}, are only in the old copy on {from}. If that host is frozen or runs without its agent, its containers may write more there.',
   'standbys.event-fenced':
-    '{host} stopped the writers of volume {volume}, because it cannot reach a majority that confirms its copy',
+    '{host} is stopping the writers of volume {volume}, because no majority has confirmed its copy in time',
   'standbys.event-retired':
     'The standby of volume {volume} on {host} is kept as an old copy, because its data may exist nowhere else',
   'standbys.event-copy-deleted': 'old copy {id} of volume {volume} was deleted',

@@ -123,6 +123,7 @@ export const notShared = {
     ingress/holders:HOST_PROBLEMS_MAX ingress/ingress-reader:WARNINGS_MAX ingress/nginx-proxy:MAX_STATE_BYTES ingress/password-hasher:PASSWORDS_MAX
     ingress/password-hasher:PASSWORD_BYTES_MAX ingress/route-probes:HOSTS_MAX ingress/route-probes:PORTS_MAX ingress/route-urls:HOSTS_MAX
     lib/token-bucket:TURN_BYTES_MAX logs/history-reader:ROUNDS_MAX logs/history-source:REMOVED_MAX logs/merged-logs:MERGE_ENTRIES_MAX
+    network/connections:RESETS_MAX network/reset-clients:OUTSIDE_CLIENTS_MAX
     logs/tail-lines:ROUND_BYTES_MAX network/dns-forwarder:SERVERS_MAX network/ruleset:WEIGHT_MAX network/traffic-split:WEIGHT_MAX
     placement/auction:ROUNDS_MAX placement/filter:CANDIDATES_MAX placement/rounds:DECISION_REFUSALS_MAX quotas/routes:HOLDERS_MAX
     quotas/usage-days:APP_ROWS_BYTES_MAX runtime/container:FAILURES_AFTER_READY_MAX runtime/container:FAILURES_MAX

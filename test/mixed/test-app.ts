@@ -139,7 +139,7 @@ export function filesOf(release: Release, dice: Dice, layout: Layout, isBuilt = 
   };
   // Automatic failover needs three members, and one may be lost before the last release.
   const autoFailover = !isLast && layout.hosts - layout.workers >= 3 && dice.chance('automatic');
-  const standby = { standby: '10s', autoFailover };
+  const standby = { standby: '10s', autoFailover, failoverDelay: '30s' };
   const compose = stringify(
     {
       services,

@@ -46,10 +46,11 @@ export async function createDatabase(
 ): Promise<CommandResult> {
   const { runner, records, secretValues } = deps;
   const { name, engine, version: _version, image: _image, cluster = 'default', volume, ha, ...others } = request;
-  const { standbyIntervalMs, autoFailover, ...settings } = others;
+  const { standbyIntervalMs, autoFailover, failoverDelayMs, ...settings } = others;
   const standby = {
     ...(standbyIntervalMs !== undefined && { standbyIntervalMs }),
     ...(autoFailover !== undefined && { autoFailover }),
+    ...(failoverDelayMs !== undefined && { failoverDelayMs }),
   };
   const { actor, signal, idempotencyKey } = context;
   const password = newPassword();

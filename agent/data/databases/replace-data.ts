@@ -368,7 +368,9 @@ class DataReplacer {
         { key: 'backup' },
       );
     const settings = { standbyIntervalMs, autoFailover: autoFailover && canFailOverAutomatically(records) };
-    if (standbyIntervalMs > 0) await step.run({ kind: 'volume.update', stack, volume: to.volume, ...settings });
+    const delay = old?.failoverDelayMs !== undefined && { failoverDelayMs: old.failoverDelayMs };
+    if (standbyIntervalMs > 0)
+      await step.run({ kind: 'volume.update', stack, volume: to.volume, ...settings, ...delay });
   }
 
   /** The record names the new volume only once the database is healthy on it. It lists the other one, if that exists. */

@@ -5,7 +5,7 @@ import { backupRecords } from '../../storage/archives/records.ts';
 import { keyOf, standbyOf, standbySetsOf } from '../../storage/standbys/core/sets.ts';
 import { currentCopy, dataSinceOf } from '../../storage/volumes/core/copies.ts';
 import { usesOf, workloadsOf } from '../../storage/volumes/core/mounts.ts';
-import { finishedStandbys } from '../../storage/volumes/core/standby-copies.ts';
+import { usableStandbys } from '../../storage/volumes/core/standby-copies.ts';
 import { volumeRecords } from '../../storage/volumes/records.ts';
 import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import type { Copy, LocalVolume } from './core/state.ts';
@@ -52,7 +52,7 @@ export async function readVolumes(deps: WhatIfDeps, pace: Pace): Promise<Map<str
       const key = `${stack}/${name}`;
       const set = sets.get(name);
       const standby = set && standbyOf(records, set, name);
-      const standbys = finishedStandbys(records, stack, name).map(
+      const standbys = usableStandbys(records, stack, name).map(
         ({ hostId, standby: { finished } }): Copy => ({
           kind: 'standby',
           takenAt: finished.takenAt,
@@ -71,6 +71,7 @@ export async function readVolumes(deps: WhatIfDeps, pace: Pace): Promise<Map<str
         failover: set && {
           key: keyOf(set),
           isAutomatic: set.isAutomatic,
+          delayMs: set.failoverDelayMs,
           hostId: standby?.hostId,
           isCurrent: standby?.isComplete === true && !isStaleStandby(elapsedMs(clock, standby.takenAt), set.intervalMs),
         },

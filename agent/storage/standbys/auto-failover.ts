@@ -1,7 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { isStaleStandby } from '../../../protocol/standby-age.ts';
-import { formatDuration } from '../../../protocol/units.ts';
+import { writeDuration } from '../../../protocol/units.ts';
 import { type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { isStackStopped } from '../../workloads/apps/core/stopped-stacks.ts';
@@ -9,7 +8,7 @@ import { checkTarget } from '../volumes/choose-host.ts';
 import { readVolume, runningOperationOf } from '../volumes/core/copies.ts';
 import type { StandbysContext } from './context.ts';
 import { keyOf, type Standby, type StandbySet, standbyOf } from './core/sets.ts';
-import { timing } from './core/timing.ts';
+import { FENCE_MS, timing } from './core/timing.ts';
 import type { StandbyReceiver } from './standby-receiver.ts';
 import { type Opinion, voteCall, type Witness } from './witness.ts';
 
@@ -20,6 +19,7 @@ const BLOCKED_CHECK = { requeueAfterMs: 5_000 };
 const vetoes: Partial<Record<Opinion, Message>> = {
   responds: msg('standbys.why-responds'),
   'shut-down': msg('standbys.why-shut-down'),
+  stale: msg('standbys.why-stale'),
   upgrading: msg('standbys.why-upgrading'),
 };
 
@@ -77,39 +77,51 @@ export class AutoFailover {
     const params = { volume: key, host: set.sources[0].hostName, reason };
     const message = MAY_BE_SERVING.includes(reason.code)
       ? msg('standbys.blocked-while-serving', params)
-      : msg('standbys.blocked', { ...params, takenAt: standby.takenAt });
+      : standby.hasReplacedData
+        ? msg('standbys.replaced-data', { volume: key, stack: set.stack })
+        : msg('standbys.blocked', { ...params, takenAt: standby.takenAt });
     if (Number.isFinite(dueMs)) {
       reported.set(reason.code, Number.POSITIVE_INFINITY);
       events.record({ kind: 'volume.failover-blocked', message, stack: set.stack, host: hostId });
     }
-    for (const copy of standby.copies) await setProblem(copy, message);
+    const isStale = reason === vetoes.stale || this.#context.isStale(set, standby, this.#witness.lostMs(set.hostId));
+    for (const copy of standby.copies) await setProblem(copy, message, isStale ? standby : undefined);
     return BLOCKED_CHECK;
   }
 
   /** Returns why there is no failover, or undefined if it has happened or it is too early to tell. */
   async #attempt(set: StandbySet, standby: Standby, signal: AbortSignal): Promise<Message | undefined> {
-    const { calls, view, records, clock } = this.#context;
+    const { calls, view, records, clock, isStale, setProblem, uptimeMs } = this.#context;
     const { hostId } = standby;
-    const { stack, names, hostId: lost } = set;
+    const { stack, names, hostId: lost, intervalMs, failoverDelayMs: delayMs } = set;
     if (!view.isHost(lost)) return msg('standbys.why-removed');
     const own = await this.#witness.opinionOf(lost, signal);
     const silentMs = this.#witness.silentMs(lost);
     if (silentMs < timing.silenceMs || own === 'undecided') return undefined;
     if (own !== 'lost') return vetoes[own] ?? msg('standbys.why-unprobed');
     if (!standby.isComplete) return msg('standbys.why-incomplete');
-    const lostMs = Math.max(0, elapsedMs(clock, standby.takenAt) - this.#witness.lostMs(lost));
-    if (isStaleStandby(lostMs, set.intervalMs)) return msg('standbys.why-stale', { age: formatDuration(lostMs) });
+    const lostMs = this.#witness.lostMs(lost);
+    if (isStale(set, standby, lostMs)) return vetoes.stale;
+    if (lostMs < timing.silenceMs) return undefined;
+    if (lostMs < delayMs) {
+      const params = { volume: keyOf(set), host: set.sources[0].hostName, delay: writeDuration(delayMs) };
+      const message = msg('standbys.waiting', { ...params, takenAt: standby.takenAt });
+      for (const copy of standby.copies) await setProblem(copy, message);
+      return undefined;
+    }
     // A user may be restoring the volume. The operations of the lost host end by themselves.
     const isBusy = () => names.some((name) => runningOperationOf(records, readVolume(records, stack, name)));
     if (isBusy()) return undefined;
     await checkTarget(this.#context, stack, names, hostId, signal);
     const askedMs = clock.monotonicMs();
-    const opinions = await Promise.all(view.aliveIds().map((id) => calls.tryCall(id, voteCall, lost, { signal })));
+    const ageMs = elapsedMs(clock, standby.takenAt);
+    const request = { hostId: lost, delayMs, ageMs, intervalMs };
+    const opinions = await Promise.all(view.aliveIds().map((id) => calls.tryCall(id, voteCall, request, { signal })));
     const [veto] = opinions.flatMap((opinion) => (opinion && vetoes[opinion]) ?? []);
     if (veto !== undefined) return veto;
     // Other members may have granted a lease a little later than this one.
     if (2 * opinions.filter((opinion) => opinion === 'lost').length <= view.memberIds().length)
-      return silentMs < 2 * timing.silenceMs ? undefined : msg('standbys.why-no-majority');
+      return lostMs < delayMs + timing.silenceMs ? undefined : msg('standbys.why-no-majority');
     const choose = () => {
       const latest = this.#candidate(keyOf(set));
       const isAgreed = clock.monotonicMs() - askedMs < timing.voteMs && this.#witness.silentMs(lost) >= silentMs;
@@ -121,7 +133,9 @@ export class AutoFailover {
         ? latest.standby
         : undefined;
     };
-    await this.#receiver.promote(set, hostId, choose, { lostMs }, signal);
+    // A power cut looks like a partition, in which the host goes on writing until its lease ends.
+    const writtenMs = ageMs > uptimeMs() ? undefined : Math.max(0, ageMs - delayMs) + FENCE_MS;
+    await this.#receiver.promote(set, hostId, choose, { writtenMs }, signal);
     return undefined;
   }
 }

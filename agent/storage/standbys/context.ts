@@ -1,15 +1,17 @@
 import { type Message, toDetail } from '../../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { isStaleStandby } from '../../../protocol/standby-age.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import { evictionRecords, memberRecords } from '../../foundation/hosts/records.ts';
 import type { Watch } from '../../foundation/lib/controllers/controller.ts';
+import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { appRecords, runRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { copyKey } from '../volumes/core/copies.ts';
 import type { VolumesServices } from '../volumes/index.ts';
 import { copyRecords, volumeRecords } from '../volumes/records.ts';
 import { followUp } from './core/copy-writes.ts';
-import { keyOf, type StandbySet, standbySetsOf } from './core/sets.ts';
+import { keyOf, type Standby, type StandbySet, standbySetsOf } from './core/sets.ts';
 
 /** What a witness needs of the container network, to tell a dead host from a dead agent. */
 interface TunnelProbe {
@@ -30,7 +32,7 @@ const NO_SETS: ReadonlyMap<string, StandbySet> = new Map();
 /** Adds the sets of volumes, and the helpers that all services of this module use, to the context of the volumes module. */
 export function createContext({ forStandbys, dataHosts, pointInTime, dataplane, tunnelPort }: StandbysModuleDeps) {
   const { context, copies } = forStandbys;
-  const { catalog, records, write, hostId, hasWorkers, performsFor } = context;
+  const { catalog, clock, records, write, hostId, hasWorkers, performsFor } = context;
   const withPolicy = new RecordIndex(catalog, volumeRecords.prefix(), (v) => (v.standbyIntervalMs ? [v.stack] : []));
   const local = new RecordIndex(catalog, copyRecords.prefix(), (copy) => (copy.hostId === hostId ? [copy.stack] : []));
   const cache = new Map<string, ReadonlyMap<string, StandbySet>>();
@@ -55,8 +57,21 @@ export function createContext({ forStandbys, dataHosts, pointInTime, dataplane, 
     records.list(stack === undefined ? copyRecords.prefix() : copyRecords.prefix(stack));
   const distinctSets = (stack: string) => [...new Set(setsIn(stack).values())];
 
+  const startedMs = clock.monotonicMs();
+  const uptimeMs = () => clock.monotonicMs() - startedMs;
+
   return {
     ...context,
+    uptimeMs,
+    /**
+     * Checks whether a volume was in use for three intervals after its standby was taken. The time before this agent started
+     * counts only if a host has recorded that, because all hosts may have been off.
+     *
+     * @param lostMs how long the volume's host has been lost
+     */
+    isStale: (set: StandbySet, { takenAt, copies }: Standby, lostMs = 0): boolean =>
+      [...set.sources, ...copies].some(({ staleStandbyAt }) => staleStandbyAt === takenAt) ||
+      isStaleStandby(Math.min(elapsedMs(clock, takenAt), uptimeMs()) - lostMs, set.intervalMs),
     copies,
     hostOf: dataHosts.of,
     pointInTime,
@@ -81,14 +96,15 @@ export function createContext({ forStandbys, dataHosts, pointInTime, dataplane, 
     /** Watches the records from which the sets of a stack follow. */
     watchSets: (keysOf: (stack: string) => readonly string[]): Watch =>
       watchRecords(catalog, stackKinds, (key) => keysOf(stackIn(key))),
-    /** Stores or clears the problem on one of this host's copies, if it has changed. */
-    async setProblem(copy: VolumeCopy, problem: Message | undefined): Promise<void> {
+    /** Stores or clears the problem on one of this host's copies, if it has changed. It also records a standby that is `stale`. */
+    async setProblem(copy: VolumeCopy, problem: Message | undefined, stale?: Standby): Promise<void> {
       const latest = records.get(copyKey(copy));
       if (latest === undefined) return;
       const { standbyProblem: before, ...rest } = latest;
       const after = problem && toDetail(problem, 1_024);
-      if (before?.detail !== after?.detail)
-        await write([followUp({ ...rest, ...(after && { standbyProblem: after }) })]);
+      const mark = stale && stale.takenAt !== latest.staleStandbyAt && { staleStandbyAt: stale.takenAt };
+      if (before?.detail !== after?.detail || mark)
+        await write([followUp({ ...rest, ...mark, ...(after && { standbyProblem: after }) })]);
     },
   };
 }

@@ -16,7 +16,7 @@ import { AutoFailover } from './auto-failover.ts';
 import { standbyCommands } from './commands.ts';
 import { createContext, type StandbysContext, type StandbysModuleDeps } from './context.ts';
 import { planFailover } from './core/failover.ts';
-import { keyOf, type StandbySet, standbyOf } from './core/sets.ts';
+import { keyOf, type Standby, type StandbySet, standbyOf } from './core/sets.ts';
 import { statusOf } from './core/status.ts';
 import { failOverVolumes } from './fail-over.ts';
 import { Leases } from './leases.ts';
@@ -44,12 +44,17 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
   const receiver = new StandbyReceiver(context);
   const leases = new Leases(context);
   new StandbySender(context, receiver);
-  if (context.isWorkerHost) serveTransfers(context, deps.forStandbys.stepServer);
-  else new AutoFailover(context, receiver, new Witness(context));
+  const witness = context.isWorkerHost ? undefined : new Witness(context);
+  if (witness === undefined) serveTransfers(context, deps.forStandbys.stepServer);
+  else new AutoFailover(context, receiver, witness);
 
   const describe = (set: StandbySet, name: string): StandbyStatus => {
     const ageMsOf = (takenAt: string) => elapsedMs(clock, takenAt);
-    const status = statusOf(records, set, name, { stateOf, ageMsOf, hasMajority: view.conditions().majority });
+    // With automatic failover, the standby's host records it if a host without an agent goes on serving.
+    const lostMs = set.isAutomatic && stateOf(set.hostId) === 'down' ? witness?.lostMs(set.hostId) : 0;
+    const isStale = (standby: Standby) => context.isStale(set, standby, lostMs);
+    const [isHostAlive, hasMajority] = [view.host(set.hostId)?.status === 'alive', view.conditions().majority];
+    const status = statusOf(records, set, name, { stateOf, ageMsOf, isStale, isHostAlive, hasMajority });
     if (set.isAutomatic || !leases.isUnconfirmed(set)) return status;
     return { ...status, ...toDetail(msg('standbys.unconfirmed', { volume: keyOf(set), host }), 1_024) };
   };

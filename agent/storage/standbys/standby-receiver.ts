@@ -7,13 +7,12 @@ import { type Message, msg, toDetail } from '../../../protocol/messages/message.
 import { Bytes, HostIdSchema, Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
 import { codedDetail } from '../../../protocol/schemas/foundation/message.ts';
 import { CopyId, type VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
-import { formatDuration } from '../../../protocol/units.ts';
 import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { NewEvent } from '../../foundation/events/event-recorder.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
-import { copiesOf, copyKey } from '../volumes/core/copies.ts';
+import { copiesOf, copyKey, withCurrentOrigin } from '../volumes/core/copies.ts';
 import { usesOfAll } from '../volumes/core/mounts.ts';
 import { isFinishedStandby, isStandby, type StandbyCopy } from '../volumes/core/standby-copies.ts';
 import { serveWithRecords } from '../volumes/volume-calls.ts';
@@ -66,8 +65,8 @@ interface Session {
   update?: { readonly id: string; readonly beganMs: number } | undefined;
 }
 
-/** A user's operation, or an automatic failover with its estimate of the time whose writes are lost. */
-type FailoverCause = { readonly operationId: OperationId } | { readonly lostMs: number };
+/** A user's operation, or an automatic failover with the longest time whose writes may be lost, if that is known. */
+type FailoverCause = { readonly operationId: OperationId } | { readonly writtenMs: number | undefined };
 
 function failoverEvent({ stack, sources }: StandbySet, standby: Standby, cause: FailoverCause): NewEvent {
   const { copies, hostId, hostName: host, takenAt } = standby;
@@ -78,9 +77,14 @@ function failoverEvent({ stack, sources }: StandbySet, standby: Standby, cause: 
     takenAt,
   };
   const event = { kind: 'volume.failed-over', stack, host: hostId };
-  if ('operationId' in cause)
-    return { ...event, operation: cause.operationId, message: msg('standbys.event-failed-over', params) };
-  const lost = formatDuration(cause.lostMs + 999);
+  if ('operationId' in cause) {
+    const code = sources.some(({ isMissing }) => isMissing)
+      ? 'standbys.event-failed-over-missing'
+      : 'standbys.event-failed-over';
+    return { ...event, operation: cause.operationId, message: msg(code, params) };
+  }
+  if (cause.writtenMs === undefined) return { ...event, message: msg('standbys.event-failed-over', params) };
+  const lost = `${Math.ceil(cause.writtenMs / 1_000)}s`;
   return { ...event, message: msg('standbys.event-failed-over-automatically', { ...params, lost }) };
 }
 
@@ -292,7 +296,7 @@ export class StandbyReceiver {
     const sequence = this.#nextSequence(set);
     await this.#store(
       received.flatMap(({ spare, sizeBytes, finished }) => [
-        { ...spare, sizeBytes, standby: { sequence, finished } },
+        { ...withCurrentOrigin(records, spare), sizeBytes, standby: { sequence, finished } },
         ...this.#own(holder, set.stack, spare.volume)
           .filter(isFinishedStandby)
           .map(({ standbyProblem: _problem, ...old }) =>

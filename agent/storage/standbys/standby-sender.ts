@@ -98,7 +98,8 @@ export class StandbySender {
     );
     const restMs = progress.failures === 0 ? REST_MS : retryMs;
     progress.notBeforeMs = clock.monotonicMs() + restMs;
-    await setProblem(set.sources[0], problem);
+    const isBehind = progress.failures > 0 && standby !== undefined && this.#context.isStale(set, standby);
+    await setProblem(set.sources[0], problem, isBehind ? standby : undefined);
     return { requeueAfterMs: restMs };
   }
 

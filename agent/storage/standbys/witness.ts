@@ -4,6 +4,7 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { HostIdSchema, Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
 import { CopyId } from '../../../protocol/schemas/storage/volume.ts';
+import { isStaleStandby } from '../../../protocol/standby-age.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { subnetRecords } from '../../foundation/hosts/records.ts';
 import { defineCall } from '../../foundation/mesh/define-call.ts';
@@ -29,11 +30,18 @@ const Opinion = Type.Union([
   Type.Literal('shut-down'),
   Type.Literal('upgrading'),
   Type.Literal('unprobed'),
+  Type.Literal('stale'),
 ]);
 export type Opinion = Type.Static<typeof Opinion>;
 
+/** Asks whether a host has been lost for `delayMs`, and a standby of this age and interval may replace its copy. */
 export const voteCall = defineCall('standbys.vote', {
-  request: HostIdSchema,
+  request: Type.Object({
+    hostId: HostIdSchema,
+    delayMs: Type.Number(),
+    ageMs: Type.Number(),
+    intervalMs: Type.Number(),
+  }),
   response: Opinion,
   timeoutMs: timing.callMs,
 });
@@ -41,16 +49,23 @@ export const voteCall = defineCall('standbys.vote', {
 /** Grants leases to the hosts of volumes, and votes on whether such a host is lost. It never does both at the same time. */
 export class Witness {
   readonly #context: StandbysContext;
-  readonly #startedMs: number;
   /** By host, on the monotonic clock: its last request for a lease, its tunnel's last response, and the last vote against it. */
   readonly #heardMs = new Map<HostId, number>();
   readonly #respondedMs = new Map<HostId, number>();
   readonly #votedMs = new Map<HostId, number>();
+  /** When each host stopped being alive. It is infinite while the host is. */
+  readonly #aliveUntilMs = new Map<HostId, number>();
 
   constructor(context: StandbysContext) {
     this.#context = context;
-    const { calls, records, clock } = context;
-    this.#startedMs = clock.monotonicMs();
+    const { calls, records, clock, view, hostChanges, uptimeMs } = context;
+    const observe = (hostId: HostId): void => {
+      const untilMs = this.#aliveUntilMs.get(hostId);
+      if (view.host(hostId)?.status === 'alive') this.#aliveUntilMs.set(hostId, Number.POSITIVE_INFINITY);
+      else if (untilMs === Number.POSITIVE_INFINITY) this.#aliveUntilMs.set(hostId, clock.monotonicMs());
+    };
+    hostChanges.liveness.on(observe);
+    hostChanges.record.on(({ hostId }) => this.#aliveUntilMs.has(hostId) || observe(hostId));
     calls.serve(
       leaseCall,
       (claims, { from }) => {
@@ -72,21 +87,26 @@ export class Witness {
           ),
       },
     );
-    calls.serve(voteCall, async (hostId, { signal }) => {
+    calls.serve(voteCall, async ({ hostId, delayMs, ageMs, intervalMs }, { signal }) => {
       const opinion = await this.opinionOf(hostId, signal);
-      if (opinion === 'lost') this.#votedMs.set(hostId, clock.monotonicMs());
+      if (opinion !== 'lost') return opinion;
+      // This member may have seen the host serve while the standby's host was off or cut off.
+      if (isStaleStandby(Math.min(ageMs, uptimeMs()) - this.lostMs(hostId), intervalMs)) return 'stale';
+      if (this.lostMs(hostId) < delayMs) return 'undecided';
+      this.#votedMs.set(hostId, clock.monotonicMs());
       return opinion;
     });
   }
 
   /** Returns the time since a host asked for a lease. An earlier agent may have granted one until this one started. */
   silentMs(hostId: HostId): number {
-    return Math.min(this.#since(this.#heardMs, hostId), this.#context.clock.monotonicMs() - this.#startedMs);
+    return Math.min(this.#since(this.#heardMs, hostId), this.#context.uptimeMs());
   }
 
   /** Returns the time since a host's containers may last have run and served. */
   lostMs(hostId: HostId): number {
-    return Math.min(this.silentMs(hostId), this.#since(this.#respondedMs, hostId));
+    const downMs = Math.max(0, this.#since(this.#aliveUntilMs, hostId));
+    return Math.min(this.silentMs(hostId), this.#since(this.#respondedMs, hostId), downMs);
   }
 
   async opinionOf(hostId: HostId, signal: AbortSignal): Promise<Opinion> {

@@ -6,7 +6,7 @@ import { firstStarts } from '../../workloads/apps/core/deploy/lifecycle.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { checkTarget } from './choose-host.ts';
 import type { VolumesContext } from './context.ts';
-import { activation, copyKey, copyWrite, currentCopy, isCurrent } from './core/copies.ts';
+import { activation, copyKey, copyWrite, currentCopy, isCurrent, withCurrentOrigin } from './core/copies.ts';
 import { isContainerOf, usesOfAll } from './core/mounts.ts';
 import type { MoveInput, VolumeMove } from './core/operations.ts';
 import { readVolumeMove } from './core/operations.ts';
@@ -146,7 +146,7 @@ export class MoveSource {
     this.#switchable.delete(id);
     const activations = copies.map(({ handover: _handover, ...copy }) => {
       const sizeBytes = currentCopy(records, copy.stack, copy.volume)?.sizeBytes ?? 0;
-      return activation(records, { ...copy, sizeBytes });
+      return activation(records, { ...withCurrentOrigin(records, copy), sizeBytes });
     });
     this.#switching = write(activations);
     return this.#switching;

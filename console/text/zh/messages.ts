@@ -1213,6 +1213,9 @@ export const zh: Messages = {
   'standby.hint': '在另一台主机上保留一份拷贝。每次更新会短暂暂停应用。',
   'standby.interval': '更新间隔',
   'standby.automatic': '自动故障转移（需要三个成员）',
+  'standby.delay': '故障转移延迟',
+  'standby.delayHint':
+    '主机在此时间内恢复则不会丢失数据。故障转移会丢失上次更新之后的写入，以及冻结的主机恢复运行时确认的写入。PostgreSQL 数据库开启高可用（shoal db ha）后不会丢失任何提交。',
   'standby.manual': '等待手动故障转移',
   'standby.lastPause': '上次暂停时长',
   'standby.together': '一起故障转移',
@@ -1222,7 +1225,7 @@ export const zh: Messages = {
   'standby.failOver': '故障转移',
   'standby.failOverTitle': '故障转移 {name}',
   'standby.failOverDescription':
-    '{names} 的应用将在 {host} 上的备用副本上启动。{time} 之后的写入会丢失，只保留在旧拷贝中。',
+    '{names} 的应用将在 {host} 上的备用副本上启动。{time} 之后的写入会丢失。如果旧拷贝仍然存在，这些写入会保留在其中。',
   'oldCopy.actions': '操作',
   'oldCopy.convert': '转换为卷',
   'oldCopy.newName': '新卷的名称',

@@ -207,6 +207,7 @@ export const keyTable: ReadonlyMap<string, readonly KeyRule[]> = new Map(
       supported('backup', '`false` leaves the volume out of off-site backups'),
       supported('standby', 'How often a [standby](../guides/standby.md) is updated, such as `1m`, or `off`'),
       supported('autoFailover', 'Start the service on the standby when its host is lost'),
+      supported('failoverDelay', 'How long an automatic failover waits for the host. Default: `2m`'),
     ],
     'secrets.*': [
       supported('file environment name external'),

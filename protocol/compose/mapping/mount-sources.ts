@@ -96,12 +96,14 @@ function sourceOf(context: Context, service: Field, field: Field, target: string
 
 function withStandby(found: Source | LocalPath | undefined, definition: Field): Source | LocalPath | undefined {
   const [standby, auto] = [definition.get('x-shoal', 'standby'), definition.get('x-shoal', 'autoFailover')];
+  const delay = definition.get('x-shoal', 'failoverDelay');
   if (found?.kind !== 'volume') {
-    for (const field of [standby, auto]) if (field.isSet) field.refuse(msg('mapping.why-no-option'));
+    for (const field of [standby, auto, delay]) if (field.isSet) field.refuse(msg('mapping.why-no-option'));
     return found;
   }
   const standbyIntervalMs = standby.parse('1m, off', (text) => (/^(off|false)$/i.test(text) ? 0 : parseDuration(text)));
-  return { ...found, volume: { ...found.volume, ...compact({ standbyIntervalMs, autoFailover: auto.flag() }) } };
+  const settings = { standbyIntervalMs, autoFailover: auto.flag(), failoverDelayMs: delay.parse('2m', parseDuration) };
+  return { ...found, volume: { ...found.volume, ...compact(settings) } };
 }
 
 function namedSourceOf(context: Context, definition: Field): Source | LocalPath | undefined {

@@ -41,7 +41,15 @@ export const standbySettings = {
     }),
   ),
   autoFailover: Type.Optional(
-    Type.Boolean({ description: 'Starts the replicas on the standby when the host is lost. Needs three members.' }),
+    Type.Boolean({
+      description:
+        'Starts the replicas on the standby when the host is lost. Needs three members. A host that thaws from a freeze can still acknowledge writes for some seconds, which are lost.',
+    }),
+  ),
+  failoverDelayMs: Type.Optional(
+    Type.Integer({
+      description: 'How long an automatic failover waits for the host. From 30 s to 24 h. Default: 120 s.',
+    }),
   ),
 };
 
@@ -131,6 +139,8 @@ export const VolumeCopy = Type.Object({
   keptSince: Type.Optional(Timestamp),
   /** When the volume was reset. The copy that replaces this one inherits it. Default: when the volume was created. */
   dataSince: Type.Optional(Timestamp),
+  /** The first copy of the data that moves, standbys and failovers have passed on to this one. Default: its own id. */
+  originId: Type.Optional(CopyId),
   /** When its host deletes the copy. */
   expiresAt: Type.Optional(Timestamp),
   /** True if the copy was current when its volume was deleted. */
@@ -159,6 +169,8 @@ export const VolumeCopy = Type.Object({
   ),
   /** On a current copy, why its standby is not updated. On a standby, why it is not promoted automatically. */
   standbyProblem: Type.Optional(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail })),
+  /** The `takenAt` of a standby that this copy's host has seen become stale. It outlasts a restart of all agents. */
+  staleStandbyAt: Type.Optional(Timestamp),
   /** When a failover replaced the copy. */
   failedOverAt: Type.Optional(Timestamp),
 });
@@ -177,10 +189,12 @@ const place = Type.Pick(VolumeCopy, ['hostId', 'hostName', 'dockerName', 'sizeBy
 
 const StandbyStatus = Type.Object({
   state: Type.Union([Type.Literal('pending'), Type.Literal('current'), Type.Literal('stale')], {
-    description: '`pending`: no update has finished. `stale`: the copy is older than three intervals.',
+    description:
+      '`pending`: no update of the current data has finished. `stale`: the copy is over three intervals behind.',
   }),
   intervalMs: Type.Integer(),
   autoFailover: Type.Boolean(),
+  failoverDelayMs: Type.Integer(),
   volumes: Type.Array(VolumeName, { description: 'The volumes that are copied and fail over together.' }),
   hostName: Type.Optional(Name),
   takenAt: Type.Optional(Type.String({ ...Timestamp, description: 'A failover loses the writes after this time.' })),

@@ -29,7 +29,9 @@ export async function measureFailover() {
   await waitUntilAllAlive(cluster.hosts);
   const spec = { command: ['sh', '-c', APP], volumes: [{ name: 'data', target: '/data' }] };
   await deployed(cluster.host(1), 'bench/app', { spec });
-  await cluster.host(1).exec('shoal', 'volume', 'set', 'bench/data', '--standby', '10s', '--auto-failover');
+  await cluster
+    .host(1)
+    .exec('shoal', 'volume', 'set', 'bench/data', '--standby', '10s', '--auto-failover', '--failover-delay=30s');
   const addresses = await cluster.host(1).api<{ items: { address?: string }[] }>('GET', '/v1/app-addresses');
   const url = `http://${addresses.body.items[0]?.address}/`;
   const times = [];

@@ -201,6 +201,7 @@ it('shows that a standby has become stale although nothing was reloaded, and fai
       state: 'current',
       intervalMs: 60_000,
       autoFailover: false,
+      failoverDelayMs: 30_000,
       volumes: ['orders'],
       hostName: 'h002',
       takenAt,

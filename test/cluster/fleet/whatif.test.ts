@@ -44,7 +44,7 @@ it('predicts which apps a power cut stops, and which of them come back', async (
     return losses.flatMap(({ findings }) => findings).filter(({ kind }) => kind === 'app-stops');
   };
   const { command = '' } = (await stops()).find(({ subject }) => subject === 'team/follows') ?? {};
-  await shoal(command.replace('shoal ', ''));
+  await shoal(`${command.replace('shoal ', '')} --failover-delay 30s`);
   await waitFor('the standby', async () => (await stops()).some(({ until }) => until === 'failover'), 120_000);
   expect(await shoal('host whatif h3')).toContain('team/waits stops until the host returns');
   expect(Object.fromEntries((await stops()).map(({ subject, until }) => [subject, until]))).toEqual({

@@ -93,7 +93,7 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
   });
 
   it('fails over automatically in a partition, after the old writer has stopped', async () => {
-    await shoal(cluster.host(1), `volume set ${VOLUME} --auto-failover`);
+    await shoal(cluster.host(1), `volume set ${VOLUME} --auto-failover --failover-delay 30s`);
     await betweenPauses(() => queryPostgres(on(...cluster.hosts), 'DROP TABLE IF EXISTS written'));
     await using writer = await PostgresWriter.start(on(...cluster.hosts));
     await nextUpdate(cluster.host(1));
@@ -109,12 +109,12 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
       async () => (await containersOn(source, true)).length === 0,
       WAIT_MS,
     );
-    expect(await shoal(third, 'event ls')).toContain('automatically. About');
+    expect(await shoal(third, 'event ls')).toContain('automatically. Up to');
     expect((await nextUpdate(third)).source).toBe(target);
   });
 
   it('sends one e-mail about a power cut with an automatic failover, and one when the host is back', async () => {
-    await shoal(cluster.host(1), `volume set ${VOLUME} --auto-failover`);
+    await shoal(cluster.host(1), `volume set ${VOLUME} --auto-failover --failover-delay 30s`);
     await nextUpdate(cluster.host(1));
     const { source, target, third } = await nextUpdate(cluster.host(1));
     const pid = await cluster.script('pid', third.name);
@@ -130,7 +130,7 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
     await cluster.script('off', source.name);
     const { subject, text } = await waitFor('the e-mail', () => mails()[0], 2 * WAIT_MS);
     expect(subject).toContain(`Host ${source.name} was lost: volumes failed over, all apps are running`);
-    expect(text).toMatch(/About \d+s of writes/);
+    expect(text).toMatch(/Up to \d+s of writes/);
     expect(text).toContain(`Shoal replaced 1 replica of shop/db, on ${target.name}`);
     await cluster.script('on', source.name);
     await waitFor('the second e-mail', () => mails()[1], 2 * WAIT_MS);

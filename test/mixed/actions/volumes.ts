@@ -51,8 +51,11 @@ export const volumeActions: Readonly<Record<string, Action>> = {
     const isOn = turn.dice.chance('on', 0.85);
     const autoFailover = isOn && turn.dice.chance('automatic');
     return {
-      command: `volume set ${volume.path}${flags({ standby: isOn && '10s', 'no-standby': !isOn, 'auto-failover': autoFailover })}`,
-      request: { params: volume.params, body: { standbyIntervalMs: isOn ? STANDBY_MS : 0, autoFailover } },
+      command: `volume set ${volume.path}${flags({ standby: isOn && '10s', 'no-standby': !isOn, 'auto-failover': autoFailover, 'failover-delay': '30s' })}`,
+      request: {
+        params: volume.params,
+        body: { standbyIntervalMs: isOn ? STANDBY_MS : 0, autoFailover, failoverDelayMs: 30_000 },
+      },
     };
   }),
   'fail-over': sends(

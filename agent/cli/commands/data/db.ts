@@ -16,7 +16,7 @@ import { linkedTargetsOf } from '../../view/database-links.ts';
 import { formatAge, formatBytes } from '../../view/format.ts';
 import { fetchProblems, problemLines } from '../../view/problems.ts';
 import { type Column, fieldLines, tableLines } from '../../view/table.ts';
-import { type StandbyFlags, standbyOfFlags, withStandbyFlags } from '../storage/volume-standbys.ts';
+import { explainFailover, type StandbyFlags, standbyOfFlags, withStandbyFlags } from '../storage/volume-standbys.ts';
 import { addAccessCommands } from './db-access.ts';
 import { addDumpCommands } from './db-dumps.ts';
 import { addLinkCommands } from './db-links.ts';
@@ -106,6 +106,7 @@ async function createDatabase(session: Session, flags: CreateFlags, args: readon
     await (await session.api()).send('createDatabase', { params: { stack }, body }),
     '',
   );
+  explainFailover(session, flags, engine === 'postgres' ? text : undefined);
   if (flags.detach !== true)
     session.suggest(`shoal db link ${text} STACK   (or open its client: shoal db shell ${text})`);
 }

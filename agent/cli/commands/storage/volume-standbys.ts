@@ -1,5 +1,7 @@
 import type { Command } from 'commander';
+import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
+import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
 import { usageError } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
@@ -15,6 +17,7 @@ export interface StandbyFlags {
   /** The interval in milliseconds, or false for `--no-standby`. */
   readonly standby?: number | false;
   readonly autoFailover?: boolean;
+  readonly failoverDelay?: number | undefined;
 }
 
 export const withStandbyFlags = (command: Command): Command =>
@@ -22,12 +25,33 @@ export const withStandbyFlags = (command: Command): Command =>
     .addOption(
       option('--standby <interval>', 'Keep a copy on another host, updated this often, such as 1m', parseDuration),
     )
-    .option('--auto-failover', 'Start the replicas on the standby when the host is lost; needs three members');
+    .option('--auto-failover', 'Start the replicas on the standby when the host is lost; needs three members')
+    .addOption(
+      option('--failover-delay <time>', 'How long --auto-failover waits for the host (default: 2m)', parseDuration),
+    );
 
-export const standbyOfFlags = ({ standby, autoFailover }: StandbyFlags) => ({
+export const standbyOfFlags = ({ standby, autoFailover, failoverDelay }: StandbyFlags) => ({
   standbyIntervalMs: standby === false ? 0 : standby,
   autoFailover,
+  failoverDelayMs: failoverDelay,
 });
+
+/**
+ * Says what automatic failover does and can lose, if the flags have set it.
+ *
+ * @param postgres `STACK/NAME` of the PostgreSQL database that the volume belongs to
+ */
+export function explainFailover(
+  session: Session,
+  { autoFailover, failoverDelay }: StandbyFlags,
+  postgres?: string,
+): void {
+  if (autoFailover) {
+    const terms = msg('standbys.auto-terms', { delay: `${(failoverDelay ?? failoverDelaysMs.default) / 1_000} s` });
+    session.info(`${formatMessage(terms)} Change the delay with --failover-delay.`);
+    if (postgres !== undefined) session.info(`For a failover that loses no commit, run: shoal db ha ${postgres}`);
+  } else if (failoverDelay !== undefined) session.info('warning: --failover-delay applies only with --auto-failover');
+}
 
 export function addStandbyCommands(volume: Command, handle: Handle): void {
   const failover = volume
@@ -47,7 +71,8 @@ async function failOver(session: Session, flags: ConfirmFlags & DetachFlag, args
   if (standby?.takenAt !== undefined) {
     const names = standby.volumes.map((name) => `${params.stack}/${name}`).join(', ');
     const taken = `${standby.takenAt} (${formatAge(standby.takenAt, Date.now())} ago)`;
-    const consequence = `This starts the apps of ${names} on the standby on ${standby.hostName}. They lose the writes after ${taken}, which stay in the old copy on ${hostName}.${stillRespondsWarning(volume)}`;
+    const kept = status === 'missing' ? '' : `, which stay in the old copy on ${hostName}`;
+    const consequence = `This starts the apps of ${names} on the standby on ${standby.hostName}. They lose the writes after ${taken}${kept}.${stillRespondsWarning(volume)}`;
     if (status === 'ready' && flags.yes !== true && flags.confirm === undefined)
       throw usageError(
         `${text} is available on ${hostName}, so a failover would lose data needlessly`,

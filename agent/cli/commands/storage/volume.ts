@@ -30,6 +30,7 @@ import { addTarCommands } from '../data/backup-files.ts';
 import {
   addStandbyCommands,
   convertOldCopy,
+  explainFailover,
   removeOldCopy,
   type StandbyFlags,
   standbyOfFlags,
@@ -205,6 +206,7 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
     ['standby last pause', standby?.pausedMs === undefined ? undefined : formatPause(standby.pausedMs)],
     ['standby problem', standby?.detail],
     ['auto-failover', standby && (standby.autoFailover ? 'yes' : 'no')],
+    ['failover delay', standby?.autoFailover ? writeDuration(standby.failoverDelayMs) : undefined],
     ['fails over with', standby?.volumes.filter((name) => name !== volume.name).join(', ') || undefined],
     ['backup mode', volume.backupMode],
     ['backup command', volume.backupCommand?.join(' ')],
@@ -248,6 +250,7 @@ async function createVolume(session: Session, flags: CreateFlags, args: readonly
   const response = await (await session.api()).send('createVolume', { params: { stack }, body });
   const { operationId } = response.body;
   await followOperation(session, flags, { ...response, operationId }, `volume ${text} created`);
+  explainFailover(session, flags);
 }
 
 async function setVolume(session: Session, flags: SettingFlags, args: readonly string[]): Promise<void> {
@@ -256,9 +259,16 @@ async function setVolume(session: Session, flags: SettingFlags, args: readonly s
   const body = settingsOf(flags);
   if (Object.values(body).every((value) => value === undefined))
     throw usageError('specify a setting to change', 'shoal volume set --help');
-  const volume = await (await session.api()).call('updateVolume', { params, body });
+  const api = await session.api();
+  const volume = await api.call('updateVolume', { params, body });
   session.done(`volume ${text} updated`, volume);
   const { standby } = volume;
+  if (flags.autoFailover || flags.failoverDelay !== undefined) {
+    const databases = await api.list('listDatabases', { query: { stack: params.stack } });
+    const postgres = databases.find((each) => each.engine === 'postgres' && each.volume === volume.name);
+    const { autoFailover = false, failoverDelayMs } = standby ?? volume;
+    explainFailover(session, { autoFailover, failoverDelay: failoverDelayMs }, postgres && volumeName(postgres));
+  }
   if (flags.standby) session.suggest(`shoal volume show ${text}   (shows when the first copy has finished)`);
   else if (standby && (flags.standby === false || (flags.autoFailover === false && standby.autoFailover)))
     session.info(`warning: it stays on, because it is also set on one of these volumes: ${standby.volumes.join(', ')}`);

@@ -1,6 +1,7 @@
 import Type from 'typebox';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { type Volume, VolumeChange, VolumeRequest } from '../../../../protocol/schemas/storage/volume.ts';
+import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
 import { defineKind, type Kind, type Live, refuseChange } from '../kind.ts';
 import { isOwnPart, type Mesh } from '../mesh.ts';
 import { runningVersionOf } from './apps.ts';
@@ -64,6 +65,7 @@ const ofDatabase: Place = {
 const SETTING_RESETS = {
   standbyIntervalMs: 0,
   autoFailover: false,
+  failoverDelayMs: failoverDelaysMs.default,
   multiWriter: false,
   failover: false,
   backupMode: 'pause',

@@ -12,7 +12,6 @@ import type { LocalVolume, Outage, Remedy, Replica, Scenario, Workload } from '.
 /** The times in docs/guides/hosts.md and docs/guides/standby.md. */
 const DETECTION_MS = 10_000;
 const ISOLATION_MS = 30_000;
-const FAILOVER_MS = 40_000;
 const SHOWN_REFUSALS = 3;
 
 /** Replicas of one workload that stop, and share a fate. */
@@ -74,7 +73,7 @@ function failOver(
   const reason = msg('whatif.fails-over', { volume: key, host: host.name });
   const outage = {
     until: 'failover',
-    estimatedMs: FAILOVER_MS,
+    estimatedMs: DETECTION_MS + failover.delayMs,
     reason,
     remedy: remedies.addReplica(workload),
   } as const;

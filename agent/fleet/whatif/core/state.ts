@@ -80,6 +80,7 @@ export interface Copy {
 interface Failover {
   readonly key: string;
   readonly isAutomatic: boolean;
+  readonly delayMs: number;
   /** Absent until the first update has finished. */
   readonly hostId: HostId | undefined;
   /** It is complete and not stale. */

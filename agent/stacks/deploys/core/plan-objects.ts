@@ -131,11 +131,11 @@ function draftStandby(
   stack: string,
   declared: NonNullable<PinnedDocument['volumes']>[number],
 ): Command[] {
-  const { name: volume, standbyIntervalMs, autoFailover, at } = declared;
+  const { name: volume, standbyIntervalMs, autoFailover, failoverDelayMs, at } = declared;
   const old = readVolume(draft.view, stack, volume);
-  const now = { standbyIntervalMs: old?.standbyIntervalMs ?? 0, autoFailover: old?.autoFailover ?? false };
+  const now = { standbyIntervalMs: 0, autoFailover: false, ...old };
   // They depend on each other, and in a restore the volume has neither yet.
-  const settings = withoutUndefined({ standbyIntervalMs, autoFailover });
+  const settings = withoutUndefined({ standbyIntervalMs, autoFailover, failoverDelayMs });
   if (canonicalJson({ ...now, ...settings }) === canonicalJson(now)) return [];
   return applied(draft, { kind: old ? 'volume.update' : 'volume.create', stack, volume, ...settings }, { at });
 }

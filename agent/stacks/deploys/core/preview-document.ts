@@ -29,7 +29,15 @@ export function ownObjectsOf(
       name: previewNetworkOf(stack, network.name),
     })),
     volumes: volumes.map(
-      ({ external: _, nfs: __, plugin: ___, standbyIntervalMs: _interval, autoFailover: _auto, ...volume }) => volume,
+      ({
+        external: _,
+        nfs: __,
+        plugin: ___,
+        standbyIntervalMs: _ms,
+        autoFailover: _auto,
+        failoverDelayMs: _delay,
+        ...volume
+      }) => volume,
     ),
     notices: shared.map(({ name, at }) => notice('warning', msg(code, { name }), at)),
   };

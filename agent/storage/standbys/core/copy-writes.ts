@@ -54,7 +54,7 @@ export function successorOf(view: CatalogView, own: readonly StandbyCopy[], stat
 /** Returns the writes that make a standby current, mark the copies that it replaces, and delete its spare copies. */
 export function promotion(view: CatalogView, standby: Standby, nowMs: number, operationId?: OperationId): Write[] {
   const now = timestamp({ nowMs });
-  return standby.copies.flatMap(({ standby: _standby, standbyProblem: _problem, ...copy }) => {
+  return standby.copies.flatMap(({ standby: _standby, standbyProblem: _problem, staleStandbyAt: _stale, ...copy }) => {
     const { stack, volume, hostId, id } = copy;
     const replaced = currentCopy(view, stack, volume);
     const spares = copiesOf(view, stack, volume).filter((c) => isStandby(c) && c.hostId === hostId && c.id !== id);

@@ -34,6 +34,7 @@ export function planFailover(
     return {
       reason: msg('standbys.source-is-up', { volume, host: set.sources[0].hostName, standby: standby.hostName }),
     };
+  if (standby.hasReplacedData) return { reason: msg('standbys.replaced-data', { volume, stack }) };
   if (stateOf(standby.hostId) !== 'up')
     return { reason: msg('standbys.host-down', { volume, host: standby.hostName }) };
   return { set, standby };

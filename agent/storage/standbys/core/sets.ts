@@ -1,5 +1,6 @@
 import type { HostId } from '../../../../protocol/ids.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { copiesOf, currentCopy, readVolume } from '../../volumes/core/copies.ts';
 import { linkedVolumes, usesOfAll } from '../../volumes/core/mounts.ts';
@@ -8,6 +9,7 @@ import {
   type FinishedStandby,
   finishedStandbys,
   isStandby,
+  isSuperseded,
   type StandbyCopy,
   standbyPolicyOf,
 } from '../../volumes/core/standby-copies.ts';
@@ -23,6 +25,8 @@ export interface StandbySet {
   readonly sources: readonly [VolumeCopy, ...VolumeCopy[]];
   /** The shortest interval of its volumes. */
   readonly intervalMs: number;
+  /** The longest delay that is set on one of its volumes. */
+  readonly failoverDelayMs: number;
   readonly wantsAutoFailover: boolean;
   /** False if the mesh has become too small. */
   readonly isAutomatic: boolean;
@@ -35,13 +39,15 @@ export function standbySetsOf(view: CatalogView, stack: string): ReadonlyMap<str
     if (sets.has(volume.name) || standbyPolicyOf(view, volume).standbyIntervalMs === 0) continue;
     const linked = linkedVolumes(view, stack, volume.name).sort();
     if (usesOfAll(view, stack, linked).some(({ app }) => app.mode === 'global')) continue;
-    const policies = linked
+    const all = linked
       .flatMap((name) => readVolume(view, stack, name) ?? [])
-      .map((each) => standbyPolicyOf(view, each))
-      .filter(({ standbyIntervalMs }) => standbyIntervalMs > 0);
+      .map((each) => standbyPolicyOf(view, each));
+    const delaysMs = all.flatMap(({ failoverDelayMs }) => failoverDelayMs ?? []);
+    const policies = all.filter(({ standbyIntervalMs }) => standbyIntervalMs > 0);
     const wantsAutoFailover = policies.some(({ autoFailover }) => autoFailover);
     const policy = {
       intervalMs: Math.min(...policies.map(({ standbyIntervalMs }) => standbyIntervalMs)),
+      failoverDelayMs: delaysMs.length > 0 ? Math.max(...delaysMs) : failoverDelaysMs.default,
       wantsAutoFailover,
       isAutomatic: wantsAutoFailover && canFailOverAutomatically(view),
     };
@@ -71,6 +77,8 @@ export interface Standby {
   readonly copies: readonly FinishedStandby[];
   /** True if it has every volume of the set, was taken from their current copies, and under the current settings. */
   readonly isComplete: boolean;
+  /** True if a failover would undo a restore, an import or a reset. */
+  readonly hasReplacedData: boolean;
 }
 
 /** Returns the newest standby of a set that has the given volume, on a host that `isUsable` accepts. */
@@ -94,5 +102,6 @@ export function standbyOf(
   const isComplete =
     (standby.finished.isFenced || !set.isAutomatic) &&
     set.sources.every(({ id }) => copies.some((copy) => copy.standby.finished.sourceId === id));
-  return { hostId, hostName, takenAt: standby.finished.takenAt, copies, isComplete };
+  const hasReplacedData = copies.some((copy) => isSuperseded(view, copy));
+  return { hostId, hostName, takenAt: standby.finished.takenAt, copies, isComplete, hasReplacedData };
 }

@@ -1,14 +1,15 @@
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import type { StandbyStatus } from '../../../../protocol/schemas/storage/volume.ts';
-import { isStaleStandby } from '../../../../protocol/standby-age.ts';
 import { formatDuration } from '../../../../protocol/units.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { HostStates } from '../../volumes/core/locations.ts';
-import { keyOf, type StandbySet, standbyOf } from './sets.ts';
+import { keyOf, type Standby, type StandbySet, standbyOf } from './sets.ts';
 
 interface Observed {
   readonly stateOf: HostStates;
   readonly ageMsOf: (takenAt: string) => number;
+  readonly isStale: (standby: Standby) => boolean;
+  readonly isHostAlive: boolean;
   readonly hasMajority: boolean;
 }
 
@@ -19,15 +20,19 @@ export function statusOf(view: CatalogView, set: StandbySet, name: string, obser
     intervalMs,
     sources: [source],
   } = set;
-  const standby = standbyOf(view, set, name, (hostId) => hostId !== set.hostId && stateOf(hostId) !== 'gone');
+  const newest = standbyOf(view, set, name, (hostId) => hostId !== set.hostId && stateOf(hostId) !== 'gone');
+  const standby = newest?.hasReplacedData ? undefined : newest;
   const ageMs = standby === undefined ? 0 : ageMsOf(standby.takenAt);
-  const isStale = isStaleStandby(ageMs, intervalMs);
+  const isStale = standby !== undefined && observed.isStale(standby);
   const volume = keyOf(set);
   const problemOf = (): Message | undefined => {
     const isUp = stateOf(set.hostId) === 'up' || stateOf(set.hostId) === 'drained';
     if (set.isAutomatic && isUp && !hasMajority)
       return msg('standbys.needs-majority', { volume, host: source.hostName });
-    const stored = (isUp ? source.standbyProblem : undefined) ?? standby?.copies[0]?.standbyProblem;
+    if (!isUp && newest?.hasReplacedData) return msg('standbys.replaced-data', { volume, stack: set.stack });
+    // The reason for not failing over stays on the standby until its next update.
+    const delayed = set.isAutomatic && !observed.isHostAlive ? standby?.copies[0]?.standbyProblem : undefined;
+    const stored = delayed ?? (isUp ? source.standbyProblem : undefined);
     if (stored !== undefined) return fromDetail(stored);
     if (standby && isStale)
       return msg('standbys.stale', { volume, host: standby.hostName, age: formatDuration(ageMs) });
@@ -39,6 +44,7 @@ export function statusOf(view: CatalogView, set: StandbySet, name: string, obser
     state: standby === undefined ? 'pending' : isStale ? 'stale' : 'current',
     intervalMs,
     autoFailover: set.wantsAutoFailover,
+    failoverDelayMs: set.failoverDelayMs,
     volumes: [...set.names],
     ...(standby && { hostName: standby.hostName, takenAt: standby.takenAt }),
     ...(pausedMs !== undefined && { pausedMs }),

@@ -19,3 +19,6 @@ export const timing = {
   /** Votes that are older than this are not used. */
   voteMs: 8_000,
 } as const;
+
+/** How long a cut-off host may go on writing. */
+export const FENCE_MS = timing.leaseMs + timing.renewMs + timing.callMs + timing.stopMs;

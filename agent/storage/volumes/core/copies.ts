@@ -108,6 +108,14 @@ export const copiesMadeBy = (view: CatalogView, work: VolumeWork): VolumeCopy[] 
 export const hasTakenEffect = (view: CatalogView, operation: VolumeWork): boolean =>
   copiesMadeBy(view, operation).some(({ generation }) => generation > 0);
 
+export const originOf = ({ originId, id }: VolumeCopy): string => originId ?? id;
+
+/** Marks a copy as one that continues the data of the current copy. */
+export const withCurrentOrigin = (view: CatalogView, copy: VolumeCopy): VolumeCopy => ({
+  ...copy,
+  originId: originOf(currentCopy(view, copy.stack, copy.volume) ?? copy),
+});
+
 /** Returns the write that makes a copy current. */
 export function activation(view: CatalogView, copy: VolumeCopy): Write {
   const dataSince = copy.dataSince ?? currentCopy(view, copy.stack, copy.volume)?.dataSince;

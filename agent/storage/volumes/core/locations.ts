@@ -24,7 +24,7 @@ import {
   volumeNameOf,
 } from './mounts.ts';
 import { volumeMove } from './operations.ts';
-import { finishedStandbys } from './standby-copies.ts';
+import { usableStandbys } from './standby-copies.ts';
 
 /** `drained`: the host is up, but must run no containers. `gone`: it is no longer a member. */
 export type HostState = 'up' | 'drained' | 'down' | 'gone';
@@ -47,9 +47,7 @@ export function problemOfCopy(
       copy.awaited.source === undefined ? 'offsite-restore.volume-not-backed-up' : 'offsite-restore.volume-awaited';
     return { status: 'missing', reason: msg(code, { volume: names.volume }) };
   }
-  const [standby] = view
-    ? finishedStandbys(view, copy.stack, copy.volume).filter((c) => stateOf(c.hostId) === 'up')
-    : [];
+  const [standby] = view ? usableStandbys(view, copy.stack, copy.volume).filter((c) => stateOf(c.hostId) === 'up') : [];
   const others = msg('volumes.ways-out', { stack: copy.stack, volume: names.volume });
   const params = {
     ...names,

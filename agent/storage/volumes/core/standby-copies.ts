@@ -1,27 +1,29 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import { standbyIntervalsMs, type VolumeCopy, type VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { fullMembersOf } from '../../../foundation/hosts/core/worker-rules.ts';
-import { copiesOf, currentCopy, isCurrent, readVolume, runningMoveOf } from './copies.ts';
+import { copiesOf, currentCopy, isCurrent, originOf, readVolume, runningMoveOf } from './copies.ts';
 import { baseName, usesOfAll } from './mounts.ts';
 
 /** With fewer members, the loss of one leaves no majority. */
 const AUTO_FAILOVER_MEMBERS = 3;
 
-type Settings = Pick<VolumeRecord, 'standbyIntervalMs' | 'autoFailover'>;
+type Settings = Pick<VolumeRecord, 'standbyIntervalMs' | 'autoFailover' | 'failoverDelayMs'>;
 type Subject = Pick<VolumeRecord, 'stack' | 'name' | 'nfs' | 'plugin'> & Settings;
 type Standby = NonNullable<VolumeCopy['standby']>;
 export type StandbyCopy = VolumeCopy & { readonly standby: Standby };
 export type FinishedStandby = VolumeCopy & { readonly standby: Standby & Required<Pick<Standby, 'finished'>> };
 
 /** Returns the standby settings of a volume. `data@1` has those of `data` unless it has its own. */
-export function standbyPolicyOf(view: CatalogView, volume: Subject): Required<Settings> {
+export function standbyPolicyOf(view: CatalogView, volume: Subject) {
   const base =
     baseName(volume.name) === volume.name ? undefined : readVolume(view, volume.stack, baseName(volume.name));
   return {
     standbyIntervalMs: volume.standbyIntervalMs ?? base?.standbyIntervalMs ?? 0,
     autoFailover: volume.autoFailover ?? base?.autoFailover ?? false,
+    failoverDelayMs: volume.failoverDelayMs ?? base?.failoverDelayMs,
   };
 }
 
@@ -40,6 +42,9 @@ export function refuseStandby(view: CatalogView, volume: Subject, change: Settin
     if (isRemote(volume) || usesOfAll(view, volume.stack, [volume.name]).some(({ app }) => app.mode === 'global'))
       return invalid('standbyIntervalMs', msg('standbys.not-local'));
   }
+  const { failoverDelayMs = failoverDelaysMs.default } = change;
+  if (failoverDelayMs < failoverDelaysMs.min || failoverDelayMs > failoverDelaysMs.max)
+    return invalid('failoverDelayMs', msg('standbys.delay-out-of-range'));
   if (change.autoFailover !== true) return undefined;
   if (standbyPolicyOf(view, volume).standbyIntervalMs === 0)
     return invalid('autoFailover', msg('standbys.auto-needs-standby'));
@@ -58,6 +63,16 @@ export const finishedStandbys = (view: CatalogView, stack: string, name: string)
   copiesOf(view, stack, name)
     .filter(isFinishedStandby)
     .sort((a, b) => b.standby.sequence - a.standby.sequence);
+
+/** Checks whether a restore, an import or a reset has replaced the data from which a standby was taken. */
+export function isSuperseded(view: CatalogView, { stack, volume, originId }: FinishedStandby): boolean {
+  const current = currentCopy(view, stack, volume);
+  return current !== undefined && originOf(current) !== originId;
+}
+
+/** Lists the standbys to which a volume can fail over, newest first. */
+export const usableStandbys = (view: CatalogView, stack: string, name: string): FinishedStandby[] =>
+  finishedStandbys(view, stack, name).filter((copy) => !isSuperseded(view, copy));
 
 /** Checks whether a copy holds earlier data of its volume. */
 export const isOldCopy = (view: CatalogView, copy: VolumeCopy): boolean =>

@@ -10,7 +10,7 @@ export interface StaleFlows {
   /** This host's own sockets to these subnets are closed, so that the proxy does not wait on pooled connections. */
   readonly subnets: readonly string[];
   /**
-   * Like `filters`, for the connections to the address of a role whose holder has changed. Their sockets are closed too, because a
+   * Like `filters`, for the connections whose server is gone or has lost its role. Their clients are reset too, because a
    * client that waits for a response sends nothing that could be refused.
    */
   readonly resets?: readonly string[];
@@ -18,7 +18,7 @@ export interface StaleFlows {
 
 /**
  * Returns the connections to forget after a change. TCP connections to a removed endpoint continue, which lets it drain,
- * unless they were made to a role that only one replica has.
+ * unless they were made to a role that only one replica has. A container whose volume has failed over is no longer in the state.
  */
 export function staleFlows(before: NetworkState, after: NetworkState): StaleFlows {
   const subnets = removed(reachableSubnets, before, after).map(cidr);
@@ -30,9 +30,9 @@ export function staleFlows(before: NetworkState, after: NetworkState): StaleFlow
   const withdrawn = removed(endpointAddresses, before, after).filter((old) => !dead.has(old));
   const changedForwards = udpForwards(before).symmetricDifference(udpForwards(after));
   const { resets, filters: ofRoles } = staleRoleFlows(before, after);
+  for (const old of dead) resets.push(`--reply-src ${address(old)}`);
   const filters = [
     ...ofRoles,
-    ...[...dead].map((old) => `--reply-src ${address(old)}`),
     ...freed.filter((old) => contains(before.subnet, old)).map((old) => `--orig-src ${address(old)}`),
     ...withdrawn.map((old) => `-p udp --dst-nat --reply-src ${address(old)}`),
     // A flow that began before its port was forwarded would never be translated.
@@ -61,7 +61,7 @@ function staleRoleFlows(before: NetworkState, after: NetworkState) {
         if (own !== undefined) resets.push(`-p tcp --orig-dst ${address(own)} ${toOld}`);
         for (const forward of forwards)
           if (forward.protocol === 'tcp')
-            filters.push(`-p tcp --dst-nat --orig-port-dst ${port(forward.port)} ${toOld}`);
+            resets.push(`-p tcp --dst-nat --orig-port-dst ${port(forward.port)} ${toOld}`);
       }
     }
   return { resets, filters };

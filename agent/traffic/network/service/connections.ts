@@ -1,7 +1,7 @@
-import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { BALANCED_MARK } from '../core/ruleset.ts';
 import type { StaleFlows } from '../core/stale-flows.ts';
+import { type Flow, type NamespaceOf, parseOpenFlow, resetClients } from './reset-clients.ts';
 import { countLines, run } from './run.ts';
 import type { TaskFailures } from './task-failures.ts';
 
@@ -9,8 +9,8 @@ import type { TaskFailures } from './task-failures.ts';
 const START_DELAY_MS = 10;
 const DELETE_UDP = 'conntrack -D -p udp --dst-nat --reply-src ';
 
-/** Above this, all of a client's connections to the address are closed, also those that it has just made to the new holder. */
-const PORTS_LISTED_MAX = 200;
+/** Further clients of one server are reset only when they send. */
+const RESETS_MAX = 20_000;
 
 const replySourceOf = (line: string): string => / src=.* src=(\S+)/.exec(line)?.[1] ?? '';
 
@@ -21,13 +21,11 @@ export function countConnections(addresses: readonly string[]): Promise<number> 
   return countLines('conntrack', ['-L', ...filter], (line) => wanted.has(replySourceOf(line)));
 }
 
-/** Returns the network namespace of the local container with an address. */
-export type NamespaceOf = (address: string) => string | undefined;
-
 /** Ends stale connections in the background, so that a large conntrack table does not delay the next state. */
 export class FlowCleaner {
   readonly #failures: TaskFailures;
   readonly #commands = new Set<string>();
+  readonly #subnets = new Set<string>();
   readonly #resets = new Set<string>();
   readonly #namespaceOf: NamespaceOf;
   #isRunning = false;
@@ -39,7 +37,7 @@ export class FlowCleaner {
 
   add({ filters, subnets, resets = [] }: StaleFlows): void {
     for (const filter of resets) this.#resets.add(filter);
-    for (const subnet of subnets) this.#commands.add(`ss --kill --tcp --numeric dst ${subnet}`);
+    for (const subnet of subnets) this.#subnets.add(subnet);
     for (const filter of filters) this.#commands.add(`conntrack -D ${filter}`);
     if (!this.#isRunning) void this.#drain();
   }
@@ -57,35 +55,24 @@ export class FlowCleaner {
 
   /** Forgets connections, and closes the sockets of their clients. It goes first, because other filters may match them too. */
   async #reset(): Promise<void> {
+    for (const subnet of this.#subnets) {
+      this.#subnets.delete(subnet);
+      const args = ['--kill', '--tcp', '--numeric', 'dst', subnet];
+      await this.#failures.attempt('ending stale connections with ss', () => run('ss', args));
+    }
     for (const filter of this.#resets) {
       this.#resets.delete(filter);
-      const clients = new Map<string, { readonly target: string; readonly ports: string[] }>();
+      const flows: Flow[] = [];
       const onFlow = (line: string): boolean => {
-        const [, source, target = '', port = ''] = / src=([\d.]+) dst=([\d.]+) sport=(\d+)/.exec(line) ?? [];
-        if (source === undefined) return false;
-        const client = clients.get(source) ?? { target, ports: [] };
-        if (client.ports.length <= PORTS_LISTED_MAX) client.ports.push(port);
-        clients.set(source, client);
+        const flow = parseOpenFlow(line);
+        if (flow !== undefined && flows.length < RESETS_MAX) flows.push(flow);
         return true;
       };
-      await this.#failures.attempt('ending the connections to a role', async () => {
+      await this.#failures.attempt('resetting stale connections', async () => {
         await countLines('conntrack', ['-D', ...filter.split(' ')], onFlow).catch(unlessNoFlows);
-        for (const [source, { target, ports }] of clients) await this.#closeSockets(source, target, ports);
+        await resetClients(flows, this.#namespaceOf);
       });
     }
-  }
-
-  /** A source without a namespace is this host, or a container in host mode. */
-  async #closeSockets(source: string, target: string, ports: readonly string[]): Promise<void> {
-    const namespace = this.#namespaceOf(source);
-    const only =
-      ports.length > PORTS_LISTED_MAX ? '' : ` and ( ${ports.map((port) => `sport = :${port}`).join(' or ')} )`;
-    const args = ['--kill', '--tcp', '--numeric', `src ${source} and dst ${target}${only}`];
-    if (namespace === undefined) return void (await run('ss', args));
-    await run('nsenter', [`--net=${namespace}`, 'ss', ...args]).catch((error: unknown) => {
-      // Otherwise the container has exited.
-      if (existsSync(namespace)) throw error;
-    });
   }
 
   /** Iterating over a set also visits what is added meanwhile. */
@@ -103,7 +90,7 @@ export class FlowCleaner {
       );
     }
     this.#isRunning = false;
-    if (this.#resets.size > 0) void this.#drain();
+    if (this.#resets.size + this.#subnets.size > 0) void this.#drain();
   }
 }
 

@@ -4,11 +4,12 @@ import { KernelRules } from '../core/kernel-rules.ts';
 import type { NetworkModel } from '../core/network-model.ts';
 import type { NetworkUpdate } from '../core/network-state.ts';
 import { staleFlows } from '../core/stale-flows.ts';
-import { FlowCleaner, type NamespaceOf } from './connections.ts';
+import { FlowCleaner } from './connections.ts';
 import { hostFirewall } from './host-firewall.ts';
 import { loadTable } from './kernel.ts';
 import { NftSession } from './nft-session.ts';
 import { RETRY_FIRST_MS, RETRY_MAX_MS } from './repair-schedule.ts';
+import type { NamespaceOf } from './reset-clients.ts';
 import type { TaskFailures } from './task-failures.ts';
 
 const LOADING = 'loading the nftables table';

@@ -40,8 +40,9 @@ function sourceOf({
   failover,
   standbyIntervalMs,
   autoFailover,
+  failoverDelayMs,
 }: Form) {
-  const standby = standbyIntervalMs ? { standbyIntervalMs, autoFailover } : {};
+  const standby = standbyIntervalMs ? { standbyIntervalMs, autoFailover, failoverDelayMs } : {};
   if (source === 'empty') return host === '' ? standby : { host, ...standby };
   if (source === 'adopt')
     return host === '' || adopt.trim() === '' ? undefined : { host, adopt: adopt.trim(), ...standby };

@@ -38,6 +38,7 @@ export function StandbyPanel({ volume, standby }: Props) {
     [t('standby.interval'), writeDuration(standby.intervalMs)],
     [t('standby.lastPause'), standby.pausedMs === undefined ? undefined : `${standby.pausedMs} ms`],
     [t('volume.onHostLoss'), t(standby.autoFailover ? 'standby.automatic' : 'standby.manual')],
+    [t('standby.delay'), standby.autoFailover ? writeDuration(standby.failoverDelayMs) : undefined],
     [t('standby.together'), standby.volumes.length > 1 ? standby.volumes.join(', ') : undefined],
   ] as const;
   return (

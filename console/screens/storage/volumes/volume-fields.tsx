@@ -1,4 +1,5 @@
 import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
+import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
 import { writeDuration } from '../../../../protocol/units.ts';
 import { useHosts } from '../../../store/lists.ts';
 import { t } from '../../../text/text.ts';
@@ -26,7 +27,7 @@ export function HostField({ value, onChoice, isRequired, except }: HostFieldProp
 }
 
 export type VolumeSettings = Preparation &
-  Pick<Volume, 'multiWriter' | 'failover' | 'backup' | 'standbyIntervalMs' | 'autoFailover'>;
+  Pick<Volume, 'multiWriter' | 'failover' | 'backup' | 'standbyIntervalMs' | 'autoFailover' | 'failoverDelayMs'>;
 
 interface SettingFieldsProps {
   readonly isRemote: boolean;
@@ -35,9 +36,10 @@ interface SettingFieldsProps {
 }
 
 const INTERVALS_MS = [10_000, 30_000, 60_000, 300_000, 900_000, 3_600_000, 21_600_000, 86_400_000];
+const DELAYS_MS = [30_000, 60_000, 120_000, 300_000, 600_000, 1_800_000];
 
 function StandbyFields({
-  value: { standbyIntervalMs = 0, autoFailover },
+  value: { standbyIntervalMs = 0, autoFailover, failoverDelayMs = failoverDelaysMs.default },
   onChange,
 }: Omit<SettingFieldsProps, 'isRemote'>) {
   const choices = [...new Set([0, ...INTERVALS_MS, standbyIntervalMs])]
@@ -46,6 +48,7 @@ function StandbyFields({
       value: String(ms),
       label: ms === 0 ? t('standby.off') : t('standby.every', { interval: writeDuration(ms) }),
     }));
+  const delaysMs = [...new Set([...DELAYS_MS, failoverDelayMs])].sort((a, b) => a - b);
   return (
     <>
       <ChoiceField
@@ -60,6 +63,15 @@ function StandbyFields({
           label={t('standby.automatic')}
           isChecked={autoFailover === true}
           onCheck={(isOn) => onChange({ autoFailover: isOn })}
+        />
+      )}
+      {autoFailover && (
+        <ChoiceField
+          label={t('standby.delay')}
+          hint={t('standby.delayHint')}
+          value={String(failoverDelayMs)}
+          choices={delaysMs.map((ms) => ({ value: String(ms), label: writeDuration(ms) }))}
+          onChoice={(ms) => onChange({ failoverDelayMs: Number(ms) })}
         />
       )}
     </>

@@ -40,7 +40,10 @@ export const standbyOf = ({ standby }: Volume) => (standby === undefined ? '–'
 function StandbyState({ standby }: { readonly standby: StandbyStatus }) {
   const { hostName, takenAt, intervalMs, detail } = standby;
   // No record changes when a standby becomes stale, so an open page is not reloaded.
-  const state = takenAt && isStaleStandby(nowMs.value - Date.parse(takenAt), intervalMs) ? 'stale' : standby.state;
+  const state =
+    detail === undefined && takenAt && isStaleStandby(nowMs.value - Date.parse(takenAt), intervalMs)
+      ? 'stale'
+      : standby.state;
   return (
     <span class="row">
       <Status

@@ -112,8 +112,7 @@ export const stacks = {
   'stacks.stops-run': '任务 {name} 仍在运行，此次部署会停止该运行。',
   'stacks.awaits-canary': '{name} 的金丝雀副本启动后，部署将等待：shoal rollout continue {stack}/{name}',
   'stacks.manual-standby': '卷“{volume}”的备用副本每 {interval} 更新一次，不会自动故障转移。',
-  'stacks.automatic-standby':
-    '卷“{volume}”的备用副本每 {interval} 更新一次并自动故障转移，因此主机无法连接多数成员时其应用会停止。',
+  'stacks.automatic-standby': '卷“{volume}”的备用副本每 {interval} 更新一次并自动故障转移。{terms}',
   'stacks.expires-in': '{duration} 后，该堆栈及其成为临时堆栈以来创建的卷将被删除，不会进入回收站。',
   'stacks.no-longer-expires': '该堆栈不再过期。',
   'stacks.deletes-networks': '这些网络已不在源中，若没有应用使用将被删除：{names}',

@@ -8,6 +8,13 @@ export const standbys: Record<keyof typeof english, string> = {
   'standbys.auto-needs-standby': '自动故障转移需要备用副本。请同时设置更新间隔，例如 1m。',
   'standbys.auto-needs-members':
     '自动故障转移至少需要三个成员，这样失去一个成员后仍有多数。请添加主机，或手动进行故障转移。',
+  'standbys.delay-out-of-range': '故障转移延迟必须在 30s 到 24h 之间。默认为 2m。',
+  'standbys.auto-terms':
+    '主机丢失达到 {delay} 后才开始自动故障转移，因此在此时间内完成的重启不会丢失数据。故障转移会丢失备用副本上次更新之后的写入。冻结的主机若在故障转移后恢复运行，仍可能在数秒内确认写入，这些写入同样会丢失。主机无法连接多数成员时，应用会停止。',
+  'standbys.waiting':
+    '多数成员与 {host} 失去联系达到 {delay} 后，卷“{volume}”将自动故障转移。如果该主机在此之前恢复，则不会丢失数据。如需立即故障转移并丢弃 {takenAt} 之后的写入：shoal volume failover {volume}',
+  'standbys.replaced-data':
+    '卷“{volume}”无法故障转移，因为其备用副本中是恢复、导入或重置之前的数据。请等待其主机恢复，或用 shoal restore {stack} 恢复。如需将备用副本保留为旧拷贝，请运行 shoal volume set {volume} --no-standby。',
   'standbys.none':
     '卷“{volume}”没有已完成的备用副本。请用 shoal volume set {volume} --standby 1m 开启，并用 shoal volume show {volume} 检查。',
   'standbys.source-is-up':
@@ -36,17 +43,19 @@ export const standbys: Record<keyof typeof english, string> = {
   'standbys.why-upgrading': '该主机正在升级。',
   'standbys.why-removed': '该主机已不是成员。',
   'standbys.why-no-majority': '没有多数成员确认该主机已丢失。',
-  'standbys.why-stale': '主机丢失时备用副本已有 {age} 未更新，超过三个间隔。',
+  'standbys.why-stale': '主机丢失时备用副本已超过三个间隔未更新。',
   'standbys.why-incomplete': '卷或其设置更改后，备用副本尚未更新。',
   'standbys.not-healthy': '卷现已位于 {host}，但其应用未能及时恢复健康。请用 shoal status 检查。',
   'standbys.no-old-copy': '卷“{volume}”没有旧拷贝 {id}。请用 shoal volume show {volume} 查看。',
   'standbys.old-copy-unavailable': '旧拷贝位于 {host}，该主机不可达。请在该主机恢复后重试。',
   'standbys.event-requested': '已请求卷 {volume} 的故障转移',
   'standbys.event-failed-over':
-    '已将 {volumes} 从 {from} 故障转移到 {host}。{takenAt} 之后的写入只存在于 {from} 上的旧拷贝中。',
+    '已将 {volumes} 从 {from} 故障转移到 {host}。{takenAt} 之后的写入只存在于 {from} 上的旧拷贝中。Shoal 无法确认那里的容器已停止。',
+  'standbys.event-failed-over-missing':
+    '已将 {volumes} 从 {from} 故障转移到 {host}。{from} 上的 Docker 中缺少数据，{takenAt} 之后的写入已丢失。',
   'standbys.event-failed-over-automatically':
-    '已自动将 {volumes} 从 {from} 故障转移到 {host}。约 {lost} 的写入（{takenAt} 之后）只存在于 {from} 上的旧拷贝中。',
-  'standbys.event-fenced': '{host} 无法连接到能确认其拷贝的多数成员，已停止卷 {volume} 的写入者',
+    '已自动将 {volumes} 从 {from} 故障转移到 {host}。最多 {lost} 的写入（{takenAt} 之后）只存在于 {from} 上的旧拷贝中。如果该主机被冻结或其代理未运行，其容器可能还会向那里写入。',
+  'standbys.event-fenced': '{host} 的拷贝未及时得到多数成员确认，正在停止卷 {volume} 的写入者',
   'standbys.event-retired': '卷 {volume} 在 {host} 上的备用副本已作为旧拷贝保留，因为其数据可能没有其他副本',
   'standbys.event-copy-deleted': '删除了卷 {volume} 的旧拷贝 {id}',
   'standbys.event-copy-converted': '卷 {volume} 的旧拷贝 {id} 已成为卷 {name}',

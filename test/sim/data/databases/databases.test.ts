@@ -138,7 +138,7 @@ describe('an upgrade', () => {
     'moves the standby to the new volume',
     withDatabase(async (db, mesh) => {
       await deployed(mesh, db.other, { kind: 'database.delete', ...onDb });
-      await db.create({ standbyIntervalMs: 60_000, autoFailover: true });
+      await db.create({ standbyIntervalMs: 60_000, autoFailover: true, failoverDelayMs: 30_000 });
       db.insertRows();
       const standbys = () =>
         mesh
@@ -148,7 +148,10 @@ describe('an upgrade', () => {
       await mesh.until('a standby', () => standbys()[0]?.state === 'current');
       expect((await db.finished(await db.upgrade())).problem).toBeUndefined();
       await mesh.until('a new standby', () => standbys()[1]?.state === 'current');
-      expect(standbys()).toMatchObject([undefined, { intervalMs: 60_000, autoFailover: true }]);
+      expect(standbys()).toMatchObject([
+        undefined,
+        { intervalMs: 60_000, autoFailover: true, failoverDelayMs: 30_000 },
+      ]);
     }),
   );
 

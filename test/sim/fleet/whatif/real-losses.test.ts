@@ -54,7 +54,13 @@ async function addApp(mesh: MemoryMesh, rng: Rng, app: string, earlier: readonly
   }
   const autoFailover = mesh.hosts.length >= 3 && chance(0.8);
   if ((kind === 'volume' || kind === 'per-replica') && chance(0.7))
-    await mesh.run(1, { kind: 'volume.update', ...volume, standbyIntervalMs: 30_000, autoFailover });
+    await mesh.run(1, {
+      kind: 'volume.update',
+      ...volume,
+      standbyIntervalMs: 30_000,
+      autoFailover,
+      failoverDelayMs: 30_000,
+    });
   return true;
 }
 

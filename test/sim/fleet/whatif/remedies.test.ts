@@ -83,6 +83,9 @@ it('follows a volume to the apps and names that need it, and reports its newest 
     'volume shop/data info',
   ]);
   expect(left.at(-1)?.copy?.kind).toBe('standby');
+  expect(await cli('volume set shop/data --auto-failover')).toMatch(/lost for 120 s.* thaws from a freeze/);
+  await cli('volume set shop/data --failover-delay 5m');
+  expect((await findingsOf('shop', host))[0]).toMatchObject({ estimatedMs: 310_000 });
   await cli('volume set shop/data --no-auto-failover');
   expect((await remedy('shop', host, 'volume set shop/data --auto-failover'))[0]?.until).toBe('failover');
 });

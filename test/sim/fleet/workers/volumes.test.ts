@@ -227,7 +227,13 @@ it('fails over from a worker to a member only after the worker has stopped its w
   onMesh({ ...options, hosts: 4, workers: [4] }, async (mesh) => {
     const worker = await dbOnWorker(mesh);
     onlyReplica(mesh).files.set('row', 'saved');
-    await mesh.run(1, { kind: 'volume.update', ...onData, standbyIntervalMs: 10_000, autoFailover: true });
+    await mesh.run(1, {
+      kind: 'volume.update',
+      ...onData,
+      standbyIntervalMs: 10_000,
+      autoFailover: true,
+      failoverDelayMs: 30_000,
+    });
     await hasStandby(mesh, mesh.host(1));
     await mesh.advance(30_000);
     expect(onlyReplica(mesh).host).toBe(worker);

@@ -50,7 +50,7 @@ const recordFailure = (host: MemoryHost, text: string, stack = 'team') =>
 it.each(seeds(6))('sends one message about a failover, and one when the host is back (seed %i)', (seed) =>
   onMesh({ hosts: 3, seed, latencyMs: 2 }, async (mesh) => {
     const ops = await addChannel(mesh);
-    const { source, standby, stopWriting } = await withStandby(mesh, true);
+    const { source, standby, stopWriting } = await withStandby(mesh, true, seed % 2 === 0 ? {} : undefined);
     stopWriting();
     cutPower(mesh, source);
     await mesh.advance(180_000);
@@ -58,7 +58,7 @@ it.each(seeds(6))('sends one message about a failover, and one when the host is 
     const [{ incidents, notes } = expect.unreachable()] = ops.messages;
     expect(incidents.slice(0, 2)).toMatchObject([
       { kind: 'host.lost' },
-      { kind: 'volume.failed-over', message: expect.stringMatching(/About \d+s of writes/) },
+      { kind: 'volume.failed-over', message: expect.stringMatching(/Up to \d+s of writes/) },
     ]);
     expect(notes).toContain(`Shoal replaced 1 replica of team/db, on ${standby.name}.`);
     await boot(mesh, source);

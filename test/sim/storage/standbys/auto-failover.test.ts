@@ -27,7 +27,7 @@ it('starts the app on the standby within 45 s of a power cut, and says what was 
     await mesh.until('traffic follows', () => routedBy(third).join() === standby.id, 45_000);
     await hasStandby(mesh, standby, source);
     expect(eventsOn(third, 'volume.failed-over')).toEqual([
-      expect.stringMatching(/team\/data, team\/log .* About \ds of writes/),
+      expect.stringMatching(/team\/data, team\/log .* Up to \d\ds of writes/),
     ]);
   }));
 

@@ -3,7 +3,7 @@ import { withBackups } from '../../data/backups/stack-scenario.ts';
 import { type Shop, services } from '../../data/forks/fork-scenario.ts';
 import { boot, cutPower, INTERVAL_MS } from './scenario.ts';
 
-const standby = { standbyIntervalMs: INTERVAL_MS, autoFailover: true };
+const standby = { standbyIntervalMs: INTERVAL_MS, autoFailover: true, failoverDelayMs: 30_000 };
 const volumeOf = (shop: Shop, fullName: string) =>
   shop
     .platform()

@@ -16,6 +16,9 @@ it('applies the standby of a Compose file, keeps it when the file omits it, and 
   expect(await fails('up shop', filesWith('standby: 1m, autoFailover: true'))).toContain('three members');
   await cli('up shop', filesWith('standby: 1m'));
   expect(intervalMs()).toBe(60_000);
+  expect(await fails('up shop', filesWith('failoverDelay: 5s'))).toContain('between 30s and 24h');
+  await cli('up shop', filesWith('failoverDelay: 5m'));
+  expect(mesh.host(1).platform.volumes.list('shop')[0]?.standby?.failoverDelayMs).toBe(300_000);
   await cli('volume set shop/data --standby 5m');
   await cli('up shop', filesWith(''));
   expect(intervalMs()).toBe(300_000);

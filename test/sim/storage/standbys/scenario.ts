@@ -54,13 +54,13 @@ export const hasStandby = (mesh: MemoryMesh, via: MemoryHost, except?: MemoryHos
   );
 
 /** Deploys `db` with two volumes, starts writing, and waits for the first standby. */
-export async function withStandby(mesh: MemoryMesh, autoFailover = false) {
+export async function withStandby(mesh: MemoryMesh, autoFailover = false, delay: object = { failoverDelayMs: 30_000 }) {
   await deployed(mesh, 1, deployDb);
   const stopWriting = writeRows(mesh);
   const source = onlyReplica(mesh).host;
   // Staging takes long enough for a row to be written meanwhile, so each update needs a pause.
   for (const { volumeFiles } of mesh.hosts) volumeFiles.cloneMs = { live: 200, final: 200 };
-  await mesh.run(1, { kind: 'volume.update', ...onData, standbyIntervalMs: INTERVAL_MS, autoFailover });
+  await mesh.run(1, { kind: 'volume.update', ...onData, standbyIntervalMs: INTERVAL_MS, autoFailover, ...delay });
   await hasStandby(mesh, source);
   const standby = hostNamed(mesh, volumeOn(source).standby?.hostName);
   return { source, standby, third: otherThan(mesh, source, ...(mesh.hosts.length > 2 ? [standby] : [])), stopWriting };

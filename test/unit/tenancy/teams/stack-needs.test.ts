@@ -63,7 +63,7 @@ it('has considered every field. Decide in stack-needs.ts whether a new one reach
       "apps inactive networks volumes secrets",
       "name spec cluster mode replicas autoscale alerts sleepAfterMs canary traffic schedule timeZone rollout metrics pull dependsOn releaseCommand ports routes localMounts dataPaths at origins",
       "name description internal macvlan external at",
-      "name external nfs plugin standbyIntervalMs autoFailover source seed at",
+      "name external nfs plugin standbyIntervalMs autoFailover failoverDelayMs source seed at",
     ]
   `);
 });

@@ -102,25 +102,27 @@ describe('KernelRules', () => {
 });
 
 describe('staleFlows', () => {
-  it.each<[string, Partial<NetworkState>, string[], string[]]>([
+  it.each<[string, Partial<NetworkState>, string[], string[], string[]?]>([
     ['nothing changes', {}, [], []],
     ['an endpoint is removed', { apps: [web({})] }, ['-p udp --dst-nat --reply-src 10.208.2.2'], []],
-    ['a remote container is removed', { containers: [local], apps: [] }, ['--reply-src 10.208.2.2'], []],
+    ['a remote container is removed', { containers: [local], apps: [] }, [], [], ['--reply-src 10.208.2.2']],
     [
       'a local address is reused',
       { containers: [containerAt(local.address, 'next'), remote] },
-      ['--reply-src 10.208.1.2', '--orig-src 10.208.1.2'],
+      ['--orig-src 10.208.1.2'],
       [],
+      ['--reply-src 10.208.1.2'],
     ],
     [
       'a peer is lost',
       { peers: [{ ...peer, isLost: true }] },
-      ['--reply-src 10.208.2.2', '--reply-src 10.208.2.1'],
+      [],
       [peer.subnet],
+      ['--reply-src 10.208.2.2', '--reply-src 10.208.2.1'],
     ],
     ['a UDP port is forwarded', { portForwards: [forward] }, ['-p udp --orig-port-dst 53'], []],
-  ])('when %s', (_name, fields, filters, subnets) => {
-    expect(staleFlows(state, { ...state, ...fields })).toEqual({ filters, subnets });
+  ])('when %s', (_name, fields, filters, subnets, resets = undefined) => {
+    expect(staleFlows(state, { ...state, ...fields })).toEqual({ filters, subnets, resets });
   });
 });
 

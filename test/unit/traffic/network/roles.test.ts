@@ -61,8 +61,7 @@ describe('a role', () => {
 
   it('ends the connections to its former holder, unless it is shared', () => {
     expect(staleFlows(stateWith([A]), stateWith([B]))).toMatchObject({
-      resets: [`-p tcp --orig-dst 10.1.0.2 --reply-src ${A}`],
-      filters: expect.arrayContaining([`-p tcp --dst-nat --orig-port-dst 5440 --reply-src ${A}`]),
+      resets: [`-p tcp --orig-dst 10.1.0.2 --reply-src ${A}`, `-p tcp --dst-nat --orig-port-dst 5440 --reply-src ${A}`],
     });
     expect(staleFlows(stateWith([A]), stateWith([A]))).toEqual({ filters: [], subnets: [] });
     expect(JSON.stringify(staleFlows(stateWith([A], true), stateWith([B], true)))).not.toContain('tcp');

@@ -78,6 +78,7 @@ export function savedVolumesOf(draft: Draft, volumes: readonly VolumeRecord[]): 
         backupCommand,
         standbyIntervalMs,
         autoFailover,
+        failoverDelayMs: record.failoverDelayMs,
         failover,
         multiWriter,
       });

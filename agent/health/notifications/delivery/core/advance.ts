@@ -17,7 +17,7 @@ const STATE_BYTES_MAX = { mesh: 240 * 1024, team: 128 * 1024 };
 const HELD_FAILURES_MAX = 40;
 /** The event of a failover reaches the sender within this time. */
 const SETTLED_MS = 10_000;
-/** The longest wait for Shoal's reaction to a lost host. An automatic failover takes up to 90 seconds. */
+/** The longest wait for Shoal's reaction to a lost host. It covers an automatic failover with the default delay. */
 const REACTION_MS = 150_000;
 
 /** One look at a channel. It changes its own copies of the alerts. */

@@ -8,7 +8,7 @@ import { isGone, isSettled, type PlacedContainer } from '../../../../foundation/
 import { standbySetsOf } from '../../../../storage/standbys/core/sets.ts';
 import { isCurrent } from '../../../../storage/volumes/core/copies.ts';
 import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
-import { finishedStandbys, isFinishedStandby } from '../../../../storage/volumes/core/standby-copies.ts';
+import { isFinishedStandby, usableStandbys } from '../../../../storage/volumes/core/standby-copies.ts';
 import { copyRecords } from '../../../../storage/volumes/records.ts';
 import { linkRecords } from '../../../../traffic/network/records.ts';
 import type { AppFacts, VolumeFacts } from './situation.ts';
@@ -22,10 +22,11 @@ export function volumesOn(view: CatalogView, hostId: string, hasMajority: boolea
     const clientStacks = [stack, ...links.map(({ value }) => value.stack)];
     return own.flatMap((copy): VolumeFacts[] => {
       const { volume: name, failedOverAt } = copy;
-      const newest = finishedStandbys(view, stack, name).find((each) => each.hostId !== hostId);
+      const newest = usableStandbys(view, stack, name).find((each) => each.hostId !== hostId);
       const standby = newest && { hostName: newest.hostName, takenAt: newest.standby.finished.takenAt };
       const apps = usesOfAll(view, stack, [name]).map(({ app }) => `${stack}/${app.name}`);
-      const facts = { stack, name, failedOverAt, standby, apps, clientStacks };
+      const failoverDetail = newest?.standbyProblem?.detail;
+      const facts = { stack, name, failedOverAt, failoverDetail, standby, apps, clientStacks };
       if (isFinishedStandby(copy)) return [{ ...facts, role: 'standby' }];
       if (!isCurrent(view, copy)) return failedOverAt === undefined ? [] : [{ ...facts, role: 'replaced' }];
       if (copy.isDisposable) return [];

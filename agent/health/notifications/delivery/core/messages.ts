@@ -97,13 +97,14 @@ function describeApps(losses: readonly Loss[], { appOf }: Situation) {
 
 /** Says what became of each volume. The incident of a failover has the age of the standby that took over. */
 function describeVolumes({ name: host, alert, volumes }: Loss): string[] {
-  return volumes.flatMap(({ stack, name, role, standby }) => {
+  return volumes.flatMap(({ stack, name, role, standby, failoverDetail }) => {
     const volume = `${stack}/${name}`;
     if (role === 'replaced' || hasEnded(alert)) return [];
-    if (role === 'standby') return `The standby of volume ${volume} is on ${host}. The volume itself lost no data.`;
+    if (role === 'standby') return `The standby of volume ${volume} is on ${host}.`;
     if (alert.incident.kind in partialLosses)
       return `Volume ${volume} may still take writes on ${host}. Leave it there.`;
     if (standby === undefined) return `Volume ${volume} has no standby. Its data is unavailable until ${host} returns.`;
+    if (role === 'failing-over' && failoverDetail !== undefined) return failoverDetail;
     return (
       `Volume ${volume} has not failed over. Its standby on ${standby.hostName} lacks the writes after ${standby.takenAt}. ` +
       `To use it and lose those writes, run: shoal volume failover ${volume}`
@@ -149,7 +150,10 @@ export function outageMessage(
     ...unknown,
     ...losses.flatMap(describeVolumes),
     ...running,
-    ...(hasFailedOver ? [] : ['No volume has failed over, so no writes were discarded.']),
+    // A member without a majority would not know of a failover.
+    ...(hasFailedOver || minoritySender !== undefined
+      ? []
+      : ['No volume has failed over, so no writes were discarded.']),
   ];
   // Data loss must not be among the alerts that do not fit.
   const [failures, conditions] = [effects.filter(isFailure), effects.filter((each) => !isFailure(each))];

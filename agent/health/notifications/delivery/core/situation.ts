@@ -9,6 +9,8 @@ export interface VolumeFacts {
   /** `failing-over` is the current copy while an automatic failover can be expected. */
   readonly role: 'current' | 'failing-over' | 'replaced' | 'standby';
   readonly failedOverAt?: string | undefined;
+  /** Why an automatic failover is delayed or blocked, and what to do. */
+  readonly failoverDetail?: string | undefined;
   /** The newest standby on another host. */
   readonly standby?: { readonly hostName: string; readonly takenAt: string } | undefined;
   /** `STACK/APP` of the apps that mount it. */

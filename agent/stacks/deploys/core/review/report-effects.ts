@@ -1,6 +1,7 @@
 import { fromAllContainers } from '../../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { StackRequest } from '../../../../../protocol/schemas/stacks/stack.ts';
+import { failoverDelaysMs } from '../../../../../protocol/standby-age.ts';
 import { writeDuration } from '../../../../../protocol/units.ts';
 import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { deployStateOf } from '../../../../workloads/apps/core/stacks.ts';
@@ -28,10 +29,18 @@ export function reportEffects(draft: Draft, input: EffectsInput): void {
   }
   for (const command of changes.setup) {
     if (command.kind !== 'volume.update' && command.kind !== 'volume.create') continue;
-    const { standbyIntervalMs, autoFailover } = readVolume(draft.view, stack, command.volume) ?? {};
+    const {
+      standbyIntervalMs,
+      autoFailover,
+      failoverDelayMs = failoverDelaysMs.default,
+    } = readVolume(draft.view, stack, command.volume) ?? {};
     if (!standbyIntervalMs) continue;
     const params = { volume: command.volume, interval: writeDuration(standbyIntervalMs) };
-    draft.report('note', msg(autoFailover ? 'stacks.automatic-standby' : 'stacks.manual-standby', params));
+    const terms = msg('standbys.auto-terms', { delay: writeDuration(failoverDelayMs) });
+    draft.report(
+      'note',
+      autoFailover ? msg('stacks.automatic-standby', { ...params, terms }) : msg('stacks.manual-standby', params),
+    );
   }
   const { expiresAt, isRemoved } = deployStateOf(draft.before, stack) ?? {};
   if (ttlMs) draft.report('warning', msg('stacks.expires-in', { duration: writeDuration(ttlMs) }));
