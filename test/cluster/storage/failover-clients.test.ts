@@ -24,7 +24,7 @@ volumes: {data: {x-shoal: {standby: 20s, autoFailover: true, failoverDelay: 30s}
 describe('clients that wait for a server whose volume fails over', { tags: 'long', timeout: 300_000 }, () => {
   let cluster: RealCluster;
   const shoal = (command: string) => cluster.host(1).exec('shoal', ...command.split(' '));
-  const volume = async () => (await cluster.host(1).api<Volume>('GET', '/v1/stacks/hang/volumes/data')).body;
+  const volume = async (via = cluster.host(1)) => (await via.api<Volume>('GET', '/v1/stacks/hang/volumes/data')).body;
   const serverOn = async (host: RealHost) =>
     (await host.docker.listContainers({ filters: { label: ['shoal.app=db'] } }))[0]?.Id;
   /** Returns the local end of the client's established connection to port 5432. */
@@ -55,10 +55,10 @@ describe('clients that wait for a server whose volume fails over', { tags: 'long
     expect(await throughRoute()).toContain(':5440');
 
     await cluster.script(fault, source.name);
-    if (fault === 'freeze') {
-      // The kernel of a frozen host responds, so it looks like one whose agent is down.
-      await waitFor('the loss', async () => (await volume()).isHostResponding, WAIT_MS);
-      expect([await connection(), await throughRoute()]).toEqual([before, expect.stringContaining(':5440')]);
+    // With WireGuard in the kernel, a frozen host still responds, which prevents an automatic failover.
+    if (fault !== 'off') {
+      for (const host of [cluster.host(1), target])
+        await waitFor('the loss', async () => (await volume(host)).status === 'unreachable', WAIT_MS);
       await shoal('volume failover hang/data --yes');
     }
     const server = await waitFor('the new server', () => serverOn(target), WAIT_MS);

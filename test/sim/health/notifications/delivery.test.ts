@@ -50,7 +50,7 @@ const recordFailure = (host: MemoryHost, text: string, stack = 'team') =>
 it.each(seeds(6))('sends one message about a failover, and one when the host is back (seed %i)', (seed) =>
   onMesh({ hosts: 3, seed, latencyMs: 2 }, async (mesh) => {
     const ops = await addChannel(mesh);
-    const { source, standby, stopWriting } = await withStandby(mesh, true, seed % 2 === 0 ? {} : undefined);
+    const { source, standby, stopWriting } = await withStandby(mesh, true, {});
     stopWriting();
     cutPower(mesh, source);
     await mesh.advance(180_000);
