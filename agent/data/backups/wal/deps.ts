@@ -3,12 +3,10 @@ import type { Blobs } from '../../../images/blobs/blobs.ts';
 import type { BlobsServices } from '../../../images/blobs/index.ts';
 import type { Images } from '../../../images/registry/images.ts';
 import type { RuntimeServices } from '../../../workloads/runtime/index.ts';
-import type { DatabasesModuleDeps } from '../../databases/deps.ts';
 import type { DatabasesServices } from '../../databases/index.ts';
 import type { BackupsModuleDeps } from '../deps.ts';
 
 export type WalModuleDeps = BackupsModuleDeps &
-  DatabasesModuleDeps &
   DatabasesServices &
   BlobsServices &
   Pick<RuntimeServices, 'engineCleaner'> & { readonly blobs: Blobs; readonly images: Images };

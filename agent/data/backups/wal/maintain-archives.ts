@@ -106,7 +106,11 @@ export function maintainArchives(deps: WalDeps): void {
     await storeEach(
       deps,
       expiredPieces,
-      (piece) => [{ key: pieceKeyOf(piece), value: undefined }, ...dropWrites([piece.data])],
+      // The receiver may have extended it meanwhile.
+      (piece) =>
+        records.get(pieceKeyOf(piece))?.to.position === piece.to.position
+          ? [{ key: pieceKeyOf(piece), value: undefined }, ...dropWrites([piece.data])]
+          : [],
       stewardKeyOf(stack),
     );
     for (const base of expiredBases.filter((each) => deletablePlaces(records, each, meshId).length > 0))

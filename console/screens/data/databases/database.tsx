@@ -6,8 +6,9 @@ import { problemOf } from '../../../api/problem.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useItem } from '../../../store/resource.ts';
 import { goTo } from '../../../store/router.ts';
+import { backupText } from '../../../text/backup-text.ts';
 import { databaseText } from '../../../text/database-text.ts';
-import { t } from '../../../text/text.ts';
+import { detailText, t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
@@ -16,6 +17,8 @@ import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { ProblemsOf } from '../../health/problem-list.tsx';
 import { DialogButton } from '../../stacks/builds/dialog-button.tsx';
+import { timeOf } from '../backups/display.tsx';
+import { RestoreDialog as RecoveryDialog } from '../backups/restore-dialog.tsx';
 import { Timeline } from '../backups/timeline.tsx';
 import {
   ConnectionDialog,
@@ -28,7 +31,6 @@ import {
 import { type DatabaseId, DatabaseStatus, databaseTopics, engineOf, nameOf, paramsOf } from './display.tsx';
 import { DumpDialog, ImportDialog } from './dump-dialogs.tsx';
 import { DatabaseLinksPanel } from './links-panel.tsx';
-import { RecoveryPanel } from './recovery-panel.tsx';
 import { StatsPanel } from './stats-panel.tsx';
 
 type Props = { readonly database: Database };
@@ -158,6 +160,29 @@ function DetailsPanel({ database }: Props) {
           [t('column.created'), <Age key="created" at={database.createdAt} />],
         ]}
       />
+    </Panel>
+  );
+}
+
+/** Shows the times to which a database can be restored. */
+function RecoveryPanel({ database: { stack, name, recovery } }: Props) {
+  if (recovery === undefined) return null;
+  const { ranges, off } = recovery;
+  const last = ranges.at(-1);
+  const restore = last && (
+    <DialogButton permission="backup.restore" label={backupText('restoreToTime')}>
+      <RecoveryDialog stack={stack} only={[name]} range={last} />
+    </DialogButton>
+  );
+  return (
+    <Panel title={backupText('recovery')} actions={restore}>
+      {off && <p>{detailText(off)}</p>}
+      {!off && !last && <p>{backupText('noRange')}</p>}
+      {ranges.map(({ fromAt, toAt }) => (
+        <p key={fromAt}>
+          {backupText(toAt ? 'range' : 'openRange', { from: timeOf(fromAt), to: timeOf(toAt ?? fromAt) })}
+        </p>
+      ))}
     </Panel>
   );
 }

@@ -3,6 +3,7 @@ import { planLogRetention } from '../../../../agent/data/backups/wal/core/log-re
 import { walPieceRecords } from '../../../../agent/storage/archives/records.ts';
 import { begin, onMesh } from '../../framework/agent-scenario.ts';
 import { atEveryStep } from '../../framework/every-step.ts';
+import { withHaDatabase } from '../databases/ha-scenario.ts';
 import { Databases, withDatabase } from '../databases/scenario.ts';
 import { backUp, onRestored, signal } from './offsite-restore-scenario.ts';
 import { restoresOf } from './restore/scenario.ts';
@@ -170,13 +171,28 @@ it(
     await isArchiving(db);
     await commit(db, 'one');
     expect(plan(0)).toMatchObject({ isTrimmed: false, placesWithoutBase: [] });
-    expect(plan(HOUR_MS)).toMatchObject({ expiredPieces: [], expiredBases: [], placesWithoutBase: ['mesh'] });
+    expect(plan(HOUR_MS)).toMatchObject({ isTrimmed: false, expiredBases: [], placesWithoutBase: ['mesh'] });
     await restoresOf(mesh, 'team').backUp();
     expect(plan(HOUR_MS)).toMatchObject({
-      expiredPieces: [{}],
+      isTrimmed: true,
       expiredBases: [{ cause: 'base' }],
       placesWithoutBase: [],
     });
+  }),
+);
+
+it(
+  'restores a highly available database to a time',
+  withHaDatabase(async (db, _, mesh) => {
+    await isArchiving(db);
+    for (const { files } of db.servers) files.set('rows', 'one');
+    const at = await commit(db, 'one');
+    for (const { files } of db.servers) files.set('rows', 'two');
+    await restoresOf(mesh, 'team').restore({ only, at });
+    await mesh.until(
+      'three replicas have the rows',
+      () => db.servers.map(({ files }) => files.get('rows')).join() === 'one,one,one',
+    );
   }),
 );
 
