@@ -74,7 +74,7 @@ export const volumes = {
   'volumes.hides-data':
     'The data at {target} is in volume "{old}", and this mount would replace it with an empty volume. Mount "{old}" to keep the data. To start empty, first run: shoal volume create {volume}',
   'volumes.ways-out':
-    'Restore a backup and lose all writes since it was taken (shoal restore {stack} --only {volume}), or start empty and lose all data (shoal volume reset {volume}).',
+    'Restore a backup and lose the later writes that no log archive has (shoal restore {stack} --only {volume}), or start empty and lose all data (shoal volume reset {volume}).',
   'volumes.host-down':
     'Volume "{volume}" is on {host}, which is shut down or unreachable. Its replicas wait until the host is back. Only if the host is lost for good: {waysOut}',
   'volumes.agent-down':

@@ -62,7 +62,7 @@ export const volumes = {
   'volumes.hides-data':
     '{target} 的数据位于卷“{old}”中，此挂载会用空卷取代它。挂载“{old}”可保留数据。如需从空卷启动，请先运行：shoal volume create {volume}',
   'volumes.ways-out':
-    '请恢复备份并丢失备份之后的全部写入（shoal restore {stack} --only {volume}），或从空卷开始并丢失全部数据（shoal volume reset {volume}）。',
+    '请恢复备份并丢失备份之后未被日志归档的写入（shoal restore {stack} --only {volume}），或从空卷开始并丢失全部数据（shoal volume reset {volume}）。',
   'volumes.host-down':
     '卷“{volume}”位于已关机或不可达的主机 {host} 上。其副本将等待主机恢复。仅当该主机永久丢失时：{waysOut}',
   'volumes.agent-down':
