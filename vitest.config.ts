@@ -75,7 +75,7 @@ export default defineConfig({
         hookTimeout: 1_800_000,
         bail: 1,
       }),
-      level('vm', { ...GUEST_TIMEOUTS, bail: 1 }),
+      level('vm', { ...GUEST_TIMEOUTS, bail: 1, fileParallelism: false }),
     ],
   },
 });

@@ -62,6 +62,7 @@ command_logs() { # DIRECTORY
   local guest
   mkdir -p "$1"
   for guest in "${GUESTS[@]}"; do
+    [[ -e $DATA/$guest.log ]] || continue
     cp "$DATA/$guest.log" "$1/$guest.console"
     # The journal of a guest that is off explains its shutdown.
     (command_on "$guest" && command_exec "$guest" 'journalctl -o short-precise') >"$1/$guest.journal" || note "$guest has sent no journal"

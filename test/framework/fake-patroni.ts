@@ -113,7 +113,7 @@ export class FakePatroni {
       if (script !== SUPERVISOR_COMMAND[1]) return exec(engineId, request, signal);
       const replica = this.replicas.find((each) => each.host === host && each.engineId === engineId);
       if (argument === 'position')
-        return replica?.files.size ? ended(0, `1 ${replica.files.get('rows')?.length ?? 0}`) : ended(1);
+        return replica?.files.size ? ended(0, `1 ${replica.files.get('rows')?.length ?? 0}`) : ended(0, 'empty');
       if (!replica || this.rolesOf(replica.cluster).primary?.number !== replica.number) return ended(1);
       if (argument === 'pin') this.#states.set(replica.cluster, { primary: replica.number, isPinned: true });
       else this.switchOver(replica.cluster);

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
 import type { Application } from '../application.ts';
 import { type Container, eventually, type Project } from '../project.ts';
-
-const CONFIGURATION = new URL('../../../examples/postgres-ha/patroni.yml', import.meta.url);
 
 /**
  * Inserts numbers until /tmp/stop exists, and prints those that were acknowledged. It resolves the name only once and sets no
@@ -64,7 +61,6 @@ export const patroni: Application = {
   dataServices: ['db', 'etcd'],
   needsSwarm: true,
   async prepare(project) {
-    await project.write('patroni.yml', await readFile(CONFIGURATION));
     await project.write('.env', 'DB_PASSWORD=example\n');
   },
   async probe(project) {

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { DatabaseStats } from '../../../protocol/schemas/data/database.ts';
 import type { Container } from '../../../protocol/schemas/foundation/host.ts';
 import { PostgresWriter, queryPostgres } from '../../framework/postgres-writer.ts';
@@ -68,9 +68,10 @@ async function hostOf(role: string): Promise<RealHost> {
 async function untilComplete(): Promise<void> {
   const streaming = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND usename = 'shoal_ha'";
   const roles = async () => (await replicas()).flatMap(({ roles = [] }) => roles.map(({ name }) => name)).sort();
-  await expect
-    .poll(async () => [await sql(streaming), ...(await roles())], PATIENT)
-    .toEqual(['2', 'primary', 'replica', 'replica', 'sync']);
+  await vi.waitFor(async () => {
+    expect(await roles()).toEqual(['primary', 'replica', 'replica', 'sync']);
+    expect(await sql(streaming)).toBe('2');
+  }, PATIENT);
   await moreRows(hosts);
 }
 

@@ -133,14 +133,15 @@ async function chooseSurvivor(
   const positions = await Promise.all(
     containersOf(deps, id).map(async (container) => {
       const text = await outputOf(deps, step, container, replicaCommand('position')).catch(() => '');
-      return /^\d+ \d+$/.test(text) ? [{ replica: container.replica, text }] : [];
+      return { replica: container.replica, text };
     }),
   );
   const [newest] = positions
-    .flat()
+    .filter(({ text }) => /^\d+ \d+$/.test(text))
     .sort((a, b) => b.text.localeCompare(a.text, 'en', { numeric: true }) || a.replica - b.replica);
   if (newest === undefined && mode === 'newest') throw new ShoalError('conflict', msg('ha.no-data', { database }));
-  return { replica: newest?.replica ?? 0, isComplete: false };
+  const empty = positions.filter(({ text }) => text === 'empty');
+  return { replica: newest?.replica ?? 0, isComplete: newest !== undefined && empty.length === HA_REPLICAS - 1 };
 }
 
 /** Replaces the replicas with one server on the primary's data. It cannot be undone, but it can be run again after a failure. */

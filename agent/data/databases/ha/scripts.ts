@@ -5,7 +5,7 @@ import { SUPERVISOR_COMMAND } from './core/supervisor.ts';
  *
  * - `pin` ends failovers for good, and fails unless this replica is the primary at that moment.
  * - `switchover` makes the primary hand over to the synchronous standby.
- * - `position` prints the timeline and the log position that its data has reached at least.
+ * - `position` prints the timeline and the log position that its data has reached at least, or `empty`.
  */
 export const replicaCommand = (name: 'pin' | 'switchover' | 'position'): string[] => [...SUPERVISOR_COMMAND, name];
 

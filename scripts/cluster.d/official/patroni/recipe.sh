@@ -1,5 +1,4 @@
 # shellcheck shell=bash disable=SC2034 # debian_image_build reads CONFIG
-# Stands in for the image that examples/postgres-ha/Dockerfile builds.
 debian_add postgresql patroni python3-etcd
 for program in usr/lib/postgresql/*/bin/*; do ln -s "/$program" usr/local/bin/; done
 official_user postgres 999 var/lib/postgresql var/lib/postgresql/data run/postgresql

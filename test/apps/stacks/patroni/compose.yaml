@@ -1,4 +1,4 @@
-# examples/postgres-ha with stand-in images, a route to the primary, and a client on every host.
+# Patroni and etcd with stand-in images, a route to the primary, and a client on every host.
 # It has no max_replicas_per_node, so that one of three hosts can be drained.
 services:
   db:

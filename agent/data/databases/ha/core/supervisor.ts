@@ -14,7 +14,7 @@ NUMBER = int(os.environ['SHOAL_REPLICA'])
 HOSTS = [f"{number}.{os.environ['SHOAL_APP']}" for number in range(3)]
 PEER_URL = f'https://{HOSTS[NUMBER]}:2380'
 DATA, RUN, STATE = Path(os.environ['PGDATA']), Path('/run/shoal-ha'), Path('/var/lib/shoal-ha', CLUSTER)
-PEM, READY = str(RUN / 'key.pem'), RUN / 'ready'
+PEM, CA, READY = str(RUN / 'key.pem'), str(RUN / 'ca.pem'), RUN / 'ready'
 BIN = Path(shutil.which('postgres')).resolve().parent
 ARGUMENTS = sys.argv[3:]
 FULL_BYTES, ROOMY_BYTES, STUCK_SECONDS = 48 << 20, 256 << 20, 120
@@ -40,7 +40,7 @@ def write(path, text):
     return True
 
 def request(url, body=None, timeout=3):
-    context = ssl.create_default_context(cafile=PEM)
+    context = ssl.create_default_context(cafile=CA)
     context.load_cert_chain(PEM)
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
     if url.startswith('http:'): opener.addheaders = [('Authorization', 'Basic ' + encode('shoal:' + PASSWORD))]
@@ -83,16 +83,17 @@ def join_etcd():
 def start_etcd():
     is_founder = (STATE / 'founder').exists()
     urls = [PEER_URL] if is_founder or (STATE / 'etcd/member/wal').exists() else join_etcd()
-    tls = dict(cert_file=PEM, key_file=PEM, trusted_ca_file=PEM, client_cert_auth='true')
+    tls = dict(cert_file=PEM, key_file=PEM, trusted_ca_file=CA, client_cert_auth='true')
     options = dict(tls, **{'peer_' + name: value for name, value in tls.items()},
       name=PEER_URL, data_dir=STATE / 'etcd', logger='zap', log_level='error', auto_compaction_retention='10m',
       listen_client_urls='https://0.0.0.0:2379', advertise_client_urls=f'https://{HOSTS[NUMBER]}:2379',
       listen_peer_urls='https://0.0.0.0:2380', initial_advertise_peer_urls=PEER_URL,
       initial_cluster=','.join(f'{url}={url}' for url in urls), initial_cluster_token=CLUSTER,
-      initial_cluster_state='new' if is_founder else 'existing', pre_vote='true', strict_reconfig_check='false',
-      experimental_peer_skip_client_san_verification='true', snapshot_count=5000, unsupported_arch='arm64')
-    env = {'ETCD_' + name.upper(): str(value) for name, value in options.items()}
-    children['etcd'] = subprocess.Popen(['/usr/bin/etcd'], env=env)
+      initial_cluster_state='new' if is_founder else 'existing', pre_vote='true', strict_reconfig_check='false', snapshot_count=5000)
+    flags = [f"--{name.replace('_', '-')}={value}" for name, value in options.items()]
+    # Unlike flags, these do no harm in the versions that lack them.
+    env = dict(ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION='true', ETCD_UNSUPPORTED_ARCH='arm64')
+    children['etcd'] = subprocess.Popen(['/usr/bin/etcd', *flags], env=env)
 
 def publish_settings():
     before = read('config')
@@ -131,7 +132,7 @@ def start_patroni():
     # Without a section "bootstrap", Patroni never runs initdb.
     write(RUN / 'patroni.yml', json.dumps(dict(scope='db', name=own_name(), watchdog=dict(mode='off'),
       log=dict(loggers={'patroni.__main__': 'WARNING'}),
-      etcd3=dict(hosts='127.0.0.1:2379', use_proxies=True, protocol='https', cacert=PEM, cert=PEM, key=PEM),
+      etcd3=dict(hosts='127.0.0.1:2379', use_proxies=True, protocol='https', cacert=CA, cert=PEM, key=PEM),
       restapi=dict(listen='0.0.0.0:8008', connect_address=address + ':8008', authentication=dict(login, username='shoal')),
       postgresql=dict(listen='0.0.0.0:5432', connect_address=address + ':5432', data_dir=str(DATA), bin_dir=str(BIN),
         config_dir=str(RUN), custom_conf=base, pgpass=str(RUN / 'pgpass'), parameters=parameters,
@@ -226,6 +227,7 @@ def prepare():
     os.umask(0o077)
     os.environ['HOME'] = user.pw_dir
     write(Path(PEM), KEY)
+    write(Path(CA), KEY[:KEY.rindex('-----BEGIN')])
     (DATA / 'postmaster.pid').unlink(missing_ok=True)
     if (STATE / 'name').exists(): return
     if has_data() and not (DATA / CLUSTER).exists():
@@ -262,6 +264,7 @@ def pin(): put_config(dict(json.loads(read('config')), pause=True), 'leader', ow
 def switchover(): request('http://127.0.0.1:8008/switchover', dict(leader=own_name(), candidate=sync_standby()), 60)
 
 def position():
+    if not has_data(): return print('empty')
     control = subprocess.check_output([BIN / 'pg_controldata', DATA], env={}, text=True)
     if re.search(r'Backup start location: +(?!0/0+\n)\w', control) or (DATA / 'backup_label').exists(): sys.exit('The clone is unfinished.')
     timeline = max(map(int, re.findall(r"'s (?:TimeLineID|timeline): +(\d+)", control)))
