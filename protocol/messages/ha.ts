@@ -41,7 +41,7 @@ export const ha = {
   'ha.replica-missing':
     'A replica of {database} is missing, and the loss of another would stop writes. If its host is removed or down for 10 minutes, it is replaced on a spare host, if there is one',
   'ha.still-single':
-    'Database {database} is now a single server, without synchronous replication. {reason} When that is fixed, run `shoal db ha {database}`. Until then, restart any app that has a link for reads.',
+    'Database {database} is now a single server, without synchronous replication. When the cause is fixed, run `shoal db ha {database}`. Until then, restart any app that has a link for reads.',
   'ha.restored-in-place':
     'Database {database} starts on the restored data as a single server, and then gets new standbys. That needs three hosts. Otherwise it stays a single server.',
   'ha.restored-single':

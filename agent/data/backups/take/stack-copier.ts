@@ -4,13 +4,14 @@ import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
-import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
+import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { isReachable } from '../../../foundation/hosts/core/placed-container.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
 import { errorOf } from '../../../foundation/operations/core/lifecycle.ts';
 import { failureOf } from '../../../foundation/operations/steps.ts';
 import { backupSettingOf, fullNameOf, keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 import { dropWrites } from '../../../storage/archives/core/drop-writes.ts';
+import { dataSinceOf } from '../../../storage/volumes/core/copies.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import type { VolumeRef } from '../../../storage/volumes/point-in-time.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
@@ -223,7 +224,7 @@ export class StackCopier {
     await this.#waitFor(() => set.volumes.filter((volume) => this.#failoverOf(volume)));
     if (result instanceof ShoalError) return result;
     const [failover] = set.volumes.flatMap((volume) => this.#failoverOf(volume) ?? []);
-    if (failover === undefined) return underPlannedNames(result, set);
+    if (failover === undefined) return underPlannedNames(this.#run.deps.records, result, set);
     await this.#run.step.write(() => dropWrites(result.volumes));
     return failover.error;
   }
@@ -322,11 +323,20 @@ export class StackCopier {
 }
 
 /** Gives the data of a primary the name of its database's volume, whichever replica it is. */
-function underPlannedNames(result: CopiedVolumes, { volumes }: VolumeSet): CopiedVolumes {
-  const planned = new Map(volumes.map(({ stack, name, copy }) => [fullNameOf(copy), { stack, name }]));
+function underPlannedNames(view: CatalogView, result: CopiedVolumes, { volumes }: VolumeSet): CopiedVolumes {
+  const planned = new Map(
+    volumes.flatMap((each) => (each.database?.ha ? [[fullNameOf(each.copy), each] as const] : [])),
+  );
   return {
     ...result,
-    volumes: result.volumes.map((each) => ({ ...each, ...planned.get(keyOfVolume(each)) })),
+    volumes: result.volumes.map((each) => {
+      const volume = planned.get(keyOfVolume(each));
+      if (volume === undefined) return each;
+      const { stack, name, createdAt } = volume.volume;
+      // A new or replaced replica starts empty and clones the data, which must not count as a loss.
+      const since = dataSinceOf(view, stack, name) ?? createdAt;
+      return { ...each, name, dataSince: since < createdAt ? since : createdAt };
+    }),
     failed: result.failed.map((each) => {
       const volume = planned.get(each.key);
       return volume ? { ...each, key: keyOfVolume(volume) } : each;

@@ -1,4 +1,3 @@
-import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { HighAvailability } from '../../../../protocol/schemas/data/database.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
@@ -33,7 +32,8 @@ export async function replicateAgain(
   }
   const failure = await failureOf(convert());
   if (failure === undefined) return;
-  const outcome = msg('ha.still-single', { database: fullNameOf(id), reason: failure.codedMessage });
+  // The operation may report an earlier failure instead of this one, but it shows every note.
+  step.note(msg('ha.still-single', { database: fullNameOf(id) }));
   await step.step(`revert ${id.name}`, (inner) => toSingleServer(deps, inner, id, 'first'));
-  throw new ShoalError('conflict', outcome);
+  throw failure;
 }

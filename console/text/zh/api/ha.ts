@@ -37,7 +37,7 @@ export const ha: Record<keyof typeof english, string> = {
   'ha.replica-missing':
     '{database} 缺少一个副本，再失去一个将无法写入。其主机被移除或停机 10 分钟后，如有空闲主机，副本会在其上重建',
   'ha.still-single':
-    '数据库 {database} 现在是单个服务器，没有同步复制。{reason} 解决后请运行 `shoal db ha {database}`。在此之前，请重启使用只读链接的应用。',
+    '数据库 {database} 现在是单个服务器，没有同步复制。排除原因后请运行 `shoal db ha {database}`。在此之前，请重启使用只读链接的应用。',
   'ha.restored-in-place':
     '数据库 {database} 会先以单个服务器在恢复的数据上启动，然后获得新的备库。这需要三台主机，否则它将保持为单个服务器。',
   'ha.restored-single':

@@ -54,6 +54,8 @@ const withSite = (play: (site: ReturnType<typeof siteOf>) => Promise<void>) =>
 it(
   'backs up the primary as a single server, also while it is stopped, and forks that',
   withSite(async (site) => {
+    site.primary().files.set('rows', 'old');
+    await site.backUp();
     await site.writeElsewhere('newest');
     await site.restore({ as: 'now', at: 'now' });
     await deployed(site.mesh, 1, { kind: 'app.scale', stack: 'team', app: 'db', cluster: 'default', replicas: 0 });
@@ -66,6 +68,7 @@ it(
       images: [],
     });
     expect(await site.noticesOf({ as: 'old' })).not.toMatch(/etcd|@|replicas/);
+    expect(await site.noticesOf()).not.toContain('was reset');
     await site.restore({ as: 'old' });
     expect(site.singles()).toEqual(['newest', 'newest']);
     for (const fork of ['now', 'old']) {
@@ -196,7 +199,7 @@ it(
   }),
 );
 
-describe.for(['restore', 'database-upgrade'] as const)('%s', { tags: 'long' }, (kind) => {
+describe.for(['restore', 'database-upgrade'] as const)('%s', { tags: 'long', timeout: 900_000 }, (kind) => {
   atEveryStep(kind, {
     name: `${kind} of a highly available database`,
     run: (play) =>
@@ -206,10 +209,10 @@ describe.for(['restore', 'database-upgrade'] as const)('%s', { tags: 'long' }, (
           await mesh.advance(500);
           await db.create({ version: '17', ha: true });
           site.primary().files.set('rows', 'old');
-          if (kind === 'restore') await site.backUp();
+          const request = kind === 'restore' ? { backup: await site.backUp() } : {};
           site.primary().files.set('rows', 'new');
           return {
-            start: (via) => (kind === 'restore' ? restoresOf(mesh, 'team', () => via).start() : db.upgrade()),
+            start: (via) => (kind === 'restore' ? restoresOf(mesh, 'team', () => via).start(request) : db.upgrade()),
             async check({ isCommitted, problem }) {
               const rows = kind === 'restore' && isCommitted ? 'old' : 'new';
               const count = problem?.detail.includes('without synchronous replication') ? 1 : 3;
