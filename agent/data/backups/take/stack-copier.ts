@@ -334,8 +334,8 @@ function underPlannedNames(view: CatalogView, result: CopiedVolumes, { volumes }
       if (volume === undefined) return each;
       const { stack, name, createdAt } = volume.volume;
       // A new or replaced replica starts empty and clones the data, which must not count as a loss.
-      const since = dataSinceOf(view, stack, name) ?? createdAt;
-      return { ...each, name, dataSince: since < createdAt ? since : createdAt };
+      const [dataSince = createdAt] = [dataSinceOf(view, stack, name), createdAt].sort();
+      return { ...each, name, dataSince };
     }),
     failed: result.failed.map((each) => {
       const volume = planned.get(each.key);
