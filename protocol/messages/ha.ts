@@ -6,7 +6,7 @@ export const ha = {
   'ha.other-cluster':
     'A highly available database must run in the cluster `default`. Choose its hosts with constraints instead.',
   'ha.unsupported':
-    'A highly available database cannot have its own {fields}. Remove that from its app. It has one volume, and its command can only be `postgres -c NAME=VALUE ...`.',
+    'A highly available database cannot have its own {fields}. Remove that from its app. It has one volume, and its command can only be `postgres` with settings.',
   'ha.unsafe-settings':
     'Synchronous replication is not safe or possible with {settings}. Return to the defaults, and try again.',
   'ha.no-standby': 'A database cannot have both high availability and a standby volume. Turn off one of them first.',

@@ -128,7 +128,9 @@ describe('import cycles', () => {
 describe('pure code', () => {
   // Decisions read the catalog through record kinds, so `records.ts` must be pure too.
   const isPure = (path: string) =>
-    /^agent\/(data\/backups\/(places|schedules|drills)|[^/]+\/[^/]+)\/(core\/|(git-|trigger-)?records\.ts$)/.test(path);
+    /^agent\/(data\/backups\/(places|schedules|drills)|data\/databases\/ha|[^/]+\/[^/]+)\/(core\/|(git-|trigger-)?records\.ts$)/.test(
+      path,
+    );
 
   it('imports only other pure code and the protocol', () => {
     const isAllowed = ({ target, isPackage }: Import) =>

@@ -24,7 +24,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     git-stacks/core/push-rights source/git`,
   'foundation/catalog': `catalog command-runner command-service record-body record-index record-validator replicator secret-cipher
     steward watch-records watchers core/`,
-  'traffic/certificates': 'certificate-source challenge-dns-zones core/names pem',
+  'traffic/certificates': 'signer certificate-source challenge-dns-zones core/names pem',
   daemon: 'main',
   'data/databases':
     'core/databases core/specs core/saved-server passwords/core/rotation ha/core/single-servers ha/core/replicas with-pinned-image byte-streams server-of container-tasks',
@@ -82,7 +82,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'storage/standbys': 'core/sets',
   'tenancy/quotas': 'core/admission',
   'tenancy/teams': 'core/acquire-name core/check-fork core/names',
-  'storage/volumes': `core/database-owners plugin-options point-in-time volume-files volume-files-fake volume-task core/copies core/deletions core/locations core/mounts core/sharing
+  'storage/volumes': `core/volumes core/database-owners plugin-options point-in-time volume-files volume-files-fake volume-task core/copies core/deletions core/locations core/mounts core/sharing
     choose-host volume-calls core/left-behind core/standby-copies core/start-operation core/operations volume-steps volume-tasks
     core/expired-copies rsync/host-programs data-host core/plugins core/related-apps core/worker-volumes
     workers/relayed-transfers workers/serve-steps workers/step-client workers/step-server workers/steps`,

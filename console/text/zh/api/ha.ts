@@ -6,7 +6,7 @@ export const ha: Record<keyof typeof english, string> = {
     '{image} 没有 apt，Shoal 无法为其添加 Patroni。更换 C 库可能损坏索引，请用 `shoal db dump` 和 `shoal db import` 将数据迁移到使用 Debian 镜像（如 postgres:18）的数据库。',
   'ha.other-cluster': '高可用数据库必须在集群 `default` 中运行。请改用约束来选择主机。',
   'ha.unsupported':
-    '高可用数据库不能自定义 {fields}，请从其应用中移除。它只有一个卷，命令只能是 `postgres -c NAME=VALUE ...`。',
+    '高可用数据库不能自定义 {fields}，请从其应用中移除。它只有一个卷，命令只能是带设置参数的 `postgres`。',
   'ha.unsafe-settings': '在 {settings} 下无法安全地进行同步复制。请恢复默认值后重试。',
   'ha.no-standby': '数据库不能同时使用高可用和备用卷。请先关闭其中一项。',
   'ha.volumes-left': '副本需要使用这些卷的名称：{volumes}。请保存所需数据，再用 `shoal volume rm` 删除它们。',

@@ -154,8 +154,8 @@ def stop_postgres(seconds):
     """PostgreSQL outlives a Patroni that has crashed or is paused."""
     stop('patroni', seconds)
     pg_ctl('stop', '--mode=fast', f'--timeout={seconds}')
-    for process in processes('postgres', 'pg_basebackup', 'pg_rewind'):
-        with contextlib.suppress(psutil.Error): process.kill()
+    for each in processes('postgres', 'pg_basebackup', 'pg_rewind'):
+        with contextlib.suppress(psutil.Error): each.kill()
     (DATA / 'postmaster.pid').unlink(missing_ok=True)
 
 def avoid_etcd_leadership():
