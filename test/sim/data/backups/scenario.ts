@@ -64,12 +64,16 @@ export async function backUp(mesh: MemoryMesh, request: Request, via = 1): Promi
 export const restoreOf = (mesh: MemoryMesh, stack: string, request: RestoreRequest = {}) =>
   mesh.settle(mesh.host(1).platform.restores.command(stack, request, context));
 
-/** Lists backups as the API does, newest first. */
+/** Lists backups as the API does, newest first, without the bases that log archives take by themselves. */
 export const backupsAt = (
   { platform }: MemoryHost,
   filter: { stack?: string; id?: string } = {},
   actor: Actor = context.actor,
-) => platform.backups.list(filter, { actor, mayRead: () => true }).sort((a, b) => b.id.localeCompare(a.id));
+) =>
+  platform.backups
+    .list(filter, { actor, mayRead: () => true })
+    .filter(({ cause }) => cause !== 'base')
+    .sort((a, b) => b.id.localeCompare(a.id));
 
 /** Deploys a stack with one volume on each of two hosts, and adds a target. The third host is the steward of the backups. */
 async function backupsOn(mesh: MemoryMesh, usual: Request) {

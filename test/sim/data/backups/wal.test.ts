@@ -7,7 +7,7 @@ import { withHaDatabase } from '../databases/ha-scenario.ts';
 import { Databases, withDatabase } from '../databases/scenario.ts';
 import { backUp, onRestored, signal } from './offsite-restore-scenario.ts';
 import { restoresOf } from './restore/scenario.ts';
-import { backupsAt, putTarget, repository, scheduleCommand } from './scenario.ts';
+import { putTarget, repository, scheduleCommand } from './scenario.ts';
 import { HOUR_MS, scheduleOn } from './schedule-scenario.ts';
 
 const only = ['db'];
@@ -151,7 +151,10 @@ it('follows a rename, and deletes log and bases after a week', () =>
     expect(db.rows).toBe('one');
     await mesh.advance(10_000);
     const countPieces = () => mesh.host(1).services.catalog.keys(walPieceRecords.prefix()).length;
-    const countBases = () => backupsAt(mesh.host(1)).filter(({ cause }) => cause === 'base').length;
+    const countBases = () =>
+      scheduleOn(mesh)
+        .backups()
+        .filter(({ cause }) => cause === 'base').length;
     await mesh.run(1, { kind: 'backup.schedule', stack: 'shop', isEnabled: false });
     await scheduleOn(mesh).sleep(6 * 24 * HOUR_MS);
     expect([countPieces() > 0, countBases()]).toEqual([true, 2]);
