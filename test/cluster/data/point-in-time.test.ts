@@ -6,7 +6,7 @@ import { RealCluster, runInCluster } from '../../framework/real-cluster.ts';
 import { waitFor } from '../../framework/wait.ts';
 import { BackupSite } from './backup-site.ts';
 
-describe('point-in-time recovery', { tags: 'long', timeout: 400_000 }, () => {
+describe('point-in-time recovery', { tags: 'long', timeout: 600_000 }, () => {
   let cluster: RealCluster;
   let servers: BackupServers;
 

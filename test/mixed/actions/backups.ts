@@ -179,9 +179,13 @@ export const backupActions: Readonly<Record<string, Action>> = {
     const { stack, path } = database;
     const atMs = turn.run.world.nowMs() - 1_000 * turn.dice.int('seconds ago', 1, 30);
     const at = new Date(atMs).toISOString();
-    const { request, plan, dryRun } = await planRestore(turn.client, stack, { at, only: [DATABASE] });
+    const { request, plan, dryRun } = await planRestore(turn.client, stack, {
+      at,
+      only: [DATABASE],
+      allowShared: true,
+    });
     return {
-      command: `restore ${stack} --only ${DATABASE} --at ${at}`,
+      command: `restore ${stack} --only ${DATABASE} --at ${at} --allow-shared`,
       request,
       dryRun,
       stops: appsAndDatabasesOf(stack),
