@@ -24,7 +24,7 @@ const groups = `active additionalDeploys affinity alerts apps approval attempts 
   others overrides owner parts paths paused placed plugin policies policy pollProblem ports portWarning preview probation problem
   problems push deploys hold recipe records refusals remedy reset reusedFrom reverting revision roles rollout schedule
   schedules scratch settings sidecars skipped slowest source spec spread standby stats steps targets template traffic users variables
-  versionIds versions warnings writable children waiting effects evidence drill failed leftOut replicas`;
+  versionIds versions warnings writable children waiting effects evidence drill failed leftOut recovery recovery.ranges replicas`;
 
 const details = `$.adopt $.allowList $.changedFiles $.command $.confinedTo $.description $.env $.from $.holders $.inheritedRules
   $.options $.partial $.path $.profiles $.routes $.shellCommand $.standbys $.target $.to $.user allow at at.file auth.secret
