@@ -50,5 +50,7 @@ export const ha = {
     'Database {database} had no steady primary to copy. Check it with `shoal db show {database}`, and try again.',
   'ha.replica-volume':
     'This volume belongs to one replica of a highly available database. Use {volume}, which stands for the whole database.',
+  'ha.ways-out':
+    'Shoal replaces this replica of the database on a spare host, if the other two work. Do not restore a backup.',
   'ha.event-convert': 'A conversion of database {database} was started',
 } as const;

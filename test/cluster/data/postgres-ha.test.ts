@@ -11,9 +11,9 @@ import { shrinkDisk } from '../../framework/small-disk.ts';
 
 const IMAGE = 'postgres:15-bookworm';
 const PATIENT = { timeout: 300_000, interval: 2_000 };
-const INTERVAL_MS = 50;
-/** Writing these takes longer than Patroni's lock lasts, so a fault that takes effect late is still there. */
-const ROWS_PER_FAULT = 450;
+const INTERVAL_MS = 100;
+/** A fault outlasts Patroni's lock, because it may take effect only then. */
+const FAULT_MS = 25_000;
 
 let cluster: RealCluster;
 let hosts: RealHost[];
@@ -86,12 +86,16 @@ async function expectNoLoss(what: string, sinceMs: number, faulty?: RealHost): P
   expect(lost).toEqual([]);
 }
 
+async function writeDuringFault(some: readonly RealHost[]): Promise<void> {
+  for (const endMs = Date.now() + FAULT_MS; Date.now() < endMs; ) await moreRows(some);
+}
+
 async function runCycle({ kind, begin, end, role }: (typeof cycles)[number]): Promise<void> {
   const host = await hostOf(role);
   const sinceMs = Date.now();
   await begin(host);
   try {
-    await moreRows(othersOf(host), ROWS_PER_FAULT);
+    await writeDuringFault(othersOf(host));
     // Small commits may fit into the files that exist.
     await queryPostgres(
       { hosts: othersOf(host), app: 'shop/client', variable: 'DATABASE_URL' },
@@ -114,9 +118,7 @@ describe('a highly available database', { tags: 'long', timeout: 900_000 }, () =
     await shoal(`db create shop/db --engine postgres --image ${IMAGE} --ha`);
     await shoal('db link shop/db shop');
     await shoal('db link shop/db shop --for-reads');
-    await shoal(
-      `deploy shop/client --image ${IMAGE} --mode global --env PGCONNECT_TIMEOUT=2 --tmpfs /var/lib/postgresql/data -- sleep infinity`,
-    );
+    await shoal(`deploy shop/client --image ${IMAGE} --mode global --tmpfs /var/lib/postgresql/data -- sleep infinity`);
     for (const [index, host] of hosts.entries())
       writers.set(
         host,
@@ -154,7 +156,7 @@ describe('a highly available database', { tags: 'long', timeout: 900_000 }, () =
   it('works while all agents are down', async () => {
     const sinceMs = Date.now();
     await Promise.all(hosts.map((host) => host.stop('agent', 'KILL')));
-    await moreRows(hosts, ROWS_PER_FAULT);
+    await writeDuringFault(hosts);
     await Promise.all(hosts.map((host) => host.start('agent')));
     await untilComplete();
     await expectNoLoss('all agents down', sinceMs);

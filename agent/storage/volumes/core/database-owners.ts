@@ -44,6 +44,12 @@ export const haDatabaseOn = (view: CatalogView, stack: string, volume: string): 
 export const primaryVolumeOf = (record: DatabaseRecord): string =>
   replicaVolumesOf(record)[record.ha?.primary?.replica ?? 0]?.data ?? record.volume;
 
+/** Checks whether a volume is that of a replica of a highly available database, so that others have its data too. */
+export const isOfReplica = (view: CatalogView, { stack, volume }: Pick<DatabaseRecord, 'stack' | 'volume'>): boolean =>
+  view
+    .list(databaseRecords.prefix(stack))
+    .some(({ value }) => value.ha && [value.volume, ...haVolumesOf(view, value)].includes(volume));
+
 export const databaseLock = (name: string): string => `database ${name}`;
 
 /** The input of an import or an upgrade. Both fill a new volume, and then switch the database to it. */

@@ -14,6 +14,7 @@ import {
   type VersionVolumes,
 } from '../../../workloads/apps/core/deploy/version-volumes.ts';
 import { currentCopy, isArriving, readVolume, restoreTargetOf, runningOperationOf } from './copies.ts';
+import { isOfReplica } from './database-owners.ts';
 import {
   changesRemote,
   isExclusive,
@@ -48,7 +49,10 @@ export function problemOfCopy(
     return { status: 'missing', reason: msg(code, { volume: names.volume }) };
   }
   const [standby] = view ? usableStandbys(view, copy.stack, copy.volume).filter((c) => stateOf(c.hostId) === 'up') : [];
-  const others = msg('volumes.ways-out', { stack: copy.stack, volume: names.volume });
+  const others =
+    view && isOfReplica(view, copy)
+      ? msg('ha.ways-out')
+      : msg('volumes.ways-out', { stack: copy.stack, volume: names.volume });
   const params = {
     ...names,
     waysOut: standby

@@ -44,5 +44,6 @@ export const ha: Record<keyof typeof english, string> = {
     '数据库 {database} 原为高可用，恢复后是单个服务器。有三台主机可以运行它时，请运行 `shoal db ha {database}`。',
   'ha.no-primary-to-copy': '数据库 {database} 没有可供复制的稳定主库。请用 `shoal db show {database}` 检查后重试。',
   'ha.replica-volume': '此卷属于高可用数据库的一个副本。请使用代表整个数据库的 {volume}。',
+  'ha.ways-out': '只要另外两个副本正常，Shoal 就会在空闲主机上重建该数据库副本。请勿恢复备份。',
   'ha.event-convert': '已开始转换数据库 {database}',
 };

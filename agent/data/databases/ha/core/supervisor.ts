@@ -21,6 +21,20 @@ FULL_BYTES, ROOMY_BYTES, STUCK_SECONDS = 48 << 20, 256 << 20, 120
 # Patroni takes these settings only from etcd.
 SHARED = '''wal_level max_connections max_wal_senders max_prepared_transactions max_locks_per_transaction
   track_commit_timestamp max_replication_slots max_worker_processes'''.split()
+# When Patroni 3.0.2 wakes from a freeze, it overwrites the leader key without a condition, and the new primary's commits are lost.
+# Patroni 4 compares the key first, and this makes Patroni 3 do the same.
+PATRONI = '''
+from patroni import __main__, version
+from patroni.dcs.etcd3 import Etcd3Client, base64_decode
+put = Etcd3Client.put
+def put_unless_deposed(self, key, value, lease=None, *conditions, **options):
+    if key != '/service/db/leader' or conditions or 'create_revision' in options: return put(self, key, value, lease, *conditions, **options)
+    own = [node for node in self.range(key, **options).get('kvs', []) if base64_decode(node['value']) == value]
+    if own and put(self, key, value, lease, mod_revision=own[0]['mod_revision'], **options): return True
+    raise RuntimeError('this replica has lost the leader lock')
+if version.__version__.startswith('3.'): Etcd3Client.put = put_unless_deposed
+__main__.main()
+'''
 children = {}
 
 def log(text): print('shoal:', text, file=sys.stderr, flush=True)
@@ -123,8 +137,9 @@ def start_patroni():
         if has_data(): publish_settings()
     if not read('config'): raise RuntimeError('the first replica has not started')
     address, login = socket.gethostbyname(socket.gethostname()), dict(username='shoal_ha', password=PASSWORD)
+    # Commits wait until a lost standby has timed out, or until a standby has reported to a new primary.
     parameters = {'ident_file': str(DATA / 'pg_ident.conf'), 'wal_sender_timeout': '12s', 'wal_receiver_timeout': '12s',
-      **user_settings(), 'hba_file': str(RUN / 'hba.conf')}
+      'wal_receiver_status_interval': '1s', 'wal_retrieve_retry_interval': '2s', **user_settings(), 'hba_file': str(RUN / 'hba.conf')}
     base = parameters.pop('config_file', str(DATA / 'postgresql.conf'))
     # A crash recovery reads this before Patroni writes it, and must keep the log for pg_rewind.
     kept = 'wal_keep_segments = 64' if BIN.parent.name == '12' else 'wal_keep_size = 1GB'
@@ -138,7 +153,7 @@ def start_patroni():
         config_dir=str(RUN), custom_conf=base, pgpass=str(RUN / 'pgpass'), parameters=parameters,
         basebackup=dict(checkpoint='fast'), authentication=dict(superuser=login, replication=login)))))
     env = {name: value for name, value in os.environ.items() if name != 'PGPASSWORD'}
-    children['patroni'] = subprocess.Popen(['patroni', RUN / 'patroni.yml'], env=env)
+    children['patroni'] = subprocess.Popen([sys.executable, '-c', PATRONI, RUN / 'patroni.yml'], env=env)
 
 def processes(*names): return [each for each in psutil.process_iter(['name', 'cmdline']) if each.info['name'] in names]
 def pg_ctl(*arguments): subprocess.run([BIN / 'pg_ctl', *arguments], capture_output=True)
