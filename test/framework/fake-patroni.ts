@@ -116,7 +116,6 @@ export class FakePatroni {
         return replica?.files.size ? ended(0, `1 ${replica.files.get('rows')?.length ?? 0}`) : ended(0, 'empty');
       if (!replica || this.rolesOf(replica.cluster).primary?.number !== replica.number) return ended(1);
       if (argument === 'pin') this.#states.set(replica.cluster, { primary: replica.number, isPinned: true });
-      else this.switchOver(replica.cluster);
       return ended(0);
     };
   }

@@ -4,10 +4,9 @@ import { SUPERVISOR_COMMAND } from './core/supervisor.ts';
  * Returns a command for a replica's container.
  *
  * - `pin` ends failovers for good, and fails unless this replica is the primary at that moment.
- * - `switchover` makes the primary hand over to the synchronous standby.
  * - `position` prints the timeline and the log position that its data has reached at least, or `empty`.
  */
-export const replicaCommand = (name: 'pin' | 'switchover' | 'position'): string[] => [...SUPERVISOR_COMMAND, name];
+export const replicaCommand = (name: 'pin' | 'position'): string[] => [...SUPERVISOR_COMMAND, name];
 
 /** Adds Patroni and etcd to an image. The held packages decide how text is sorted, and so whether the indexes stay valid. */
 export const dockerfileOf = (base: string): string => `FROM ${base}

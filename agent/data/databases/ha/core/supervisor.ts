@@ -53,12 +53,11 @@ def write(path, text):
     os.replace(file.name, path)
     return True
 
-def request(url, body=None, timeout=3):
+def request(url, body):
     context = ssl.create_default_context(cafile=CA)
     context.load_cert_chain(PEM)
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
-    if url.startswith('http:'): opener.addheaders = [('Authorization', 'Basic ' + encode('shoal:' + PASSWORD))]
-    with opener.open(url, None if body is None else json.dumps(body).encode(), timeout) as response: return response.read()
+    with opener.open(url, json.dumps(body).encode(), timeout=3) as response: return response.read()
 
 def etcd(path, host='127.0.0.1', **body): return json.loads(request(f'https://{host}:2379/v3/{path}', body))
 def key_of(name): return encode('/service/db/' + name)
@@ -276,7 +275,6 @@ def run():
         stop('etcd', 5)
 
 def pin(): put_config(dict(json.loads(read('config')), pause=True), 'leader', own_name())
-def switchover(): request('http://127.0.0.1:8008/switchover', dict(leader=own_name(), candidate=sync_standby()), 60)
 
 def position():
     if not has_data(): return print('empty')
@@ -285,7 +283,7 @@ def position():
     timeline = max(map(int, re.findall(r"'s (?:TimeLineID|timeline): +(\d+)", control)))
     print(timeline, max(int(high, 16) << 32 | int(low, 16) for high, low in re.findall(r'location: +(\w+)/(\w+)', control)))
 
-dict(run=run, pin=pin, switchover=switchover, position=position)[sys.argv[1]]()
+dict(run=run, pin=pin, position=position)[sys.argv[1]]()
 `;
 
 export const SUPERVISOR_COMMAND = ['/usr/bin/python3', '/etc/shoal-ha.py'] as const;
