@@ -183,25 +183,30 @@ describe('with faults', { tags: 'long' }, () => {
     atEveryStep('database-convert', {
       name: `turning high availability ${ha ? 'on' : 'off'}`,
       run: (play) =>
-        withHaDatabase((db, patroni, mesh) =>
-          play(mesh, async () => {
-            if (ha === (db.record?.ha !== undefined)) expect(await convert(db, !ha)).toBeUndefined();
-            patroni.switchOver();
-            const rows = String(mesh.clock.nowMs());
-            for (const { files } of ha ? db.servers : patroni.replicas) files.set('rows', rows);
-            return {
-              start: (via) => begin(mesh, via, { kind: 'database.convert', ...onDb, ha }),
-              check({ state, problem }) {
-                expect(problem?.code ?? 'cancelled').toBe('cancelled');
-                const isReplicated = ha && state === 'succeeded';
-                expect(db.record?.ha !== undefined).toBe(isReplicated);
-                expect(db.servers.map(({ files }) => files.get('rows'))).toEqual(
-                  Array(isReplicated ? 3 : 1).fill(rows),
-                );
-                if (!isReplicated) db.expectOnly('db-data-1');
-              },
-            };
-          }),
+        withHaDatabase(
+          (db, patroni, mesh) =>
+            play(mesh, async () => {
+              if (ha === (db.record?.ha !== undefined)) expect(await convert(db, !ha)).toBeUndefined();
+              patroni.switchOver();
+              const rows = String(mesh.clock.nowMs());
+              for (const { files } of ha ? db.servers : patroni.replicas) files.set('rows', rows);
+              return {
+                start: (via) => begin(mesh, via, { kind: 'database.convert', ...onDb, ha }),
+                check({ state, problem }) {
+                  // The killed steward may be the server's host.
+                  expect(problem?.code ?? 'cancelled').toMatch(
+                    ha ? /cancelled|unplaceable|host-unreachable/ : 'cancelled',
+                  );
+                  const isReplicated = ha && state === 'succeeded';
+                  expect(db.record?.ha !== undefined).toBe(isReplicated);
+                  expect(db.servers.map(({ files }) => files.get('rows'))).toEqual(
+                    Array(isReplicated ? 3 : 1).fill(rows),
+                  );
+                  if (!isReplicated) db.expectOnly('db-data-1');
+                },
+              };
+            }),
+          { hosts: 4 },
         )(),
     });
 });

@@ -132,7 +132,10 @@ export function planDeployment(input: PlanInput): Plan {
     replicas: deployment.replicas,
     numbers: input.pins && new Set(input.pins.hosts.keys()),
     usesSlots: input.usesSlots,
-    isSequential: volumesOf(deployment.version).isPerReplica,
+    // An old replica that is tied to a lost host by its own volume must not take the place of a lower number.
+    isSequential: [deployment, ...counted.filter((c) => !isReachable(c))].some(
+      ({ version }) => volumesOf(version).isPerReplica,
+    ),
     open: rollout?.open,
     first: rollout?.first ?? [],
     counted,
