@@ -128,12 +128,10 @@ async function start({ hosts, app: path, variable }: PostgresApp, command: reado
     const main = running.find(({ Labels }) => !Labels[labelKeys.extra]);
     if (main === undefined) continue;
     const attach = { AttachStdin: true, AttachStdout: true, AttachStderr: true };
-    const exec = await docker
-      .getContainer(main.Id)
-      .exec({
-        Cmd: ['sh', '-c', variable ? `PGCONNECT_TIMEOUT=5 exec "$@" --dbname "$${variable}"` : LOGIN, 'sh', ...command],
-        ...attach,
-      });
+    const exec = await docker.getContainer(main.Id).exec({
+      Cmd: ['sh', '-c', variable ? `PGCONNECT_TIMEOUT=5 exec "$@" --dbname "$${variable}"` : LOGIN, 'sh', ...command],
+      ...attach,
+    });
     const stream = await exec.start({ hijack: true, stdin: true });
     const [stdout, stderr] = [new PassThrough(), new PassThrough()];
     docker.modem.demuxStream(stream, stdout, stderr);

@@ -62,7 +62,7 @@ export const logTargetsOf = (view: CatalogView, stack: string): string[] =>
   ).filter((name) => view.get(targetRecords.key({ name })) !== undefined);
 
 /** A backup on which the log of a chain can be replayed. It was copied at some instant from `takenMs` to `readyMs`. */
-export interface WalBase {
+interface WalBase {
   readonly backup: BackupRecord;
   readonly volume: BackedUpVolume;
   readonly takenMs: number;
