@@ -6,7 +6,13 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 import type { StepScope, Steps } from '../../../foundation/operations/step-scope.ts';
 import { failureOf, type StepOptions } from '../../../foundation/operations/steps.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
-import { HA_REPLICAS, haSecretOf, haVolumesOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import {
+  etcdVolumeOf,
+  HA_REPLICAS,
+  haSecretOf,
+  haVolumesOf,
+  readDatabase,
+} from '../../../storage/volumes/core/database-owners.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { latestVersion, readVersion } from '../../../workloads/apps/core/versions.ts';
 import { localContext } from '../../../workloads/apps/local-decisions.ts';
@@ -165,6 +171,8 @@ export async function toSingleServer(
       databaseWrite(record),
       ...takeData(records, record, survivor, localContext(deps, step.actor)),
     ]);
+    // Otherwise its etcd volume would tie replica 0 to its old host, which may be down.
+    await deleteVolumes(step, stack, [etcdVolumeOf(record)]);
   };
   const start = async (step: StepScope) => {
     const { record, version, extras } = currentOf(deps, id, chosen?.number);

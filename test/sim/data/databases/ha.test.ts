@@ -145,9 +145,13 @@ it(
   ),
 );
 
-it.each([3, 5])(
-  'replaces nothing when one replica is left of %i hosts, and gives up commits only when forced',
-  (hosts) =>
+it.each([
+  [3, [0, 1]],
+  [5, [0]],
+  [5, [1]],
+])(
+  'replaces nothing when one replica is left of %i hosts (removed: %j), and gives up commits only when forced',
+  (hosts, removed) =>
     withHaDatabase(
       async (_, patroni, mesh) => {
         const last = patroni.replicas.find(({ number }) => number === 2) ?? expect.fail();
@@ -155,7 +159,8 @@ it.each([3, 5])(
         last.files.set('rows', 'last');
         for (const { host } of lost) cutPower(mesh, host);
         await mesh.advance(40_000);
-        for (const { host } of hosts === 3 ? lost : lost.slice(1)) await evict(mesh, last.host, host);
+        for (const { host } of lost.filter(({ number }) => removed.includes(number)))
+          await evict(mesh, last.host, host);
         await mesh.advance(30_000);
         expect(patroni.replicas).toHaveLength(1);
         expect(problemsOf(last.host)).toContain('database.writes-wait');
