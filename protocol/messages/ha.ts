@@ -29,7 +29,7 @@ export const ha = {
   'ha.may-have-lost':
     'There was no primary, so the server has the data of replica {replica}. Commits that only the others had are missing. Their data is kept in {volumes}, and in any old copy of {volume}.',
   'ha.read-url-ended':
-    'The connection string for reads no longer works. Restart any app with a link for reads, which then uses the single server.',
+    'The connection string for reads no longer works. Links for reads now lead to the single server.',
   'ha.three-replicas':
     '{database} is highly available, so it runs exactly three replicas. For a single server, run `shoal db ha {database} --off`.',
   'ha.managed':

@@ -8,8 +8,12 @@ import { shrinkDisk } from '../../framework/small-disk.ts';
 
 // A client on each host records every acknowledged commit. SHOAL_HA_CYCLES sets the number of faults, which by default hit the
 // primary once for each kind. Further rounds alternate between the synchronous standby and the primary.
+// SHOAL_HA_DEBIAN=12 tests Patroni 3 instead of the Patroni 4 that the default image gets.
 
-const IMAGE = 'postgres:15-bookworm';
+const [IMAGE, RECIPE, VOLUME] =
+  process.env.SHOAL_HA_DEBIAN === '12'
+    ? ['postgres:15-bookworm', 'postgres-apt', '/var/lib/postgresql/data']
+    : ['postgres:18-trixie', 'postgres-apt-18', '/var/lib/postgresql'];
 const PATIENT = { timeout: 300_000, interval: 2_000 };
 const INTERVAL_MS = 100;
 /** A fault outlasts Patroni's lock, because it may take effect only then. */
@@ -113,12 +117,12 @@ describe('a highly available database', { tags: 'long', timeout: 900_000 }, () =
     cluster = await RealCluster.up({ purpose: 'ha', hosts: 4 });
     hosts = [...cluster.hosts];
     await cluster.script('registry');
-    await cluster.script('registry', 'push', `${IMAGE}=postgres-apt`);
+    await cluster.script('registry', 'push', `${IMAGE}=${RECIPE}`);
     await shoal('image upstream set docker.io --url http://registry.test:5000');
     await shoal(`db create shop/db --engine postgres --image ${IMAGE} --ha`);
     await shoal('db link shop/db shop');
     await shoal('db link shop/db shop --for-reads');
-    await shoal(`deploy shop/client --image ${IMAGE} --mode global --tmpfs /var/lib/postgresql/data -- sleep infinity`);
+    await shoal(`deploy shop/client --image ${IMAGE} --mode global --tmpfs ${VOLUME} -- sleep infinity`);
     for (const [index, host] of hosts.entries())
       writers.set(
         host,
@@ -212,5 +216,6 @@ describe('a highly available database', { tags: 'long', timeout: 900_000 }, () =
     await moreRows(hosts);
     await expectNoLoss('conversion', sinceMs);
     expect(await sql("SELECT count(*) FROM pg_roles WHERE rolname = 'shoal_ha'")).toBe('0');
+    expect(await sql('SELECT pg_is_in_recovery()', 'DATABASE_READ_URL')).toBe('f');
   });
 });

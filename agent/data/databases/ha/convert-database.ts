@@ -3,12 +3,14 @@ import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { defineOperation, type OperationKind } from '../../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
+import { failureOf } from '../../../foundation/operations/steps.ts';
 import { HA_REPLICAS } from '../../../storage/volumes/core/database-owners.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { stewardKeyOf } from '../../../workloads/secrets/records.ts';
 import { type DatabaseId, deployedVersionOf, fullNameOf } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
+import { restartClients } from '../passwords/rotate-password.ts';
 import { readyContainerOf } from '../server-of.ts';
 import { buildHaImage } from './build-image.ts';
 import { currentOf, outputOf, toReplicated, toSingleServer } from './conversion.ts';
@@ -63,10 +65,18 @@ export const convertOperation = (deps: DatabasesDeps): OperationKind =>
     async run(op) {
       const { database: name, ha: isWanted, force } = op.input;
       const id = { stack: op.stack, name };
+      // A link for reads leads to the standbys only while there are some.
+      async function restartReaders(): Promise<void> {
+        const failure = await failureOf(
+          op.step('restart-clients', (step) => restartClients(deps, step, id, 'readers')),
+        );
+        if (failure !== undefined) op.note(msg('databases.links-not-moved', { reason: failure.codedMessage }));
+      }
       if (!isWanted) {
         await op.commit();
         await toSingleServer(deps, op, id, force ? 'newest' : 'refuse');
-        return op.note(msg('ha.read-url-ended'));
+        op.note(msg('ha.read-url-ended'));
+        return restartReaders();
       }
       await op.step(`check ${name}`, (step) => checkServer(deps, step, id));
       const ha = await op.step('build-ha-image', (step) => buildHaImage(deps, step, id));
@@ -74,5 +84,6 @@ export const convertOperation = (deps: DatabasesDeps): OperationKind =>
       await op.step('check hosts', (step) => checkHosts(deps, id, { ...currentOf(deps, id).version, ...ha }, step));
       op.undo(`revert ${name}`, (step) => toSingleServer(deps, step, id, 'first'), { isUninterruptible: true });
       await toReplicated(deps, op, id, ha);
+      await restartReaders();
     },
   });

@@ -10,7 +10,7 @@ import { stewardKeyOf } from '../../../workloads/secrets/records.ts';
 import { type DatabaseId, fullNameOf, passwordSecretOf } from '../core/databases.ts';
 import { newPassword } from '../create-database.ts';
 import type { DatabasesDeps } from '../deps.ts';
-import { passwordRotation, passwordUsersOf, runningClustersOf } from './core/rotation.ts';
+import { type Clients, passwordRotation, passwordUsersOf, runningClustersOf } from './core/rotation.ts';
 import type { ServerPasswords } from './server-passwords.ts';
 
 const SERVER_WAIT_MS = 30_000;
@@ -58,9 +58,14 @@ export const rotatePassword = (deps: DatabasesDeps, passwords: ServerPasswords):
   });
 
 /** Restarts the apps that use a database whose connection string has changed. */
-export function restartClients(deps: DatabasesDeps, step: StepScope, { stack, name }: DatabaseId): Promise<void> {
+export function restartClients(
+  deps: DatabasesDeps,
+  step: StepScope,
+  { stack, name }: DatabaseId,
+  which: Clients = 'all',
+): Promise<void> {
   const record = readDatabase(deps.records, stack, name);
-  const apps = record === undefined ? [] : passwordUsersOf(deps.records, record);
+  const apps = record === undefined ? [] : passwordUsersOf(deps.records, record, which);
   return step.all(
     apps.map((app) => [`restart ${fullNameOf(app)}`, (each) => restart(deps, each, app)]),
     { keepsGoing: true },

@@ -25,7 +25,7 @@ export const ha: Record<keyof typeof english, string> = {
   'ha.no-data': '{database} 没有含数据且正在运行的副本。请启动一个，或使用 `shoal restore`。',
   'ha.may-have-lost':
     '当时没有主库，服务器使用了副本 {replica} 的数据，缺少仅存在于其他副本的提交。它们的数据保留在 {volumes} 以及 {volume} 的旧拷贝中。',
-  'ha.read-url-ended': '只读连接字符串已失效。请重启使用只读链接的应用，之后它们会连接单服务器。',
+  'ha.read-url-ended': '只读连接字符串已失效。只读链接现在指向单服务器。',
   'ha.three-replicas':
     '{database} 已启用高可用，必须正好运行三个副本。如需单服务器，请运行 `shoal db ha {database} --off`。',
   'ha.managed':

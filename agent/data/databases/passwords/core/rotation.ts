@@ -37,13 +37,16 @@ export function startRotation(
   return passwordRotation.start({ ...onDatabase(record), title, input: { database: record.name } }, view, context);
 }
 
+/** `readers` are the apps that have a link for reads. */
+export type Clients = 'all' | 'readers';
+
 /** Lists the other apps that get a database's password, through a link or its secret. A job reads it again for each run. */
-export function passwordUsersOf(view: CatalogView, record: DatabaseRecord): App[] {
+export function passwordUsersOf(view: CatalogView, record: DatabaseRecord, which: Clients = 'all'): App[] {
   const linked = view
     .list(linkRecords.prefix())
     .filter(({ value }) => databaseKeyOf(value) === fullNameOf(record) && !brokenRuleOf(view, value))
-    .flatMap(({ value }) => appsOf(view, value));
-  const names = appsBySecret(view, record.stack).get(record.passwordSecret) ?? [];
+    .flatMap(({ value }) => (which === 'all' || value.forReads ? appsOf(view, value) : []));
+  const names = which === 'all' ? (appsBySecret(view, record.stack).get(record.passwordSecret) ?? []) : [];
   const all = [...linked, ...names.flatMap((name) => readApp(view, record.stack, name) ?? [])];
   return [...new Map(all.map((app) => [app.uid, app])).values()].filter(
     (app) => !isJob(app) && !readDatabase(view, app.stack, app.name) && !isStackStopped(view, app.stack),

@@ -1,0 +1,1 @@
+../postgres-apt/recipe.sh
