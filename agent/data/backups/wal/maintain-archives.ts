@@ -3,6 +3,7 @@ import { msg, optionalMessage } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import { defaultBackups } from '../../../../protocol/schemas/data/backups/default-backups.ts';
 import { IN_MESH } from '../../../../protocol/schemas/data/backups/stored-data.ts';
+import type { WalPiece } from '../../../../protocol/schemas/data/backups/wal.ts';
 import type { Actor } from '../../../foundation/catalog/core/permission.ts';
 import { readSetting, resourceRecords } from '../../../foundation/catalog/core/resource-records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
@@ -13,8 +14,9 @@ import { watch } from '../../../foundation/lib/controllers/controller.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { deadlineAfter } from '../../../foundation/lib/deadline-after.ts';
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import { union } from '../../../stacks/deploys/core/inventory.ts';
 import { dropWrites } from '../../../storage/archives/core/drop-writes.ts';
-import { backupRecords } from '../../../storage/archives/records.ts';
+import { backupRecords, walPieceRecords } from '../../../storage/archives/records.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords, stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
 import { isStackStopped } from '../../../workloads/apps/core/stopped-stacks.ts';
@@ -26,7 +28,7 @@ import { isBeingRestored } from '../core/readers.ts';
 import { storeEach } from '../deps.ts';
 import { meshScheduleRecord, scheduleRecords, stackIn } from '../schedules/records.ts';
 import { basedChainsOf, pieceKeyOf, timeTextOf, walArchiveOf, walArchiveWrite, whyNotArchived } from './core/chains.ts';
-import { isOverLogShare, planLogRetention } from './core/log-retention.ts';
+import { isOverLogShare, planLogRetention, strayPiecesOf } from './core/log-retention.ts';
 import type { WalDeps } from './deps.ts';
 import { reportLogFailure } from './log-receiver.ts';
 import { archiveKeysOf, archiverOf, databaseOfKey, flushLog, isChainOngoing } from './receive-logs.ts';
@@ -34,6 +36,8 @@ import { walArchiveRecords } from './records.ts';
 
 const actor: Actor = { id: 'schedule', role: 'admin' };
 const CHECK_MS = 3_600_000;
+/** The record of a piece can arrive before that of its chain. */
+const STRAY_MS = 60_000;
 const BUSY_MS = 5_000;
 /** Each attempt pauses the database, so the delay doubles. */
 const BASE_RETRY_MS = { first: 15_000, max: 3_600_000 };
@@ -44,7 +48,14 @@ const LOG_SHARE = 0.5;
 export function maintainArchives(deps: WalDeps): void {
   const { records, catalog, clock, steward, meshId } = deps;
   const attempts = new Map<string, { chain: string; count: number; nextMs: number; operationId: string | undefined }>();
-  const ofStack = (key: string) => archiveKeysOf(deps).filter((each) => databaseOfKey(each).stack === stackIn(key));
+  const straySinceMs = new Map<string, ReadonlyMap<string, number>>();
+  const withPieces = (prefix: ReturnType<typeof walPieceRecords.prefix>) =>
+    union(
+      archiveKeysOf(deps),
+      records.list(prefix).map(({ value }) => `${value.stack}/${value.database}`),
+    );
+  const ofStack = (key: string) =>
+    withPieces(walPieceRecords.prefix(stackIn(key))).filter((each) => databaseOfKey(each).stack === stackIn(key));
   const send = (command: Command, signal: AbortSignal) =>
     deps.commands.run(command, { actor, signal: AbortSignal.any([signal, deadlineAfter(limits.apiCommandMs)]) });
 
@@ -82,6 +93,33 @@ export function maintainArchives(deps: WalDeps): void {
     return BUSY_MS;
   }
 
+  async function deletePieces({ stack }: DatabaseId, pieces: readonly WalPiece[]): Promise<void> {
+    await storeEach(
+      deps,
+      pieces,
+      // The receiver may have extended it meanwhile.
+      (piece) =>
+        records.get(pieceKeyOf(piece))?.to.position === piece.to.position
+          ? [{ key: pieceKeyOf(piece), value: undefined }, ...dropWrites([piece.data])]
+          : [],
+      stewardKeyOf(stack),
+    );
+  }
+
+  /** Returns when to look again. */
+  async function deleteStrays(key: string): Promise<number> {
+    const [id, nowMs, before] = [databaseOfKey(key), clock.monotonicMs(), straySinceMs.get(key)];
+    const pieces = outsidePauseOf(records) ? [] : strayPiecesOf(records, id);
+    const sinceOf = ({ chain }: WalPiece) => before?.get(chain) ?? nowMs;
+    straySinceMs.set(key, new Map(pieces.map((piece) => [piece.chain, sinceOf(piece)])));
+    if (pieces.length === 0) return CHECK_MS;
+    await deletePieces(
+      id,
+      pieces.filter((piece) => nowMs - sinceOf(piece) >= STRAY_MS),
+    );
+    return STRAY_MS;
+  }
+
   async function expire(
     id: DatabaseId,
     plan: () => ReturnType<typeof planLogRetention>,
@@ -103,16 +141,7 @@ export function maintainArchives(deps: WalDeps): void {
         : { ...before, chains };
       return canonicalJson(after) === canonicalJson(before) ? [] : [walArchiveWrite(after)];
     });
-    await storeEach(
-      deps,
-      expiredPieces,
-      // The receiver may have extended it meanwhile.
-      (piece) =>
-        records.get(pieceKeyOf(piece))?.to.position === piece.to.position
-          ? [{ key: pieceKeyOf(piece), value: undefined }, ...dropWrites([piece.data])]
-          : [],
-      stewardKeyOf(stack),
-    );
+    await deletePieces(id, expiredPieces);
     for (const base of expiredBases.filter((each) => deletablePlaces(records, each, meshId).length > 0))
       await send({ kind: 'backup.delete', stack, backup: base.id, meshId }, signal);
     if (!isTrimmed || first === undefined) return;
@@ -122,12 +151,9 @@ export function maintainArchives(deps: WalDeps): void {
 
   async function reconcile(key: string, signal: AbortSignal): Promise<Result> {
     const id = databaseOfKey(key);
-    if (
-      archiverOf(deps, id) !== deps.hostId ||
-      isStackStopped(records, id.stack) ||
-      !records.get(walArchiveRecords.key(id.stack, id.name))
-    )
-      return;
+    if (archiverOf(deps, id) !== deps.hostId || isStackStopped(records, id.stack)) return void straySinceMs.delete(key);
+    const strayCheckMs = await deleteStrays(key);
+    if (!records.get(walArchiveRecords.key(id.stack, id.name))) return { requeueAfterMs: strayCheckMs };
     // A running backup may become a base.
     if (runningBackups(records).some(({ stack }) => stack === id.stack)) return { requeueAfterMs: BUSY_MS };
     const last = basedChainsOf(
@@ -151,7 +177,7 @@ export function maintainArchives(deps: WalDeps): void {
     const isInUse = finishedBackups(records, id.stack).some((each) => isBeingRestored(records, each.id));
     if (!isPaused && !isInUse) await expire(id, plan, signal);
     const places = placesWithoutBase.filter((place) => isChainOngoing(deps, id) && (place === IN_MESH || !isPaused));
-    return { requeueAfterMs: await takeBase(key, places, signal) };
+    return { requeueAfterMs: Math.min(strayCheckMs, await takeBase(key, places, signal)) };
   }
 
   deps.controllers.define({
@@ -163,11 +189,15 @@ export function maintainArchives(deps: WalDeps): void {
         ofStack,
       ),
       watchRecords(catalog, [meshScheduleRecord, outsidePauseRecord, resourceRecords(defaultBackups)]),
+      watchRecords(catalog, [walPieceRecords], (key) => [key.split('/').slice(1, 3).join('/')]),
       watch(deps.hostChanges.status),
     ],
-    keys: () => archiveKeysOf(deps),
+    keys: () => withPieces(walPieceRecords.prefix()),
     requires: ['synced', 'connected'],
     reconcile,
-    forget: (key) => void attempts.delete(key),
+    forget(key) {
+      attempts.delete(key);
+      straySinceMs.delete(key);
+    },
   });
 }

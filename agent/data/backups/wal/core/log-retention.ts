@@ -16,7 +16,7 @@ import { basedChainsOf, logTargetsOf, walArchiveOf, walPiecesOf } from './chains
 const DAY_MS = 86_400_000;
 const WINDOW_DAYS_MIN = 7;
 const BASE_INTERVAL_MS = 10 * 60_000;
-/** The record of a piece or a backup can arrive before that of its chain. */
+/** A backup is recorded some time after its copy, and needs the log since then. */
 const SETTLED_MS = 10 * 60_000;
 
 const meshBytesOf = (pieces: readonly WalPiece[]): number => storedBytesOf(archivesIn(pieces.map(({ data }) => data)));
@@ -29,6 +29,12 @@ export function isOverLogShare(view: CatalogView, id: DatabaseId, budgetBytes: n
   );
   const shares = byTeam.size * (byTeam.get(ownerOf(view, 'stack', id.stack))?.length ?? 1);
   return meshBytesOf(walPiecesOf(view, id)) > budgetBytes / shares;
+}
+
+/** Lists the pieces whose chain the archive lacks, as after a partition or an interrupted deletion. */
+export function strayPiecesOf(view: CatalogView, id: DatabaseId): WalPiece[] {
+  const { chains } = walArchiveOf(view, id);
+  return walPiecesOf(view, id).filter(({ chain }) => chains.every((each) => each.id !== chain));
 }
 
 interface Circumstances {
@@ -63,7 +69,7 @@ export function planLogRetention(view: CatalogView, id: DatabaseId, { nowMs, isO
   });
   const pieces = walPiecesOf(view, id).filter(({ chain, to }) => {
     const sinceMs = chains.find((each) => each.id === chain)?.sinceMs;
-    return to.readMs < (sinceMs ?? (all.some((each) => each.id === chain) ? Infinity : nowMs - SETTLED_MS));
+    return to.readMs < (sinceMs ?? (all.some((each) => each.id === chain) ? Infinity : 0));
   });
   const isUnused = (backup: BackupRecord) =>
     backup.cause === 'base' &&
