@@ -1,4 +1,4 @@
-import { expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import type { Replacement } from '../../../../agent/storage/volumes/core/database-owners.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { importChoicesOf } from '../../../../protocol/import-choices.ts';
@@ -68,29 +68,31 @@ atEveryStep('database-import', {
   })),
 });
 
-atEveryStep('database-import', {
-  name: 'an import that asks for a database',
-  run: onNewDatabase((db) => ({
-    async start(via) {
-      db.report = 'filled blog\nfilled shop\n';
-      const id = (await begin(db.mesh, via, { kind: 'database.import', ...onDb })) as OperationId;
-      const answer = { kind: 'database.import', ...onDb, operationId: id, databaseName: 'shop' } as const;
-      const stop = db.mesh.clock.every(500, () => {
-        const { platform } = db.mesh.running[0] ?? {};
-        const operation = platform?.operation(id);
-        if (operation?.finishedAt) stop();
-        else if (importChoicesOf(operation?.waiting).length > 0) platform?.run(answer, context).catch(() => {});
-        else platform?.databases.upload('team', 'db', id, gzipped('new'), context).catch(() => {});
-      });
-      return id;
-    },
-    check({ state }) {
-      const isDone = state === 'succeeded';
-      expectServing(db, isDone ? 'new' : 'old', '17');
-      const names = [db.record, ...(db.record?.keptVolumes ?? [])].map((data) => data?.databaseName);
-      expect(names).toEqual(isDone ? ['shop', 'app'] : ['app']);
-    },
-  })),
+describe('with several databases', { tags: 'long' }, () => {
+  atEveryStep('database-import', {
+    name: 'an import that asks for a database',
+    run: onNewDatabase((db) => ({
+      async start(via) {
+        db.report = 'filled blog\nfilled shop\n';
+        const id = (await begin(db.mesh, via, { kind: 'database.import', ...onDb })) as OperationId;
+        const answer = { kind: 'database.import', ...onDb, operationId: id, databaseName: 'shop' } as const;
+        const stop = db.mesh.clock.every(500, () => {
+          const { platform } = db.mesh.running[0] ?? {};
+          const operation = platform?.operation(id);
+          if (operation?.finishedAt) stop();
+          else if (importChoicesOf(operation?.waiting).length > 0) platform?.run(answer, context).catch(() => {});
+          else platform?.databases.upload('team', 'db', id, gzipped('new'), context).catch(() => {});
+        });
+        return id;
+      },
+      check({ state }) {
+        const isDone = state === 'succeeded';
+        expectServing(db, isDone ? 'new' : 'old', '17');
+        const names = [db.record, ...(db.record?.keptVolumes ?? [])].map((data) => data?.databaseName);
+        expect(names).toEqual(isDone ? ['shop', 'app'] : ['app']);
+      },
+    })),
+  });
 });
 
 atEveryStep('database-remove', {
