@@ -34,9 +34,9 @@ const untilTrue = (client: typeof inPlain, query: string) =>
   waitFor(query, async () => (await client(`sleep 1; psql -Atc "${query}"`)).trim() === 't', WAIT_MS);
 
 async function compare(title: string, standbys: number) {
-  // The archive is one more receiver.
-  await untilTrue(inShoal, `SELECT count(*) > ${standbys} FROM pg_stat_replication`);
-  await untilTrue(inPlain, `SELECT count(replay_lsn) = ${standbys} FROM pg_stat_replication`);
+  await waitFor('the archive', async () => (await show()).recovery?.ranges.some(({ toAt }) => !toAt), WAIT_MS);
+  for (const client of [inShoal, inPlain])
+    await untilTrue(client, `SELECT count(replay_lsn) = ${standbys} FROM pg_stat_replication`);
   const [shoalTps, dockerTps]: [number[], number[]] = [[], []];
   const tps = async (client: typeof inPlain) =>
     Number(/tps = ([\d.]+)/.exec(await client(`pgbench -c 8 -T ${isQuick ? 10 : 30}`))?.[1]);
