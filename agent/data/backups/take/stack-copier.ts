@@ -11,11 +11,10 @@ import { errorOf } from '../../../foundation/operations/core/lifecycle.ts';
 import { failureOf } from '../../../foundation/operations/steps.ts';
 import { backupSettingOf, fullNameOf, keyOfVolume } from '../../../stacks/deploys/core/stack-data.ts';
 import { dropWrites } from '../../../storage/archives/core/drop-writes.ts';
-import { dataSinceOf } from '../../../storage/volumes/core/copies.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import type { VolumeRef } from '../../../storage/volumes/point-in-time.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
-import { holderOf } from '../../databases/ha/core/replicas.ts';
+import { holderOf, replicatedSinceOf } from '../../databases/ha/core/replicas.ts';
 import { leftOutOf } from '../core/coverage.ts';
 import { isAllOrNothing } from '../core/operations.ts';
 import { backupFailure, isOffSite, sumOf, withFailures } from '../core/places.ts';
@@ -332,10 +331,7 @@ function underPlannedNames(view: CatalogView, result: CopiedVolumes, { volumes }
     volumes: result.volumes.map((each) => {
       const volume = planned.get(keyOfVolume(each));
       if (volume === undefined) return each;
-      const { stack, name, createdAt } = volume.volume;
-      // A new or replaced replica starts empty and clones the data, which must not count as a loss.
-      const [dataSince = createdAt] = [dataSinceOf(view, stack, name), createdAt].sort();
-      return { ...each, name, dataSince };
+      return { ...each, name: volume.volume.name, dataSince: replicatedSinceOf(view, volume.volume) };
     }),
     failed: result.failed.map((each) => {
       const volume = planned.get(each.key);

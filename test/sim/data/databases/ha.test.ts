@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
+import { dataSinceOf } from '../../../../agent/storage/volumes/core/copies.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -128,8 +130,10 @@ it(
 it(
   'replaces a replica whose host stays down, and drops the old one when it returns',
   withHaDatabase(
-    async (_, patroni, mesh) => {
+    async (db, patroni, mesh) => {
       const { primary = expect.fail(), sync = expect.fail() } = patroni.rolesOf();
+      const dataSince = () => dataSinceOf(catalogViewOf(sync.host.services.catalog), 'team', 'db-data-1');
+      const before = dataSince();
       cutPower(mesh, primary.host);
       await mesh.advance(540_000);
       expect(patroni.replicas).toHaveLength(2);
@@ -140,6 +144,8 @@ it(
       await mesh.advance(10_000);
       expect(new Set(patroni.replicas.map(({ host }) => host)).size).toBe(3);
       expect(problemsOf(sync.host)).not.toContain('database.replica-missing');
+      // Otherwise a restore would report that the volume was reset.
+      expect([await convert(db, false), dataSince()]).toEqual([undefined, before]);
     },
     { hosts: 4 },
   ),

@@ -1,9 +1,18 @@
 import { staleReason } from '../../../../../protocol/container-status.ts';
 import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
 import type { Container } from '../../../../../protocol/schemas/foundation/host.ts';
+import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView, DecideContext, Write } from '../../../../foundation/catalog/core/verdict.ts';
-import { activation, copyKey, currentCopy, expiry, KEEP_REPLACED_MS } from '../../../../storage/volumes/core/copies.ts';
+import {
+  activation,
+  copyKey,
+  currentCopy,
+  dataSinceOf,
+  expiry,
+  KEEP_REPLACED_MS,
+  readVolume,
+} from '../../../../storage/volumes/core/copies.ts';
 import { deleteVolume } from '../../../../storage/volumes/core/volumes.ts';
 
 /** Returns the container that has a role, unless its host no longer reports. */
@@ -15,6 +24,10 @@ export const holderOf = <C extends Pick<Container, 'roles' | 'hostStatus' | 'hos
     (each) =>
       staleReason(each) === undefined && each.roles?.some(({ name, isOutranked }) => name === role && !isOutranked),
   );
+
+/** Returns since when a database has its data. A replaced replica starts empty and clones it, which must not count as a loss. */
+export const replicatedSinceOf = (view: CatalogView, volume: VolumeRecord): string =>
+  [dataSinceOf(view, volume.stack, volume.name), volume.createdAt].sort()[0] ?? volume.createdAt;
 
 /** The replica whose data a single server gets. `isComplete` means that it is known to have every commit. */
 export interface Survivor {
@@ -33,11 +46,12 @@ export function takeData(
   context: DecideContext,
 ): Write[] {
   const [old, copy] = [currentCopy(view, stack, volume), currentCopy(view, stack, `${volume}@${replica}`)];
-  if (copy === undefined) return [];
-  const { dataSince: _, ...data } = copy;
+  const record = readVolume(view, stack, volume);
+  const since = record && { dataSince: replicatedSinceOf(view, record) };
+  if (copy === undefined) return old?.dataSince ? [{ key: copyKey(old), value: { ...old, ...since } }] : [];
   const writes = [
     { key: copyKey(copy), value: undefined },
-    activation(view, { ...data, volume, isDisposable: false }),
+    activation(view, { ...copy, ...since, volume, isDisposable: false }),
     ...(old && isComplete ? [expiry(old, context.nowMs + KEEP_REPLACED_MS)] : []),
   ];
   const deletion = deleteVolume({ kind: 'volume.delete', stack, volume: copy.volume }, overlay(view, writes), context);
