@@ -15,7 +15,7 @@ const names = `acceptedBy actor additionalApps address app appUid auctioneer aut
   dockerName driver emptyVolumes field host hostName hosts id image instance label lanAddress missing missingVariables name
   operation parent parentStack passwordSecret platforms previewOf privileges ref reference refs releaseCommandJob releaseCommandOf
   repository resolvedImage revokedGrants role secrets service services stack steward subdomain tag team toHostName toImage
-  tokenSecret uid updatedBy version volume volumes withheldSecrets zone operationIds places only chosen hostNames`;
+  tokenSecret uid updatedBy version volume volumes withheldSecrets zone operationIds places only chosen hostNames readHost`;
 
 const groups = `active additionalDeploys affinity alerts apps approval attempts auth autoscale awaitedMachines baseImages builds
   bulkUpgrade certificateWarning changes constraints cookie cron decisions deliveries deploy deployments drills endpoints
@@ -24,7 +24,8 @@ const groups = `active additionalDeploys affinity alerts apps approval attempts 
   others overrides owner parts paths paused placed plugin policies policy pollProblem ports portWarning preview probation problem
   problems push deploys hold recipe records refusals remedy reset reusedFrom reverting revision roles rollout schedule
   schedules scratch settings sidecars skipped slowest source spec spread standby stats steps targets template traffic users variables
-  versionIds versions warnings writable children waiting effects evidence drill failed leftOut recovery recovery.ranges replicas`;
+  versionIds versions warnings writable children waiting effects evidence drill failed leftOut recovery recovery.ranges replicas
+  ha ha.base ha.primary`;
 
 const details = `$.adopt $.allowList $.changedFiles $.command $.confinedTo $.description $.env $.from $.holders $.inheritedRules
   $.options $.partial $.path $.profiles $.routes $.shellCommand $.standbys $.target $.to $.user allow at at.file auth.secret

@@ -205,7 +205,7 @@ it('has a schema for all that a worker may send, and knows who reads each of its
     'records that pass Calls.accept': 'logs.history logs.read',
     'messages that pass gatedCodec, admitProblem or parseLimited':
       'builds.worker-run files.open shell.attach volumes.step',
-    'bytes, with an end that passes gatedCodec': 'builds.worker-layer databases.task volumes.transfer',
+    'bytes, with an end that passes gatedCodec': 'builds.worker-layer databases.task volumes.transfer wal.replay',
     'bytes that a member does not parse': 'images.worker-read port.connect',
   };
   const open = streams.flatMap(([{ method, toWorkers }, , options]) =>
