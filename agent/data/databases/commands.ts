@@ -104,6 +104,7 @@ export const databaseCommands = [
         'If the dump has several databases and `databaseName` names none of them, `waiting` lists them for up to an hour. ' +
         'Send this request again, with `operationId` and `databaseName`.',
       body: DatabaseImportRequest,
+      example: { databaseName: 'shop' },
       returns: { 202: Operation },
     },
     ...onDatabase,
