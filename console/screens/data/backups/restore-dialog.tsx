@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { isName } from '../../../../protocol/names.ts';
 import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { RestorePlan } from '../../../../protocol/schemas/data/backups/restore.ts';
+import type { RecoveryRange } from '../../../../protocol/schemas/data/database.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { backupText as text } from '../../../text/backup-text.ts';
