@@ -41,7 +41,7 @@ import { asSingleServer } from './ha/core/specs.ts';
 import { replicateAgain } from './ha/replicate-again.ts';
 import { LoadTarget } from './import/load-dump.ts';
 import { linkedNameOf, loadUpload } from './import/load-upload.ts';
-import { restartClients } from './passwords/rotate-password.ts';
+import { restartClients } from './passwords/restart-clients.ts';
 import { serverOf } from './server-of.ts';
 
 const UPLOAD_WAIT_MS = 120_000;

@@ -10,7 +10,7 @@ import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { stewardKeyOf } from '../../../workloads/secrets/records.ts';
 import { type DatabaseId, deployedVersionOf, fullNameOf } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
-import { restartClients } from '../passwords/rotate-password.ts';
+import { restartClients } from '../passwords/restart-clients.ts';
 import { readyContainerOf } from '../server-of.ts';
 import { buildHaImage } from './build-image.ts';
 import { currentOf, outputOf, toReplicated, toSingleServer } from './conversion.ts';
