@@ -17,7 +17,8 @@ const IMAGES = ['python:3.13-slim', 'redis:7', 'postgres:17'];
 const FILES = ['compose.yaml', 'app/Dockerfile', 'app/web.py', 'app/worker.py'];
 const MESH_CA = '/srv/mesh-ca.pem';
 const ACME_ROOT = '/srv/acme-root.pem';
-const SLOW = { timeout: 120_000, interval: 500 };
+/** A push waits for a poll, a build and a rollout. */
+const SLOW = { timeout: 300_000, interval: 500 };
 
 const read = (file: string) => readFileSync(resolve(import.meta.dirname, '../../../..', file), 'utf8');
 const example = (file: string) => read(`examples/voting/${file}`);
