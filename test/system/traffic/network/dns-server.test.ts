@@ -7,7 +7,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import dnsPacket from 'dns-packet';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import type { NetworkState } from '../../../../agent/traffic/network/core/network-state.ts';
 import { encodeQuery, frame, readFrames } from '../../../../agent/traffic/network/service/dns-message.ts';
@@ -127,6 +127,13 @@ describe('DnsServer', () => {
     const containers = [...state.containers, ...reds.map((address) => containerAt(address, 'red/app'))];
     const dnsTeams = { ...Object.fromEntries(reds.map((address) => [address, 'red'])), [WORKER]: 'blue' };
     await startServer({ ...state, containers, dnsTeams }, '127.53.2.1');
+    // On a slow machine, the first queries would time out and free their places.
+    const ended = new AbortController();
+    const timeout = vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => AbortSignal.any([ended.signal]));
+    onTestFinished(() => {
+      timeout.mockRestore();
+      ended.abort();
+    });
     const [web, worker] = [await udpSocketAt(WEB), await udpSocketAt(WORKER)];
     const isForwarded = (socket: typeof web) => {
       const settled = new AbortController();
