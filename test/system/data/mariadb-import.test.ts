@@ -34,7 +34,8 @@ const dump = 'mariadb-dump -u root --routines --events';
 if (!hasProgram('mariadbd')) it.todo('imports into MariaDB: they need mariadbd');
 
 describe.runIf(hasProgram('mariadbd'))('an import into MariaDB', { tags: 'long' }, () => {
-  let [source, target] = [] as unknown as [LocalServer, LocalServer];
+  let source: LocalServer;
+  let target: LocalServer;
   const query = (server: LocalServer, sql: string, login = '-u root') =>
     server.run(`mariadb -BNc ${login}`, sql).toString().trim();
   const expectShopIn = (database: string) =>

@@ -60,7 +60,8 @@ const dumps: readonly (readonly [script: string, note: string])[] = [
 if (!hasProgram('initdb')) it.todo('imports into PostgreSQL: they need initdb');
 
 describe.runIf(hasProgram('initdb'))('an import into PostgreSQL', { tags: 'long' }, () => {
-  let [source, target] = [] as unknown as [LocalServer, LocalServer];
+  let source: LocalServer;
+  let target: LocalServer;
   const query = (server: LocalServer, database: string, sql: string) =>
     server.run(`psql -qAtX -v ON_ERROR_STOP=1 ${database}`, sql).toString().trim();
   const expectShopIn = (database: string) =>

@@ -51,7 +51,7 @@ describe.runIf(hasProgram('initdb'))('the scripts that restore a table', { tags:
     INSERT INTO log (who) VALUES (2), (2);
     CREATE TABLE "Users" AS VALUES (1), (2); CREATE TABLE "u*" AS VALUES ('\\.'), ('');
     CREATE SCHEMA "a.b"; CREATE TABLE ${hostile} ("'"":x" serial); INSERT INTO ${hostile} VALUES (DEFAULT), (DEFAULT);
-    CREATE TABLE parent (n int); CREATE TABLE heir () INHERITS (parent);`,
+    CREATE TABLE parent (n int); CREATE TABLE child () INHERITS (parent);`,
       'saved',
     );
   });

@@ -130,7 +130,7 @@ export function replicaSets(view: CatalogView, all: readonly PlannedVolume[], or
     joinedBy(ofHost, linksOf).map((volumes): VolumeSet => {
       const modes = volumes.map(({ volume }) => order.mode ?? backupSettingOf(view, volume, 'backupMode') ?? 'pause');
       const wanted = (['stop', 'pause'] as const).find((each) => modes.includes(each)) ?? 'live';
-      // A primary that is stopped hands over its role, which would spoil every copy.
+      // Stopping a primary causes a switchover, which would spoil every copy.
       const mode = wanted === 'stop' && volumes.some(({ database }) => database?.ha) ? 'pause' : wanted;
       return { hostId, volumes, mode: order.isStopped ? 'stopped' : mode };
     }),
