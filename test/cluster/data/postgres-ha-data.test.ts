@@ -84,6 +84,15 @@ describe('the data of a highly available PostgreSQL database', { tags: 'long', t
     await expectReplicated('shop', '1,2,3');
   });
 
+  it('takes a setting, and rolls back one that is unknown or can lose commits', async () => {
+    const upgrade = 'shoal upgrade shop/db -- postgres -c';
+    await run(`${upgrade} work_mem=9MB`);
+    expect((await run(`! ${upgrade} work_memory=9MB`)).all).toContain('unrecognized configuration parameter');
+    expect((await run(`! ${upgrade} synchronous_commit=false`)).all).toContain('a failover can lose commits');
+    await expectReplicated('shop', await sql('shop', ORDERS));
+    expect(await sql('shop', 'SHOW work_mem')).toBe('9MB');
+  });
+
   it('imports its own dump', async () => {
     const [dump, orders] = [
       `${cluster.diskOf(cluster.host(Number(via.slice(1))))}/db.sql.gz`,

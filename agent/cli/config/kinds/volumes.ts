@@ -1,8 +1,10 @@
 import Type from 'typebox';
+import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { type Volume, VolumeChange, VolumeRequest } from '../../../../protocol/schemas/storage/volume.ts';
 import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
-import { defineKind, type Kind, type Live, refuseChange } from '../kind.ts';
+import { writeDuration } from '../../../../protocol/units.ts';
+import { defineKind, type Kind, type Live, refuseChange, type Update } from '../kind.ts';
 import { isOwnPart, type Mesh } from '../mesh.ts';
 import { runningVersionOf } from './apps.ts';
 
@@ -78,6 +80,11 @@ const paramsOf = async (place: Place, names: Names, mesh: Mesh) => ({
   volume: await place.volumeOf(names, mesh),
 });
 
+function failoverNotes({ change, values, before }: Update<VolumeChange>): string[] {
+  const delayMs = values.failoverDelayMs ?? before?.failoverDelayMs ?? failoverDelaysMs.default;
+  return change.autoFailover ? [formatMessage(msg('standbys.auto-terms', { delay: writeDuration(delayMs) }))] : [];
+}
+
 const settingsIn = (place: Place): Kind =>
   defineKind({
     noun: place.noun,
@@ -94,6 +101,7 @@ const settingsIn = (place: Place): Kind =>
         const only = isLeftOver(place, volume) ? [] : place === ofSource ? SETTING_NAMES : undefined;
         return name === undefined ? undefined : { names: [stack.name, name], values: volume, only };
       }),
+    review: async (update) => ({ notes: failoverNotes(update) }),
     put: async ({ names, change }, mesh) =>
       mesh.api.call('updateVolume', { params: await paramsOf(place, names, mesh), body: change }),
   });
@@ -139,7 +147,7 @@ const volumes = defineKind({
     const isSamePlugin = before !== undefined && before.plugin?.driver === values.plugin?.driver;
     refuseChange(update, isSamePlugin ? ['nfs'] : ['nfs', 'plugin'], 'give the volume a new name');
     const notes = change.plugin?.options ? ['it keeps the options that its plugin has'] : [];
-    return isSamePlugin ? { changed: Object.keys(change).filter((name) => name !== 'plugin'), notes } : {};
+    return isSamePlugin ? { changed: Object.keys(change).filter((name) => name !== 'plugin'), notes } : { notes: failoverNotes(update) };
   },
   put({ names: [stack = '', volume = ''], change: { plugin, ...change }, before }, { api }) {
     if (before) return api.call('updateVolume', { params: { stack, volume }, body: change });

@@ -18,9 +18,22 @@ async function* contextOf(dockerfile: string) {
   yield gzipSync(Buffer.concat(await Array.fromAsync(archive as AsyncIterable<Uint8Array>)));
 }
 
+/** The build's tag is the ID of its operation. */
+const buildOf = ({ platform }: DatabasesDeps, { record }: StepScope, stack: string) =>
+  platform.builds
+    .list(stack)
+    .filter(({ tag }) => tag === record.id)
+    .sort((a, b) => b.number - a.number)[0];
+
+/** Cancels the build of `buildHaImage`, if it has not ended. */
+export async function cancelHaBuild(deps: DatabasesDeps, step: StepScope, { stack }: DatabaseId): Promise<void> {
+  const build = buildOf(deps, step, stack);
+  if (build && !build.finishedAt) await step.send({ kind: 'build.cancel', stack, id: build.id });
+}
+
 /** Builds the image of the replicas from the very image that the single server runs. Call it as the whole work of a step. */
 export async function buildHaImage(deps: DatabasesDeps, step: StepScope, id: DatabaseId): Promise<HighAvailability> {
-  const { buildContexts, builds } = deps.platform;
+  const { buildContexts } = deps.platform;
   const [{ stack }, { actor, signal }] = [id, step];
   const { spec, resolvedImage, platforms } = currentOf(deps, id).version;
   const base = resolvedImage ? `${spec.image.split('@')[0]}@${resolvedImage.split('@')[1]}` : spec.image;
@@ -31,11 +44,7 @@ export async function buildHaImage(deps: DatabasesDeps, step: StepScope, id: Dat
     await buildContexts.add(stack, contextOf(recipe.dockerfileInline), signal),
   );
   await step.send({ kind: 'build.upload', stack, ...context, recipe, repository, tag });
-  const find = () =>
-    builds
-      .list(stack)
-      .filter((each) => each.repository === repository && each.tag === tag)
-      .sort((a, b) => b.number - a.number)[0];
+  const find = () => buildOf(deps, step, stack);
   const { number } = await step.wait(() => undefined, find);
   const ended = () => (find()?.finishedAt ? find() : undefined);
   const { result, ...build } = await step.wait(msg('ha.building', { stack, number }), ended, NO_TIMEOUT);

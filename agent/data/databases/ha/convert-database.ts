@@ -12,7 +12,7 @@ import { type DatabaseId, deployedVersionOf, fullNameOf } from '../core/database
 import type { DatabasesDeps } from '../deps.ts';
 import { restartClients } from '../passwords/restart-clients.ts';
 import { readyContainerOf } from '../server-of.ts';
-import { buildHaImage } from './build-image.ts';
+import { buildHaImage, cancelHaBuild } from './build-image.ts';
 import { currentOf, outputOf, toReplicated, toSingleServer } from './conversion.ts';
 import { databaseConversion, whyNotReplicated } from './core/convert.ts';
 import { FIND_OBSTACLES } from './scripts.ts';
@@ -79,6 +79,7 @@ export const convertOperation = (deps: DatabasesDeps): OperationKind =>
         return restartReaders();
       }
       await op.step(`check ${name}`, (step) => checkServer(deps, step, id));
+      op.undo('cancel-builds', (step) => cancelHaBuild(deps, step, id));
       const ha = await op.step('build-ha-image', (step) => buildHaImage(deps, step, id));
       // The image has the architecture of the host that built it.
       await op.step('check hosts', (step) => checkHosts(deps, id, { ...currentOf(deps, id).version, ...ha }, step));

@@ -30,7 +30,10 @@ export const FIND_OBSTACLES = [
   '-ec',
   `command -v apt-get >/dev/null || exec echo apt
 ${PSQL} <<'END'
-SELECT string_agg(name || '=' || setting, ', ') FROM pg_settings WHERE CASE name
+SELECT string_agg(name || '=' || setting, ', ') FROM (
+  SELECT name, setting, source FROM pg_settings UNION
+  SELECT split_part(pair, '=', 1), lower(split_part(pair, '=', 2)), 'database' FROM pg_db_role_setting, unnest(setconfig) pair
+) settings WHERE CASE name
   WHEN 'synchronous_commit' THEN setting NOT IN ('on', 'remote_apply')
   WHEN 'synchronous_standby_names' THEN source <> 'default'
   WHEN 'max_wal_senders' THEN setting::int < 6

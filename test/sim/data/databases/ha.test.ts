@@ -78,6 +78,25 @@ it(
 );
 
 it(
+  'cancels the build of a cancelled conversion',
+  withHaDatabase(
+    async (db, _, mesh) => {
+      let build: AbortSignal | undefined;
+      mesh.buildSteps = ({ signal }) => {
+        build = signal;
+        return new Promise(() => {});
+      };
+      const id = await begin(mesh, 1, { kind: 'database.convert', ...onDb, ha: true });
+      await mesh.until('the build', () => build !== undefined);
+      await mesh.cancel(1, id);
+      expect((await db.finished(id)).state).toBe('cancelled');
+      await mesh.until('the build to stop', () => build?.aborted === true);
+    },
+    { ha: false },
+  ),
+);
+
+it(
   "works for a team's developer",
   withHaDatabase(
     async (db, patroni, mesh) => {

@@ -282,3 +282,9 @@ it('says what was applied before a failure, and finishes in a second run', async
   ]);
   expect(await cli('apply -f . --yes', half('[sleep, 1000]'))).toContain('2 changes applied');
 }, 120_000);
+
+it('says what an automatic failover can lose before it turns one on', async () => {
+  const volume = '{standbyInterval: 1m, autoFailover: true, failoverDelay: 5m}';
+  const { output } = await attempt('apply -f . --dry-run', one(`stacks: {auto: {volumes: {data: ${volume}}}}`));
+  expect(output).toMatch(/lost for 5m.*thaws from a freeze/s);
+});

@@ -63,7 +63,7 @@ def etcd(path, host='127.0.0.1', **body): return json.loads(request(f'https://{h
 def key_of(name): return encode('/service/db/' + name)
 def read(name): return ''.join(base64.b64decode(kv['value']).decode() for kv in etcd('kv/range', key=key_of(name)).get('kvs', []))
 def sync_standby(): return json.loads(read('sync') or '{}').get('sync_standby')
-def setting(name): return subprocess.check_output([BIN / 'postgres', '-C', name, *ARGUMENTS], text=True).strip()
+def setting(name, *options): return subprocess.check_output([BIN / 'postgres', '-C', name, *ARGUMENTS, *options], text=True).strip()
 
 def put_config(config, if_key, has_value):
     condition = {'target': 'VALUE', 'value': encode(has_value)} if has_value else {'target': 'VERSION', 'version': 0}
@@ -229,6 +229,13 @@ def keep_running():
         log('the disk is full, so this replica stops')
         stop_postgres(4)
 
+def check_arguments():
+    """Fails the deploy of a setting that can lose commits, or that Patroni would skip and a single server would refuse."""
+    for name in ('synchronous_commit', 'fsync', 'full_page_writes'):
+        try: value = setting(name, '-D', RUN, '--config_file=/dev/null')
+        except subprocess.CalledProcessError: sys.exit(1)
+        if value not in ('on', 'remote_apply'): sys.exit(f'With {name}={value}, a failover can lose commits. Remove that setting.')
+
 def prepare():
     user = pwd.getpwnam('postgres')
     for path in (DATA, RUN, STATE):
@@ -240,6 +247,7 @@ def prepare():
     os.setuid(user.pw_uid)
     os.umask(0o077)
     os.environ['HOME'] = user.pw_dir
+    check_arguments()
     write(Path(PEM), KEY)
     write(Path(CA), KEY[:KEY.rindex('-----BEGIN')])
     (DATA / 'postmaster.pid').unlink(missing_ok=True)
