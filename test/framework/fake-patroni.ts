@@ -34,13 +34,13 @@ export class FakePatroni {
     mesh.prober.probe = async (target, ...rest) => {
       if (target.port !== 8008) return probe(target, ...rest);
       const replica = this.replicas.find(({ address }) => address === target.address);
-      const { primary, sync } = this.rolesOf(replica?.cluster);
+      const { primary } = this.rolesOf(replica?.cluster);
       const isPrimary = primary?.address === target.address;
       const check = JSON.stringify(target);
       const hasRole = check.includes('/primary')
         ? isPrimary
         : check.includes('/sync')
-          ? sync?.address === target.address
+          ? primary !== undefined && !isPrimary
           : !isPrimary;
       return { isHealthy: replica !== undefined && !this.isBroken && hasRole, detail: verbatim('') };
     };

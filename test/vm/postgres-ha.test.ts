@@ -37,7 +37,7 @@ it('loses no commit when the primary loses power and its page cache', { timeout:
   const acknowledged = () => writers.flatMap(({ lines }) => lines.filter((line) => line !== ''));
   for (const { input } of writers) input.end('insert into rows default values returning id \\watch 0.1\n');
   await expect.poll(() => acknowledged().length).toBeGreaterThan(500);
-  await expect.poll(() => hostsOf('sync')).toHaveLength(1);
+  await expect.poll(() => hostsOf('sync')).toHaveLength(2);
   const [primary = ''] = await hostsOf('primary');
   expect(['v2', 'v3']).toContain(primary);
   await vm('off', primary);

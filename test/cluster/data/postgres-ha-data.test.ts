@@ -29,7 +29,7 @@ describe('the data of a highly available PostgreSQL database', { tags: 'long', t
     expect.fail('there is no primary');
 
   async function expectReplicated(stack: string, orders: string): Promise<void> {
-    await expect.poll(() => sql(stack, STANDBYS), PATIENT).toBe('async,sync');
+    await expect.poll(() => sql(stack, STANDBYS), PATIENT).toBe('sync,sync');
     expect(await sql(stack, ORDERS)).toBe(orders);
     await expect.poll(() => sql(stack, ORDERS, 'DATABASE_READ_URL'), PATIENT).toBe(orders);
   }

@@ -7,7 +7,7 @@ import type { RealHost } from '../../framework/real-host.ts';
 import { shrinkDisk } from '../../framework/small-disk.ts';
 
 // A client on each host records every acknowledged commit. SHOAL_HA_CYCLES sets the number of faults, which by default hit the
-// primary once for each kind. Further rounds alternate between the synchronous standby and the primary.
+// primary once for each kind. Further rounds alternate between a standby and the primary.
 // SHOAL_HA_DEBIAN=12 tests Patroni 3 instead of the Patroni 4 that the default image gets.
 
 const [IMAGE, RECIPE, VOLUME] =
@@ -73,7 +73,7 @@ async function untilComplete(): Promise<void> {
   const streaming = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND usename = 'shoal_ha'";
   const roles = async () => (await replicas()).flatMap(({ roles = [] }) => roles.map(({ name }) => name)).sort();
   await vi.waitFor(async () => {
-    expect(await roles()).toEqual(['primary', 'replica', 'replica', 'sync']);
+    expect(await roles()).toEqual(['primary', 'replica', 'replica', 'sync', 'sync']);
     expect(await sql(streaming)).toBe('2');
   }, PATIENT);
   await moreRows(hosts);
@@ -155,8 +155,6 @@ describe('a highly available database', { tags: 'long', timeout: 900_000 }, () =
     await expect(shoal('exec shop/db/1 -- python3 -c', post)).rejects.toThrow(error);
   });
 
-  it.each(cycles.filter(({ kind }) => kind !== 'full disk'))('survives: $kind, $role', runCycle);
-
   it('works while all agents are down', async () => {
     const sinceMs = Date.now();
     await Promise.all(hosts.map((host) => host.stop('agent', 'KILL')));
@@ -185,8 +183,10 @@ describe('a highly available database', { tags: 'long', timeout: 900_000 }, () =
     await untilComplete();
     await expectNoLoss('maintenance', sinceMs);
     const { stats }: { stats: DatabaseStats } = JSON.parse(await shoal('db show shop/db --json'));
-    expect(stats.replicas.map(({ role }) => role).sort()).toEqual(['asynchronous', 'primary', 'synchronous']);
+    expect(stats.replicas.map(({ role }) => role).sort()).toEqual(['primary', 'synchronous', 'synchronous']);
   });
+
+  it.each(cycles.filter(({ kind }) => kind !== 'full disk'))('survives: $kind, $role', runCycle);
 
   it('replaces the replica of a removed host', async () => {
     const [host, sinceMs] = [await hostOf('primary'), Date.now()];

@@ -51,7 +51,7 @@ function isLost({ view, clock, records }: DatabasesDeps, { hostId, isMissing }: 
   return isDown && !intentOf(records, hostId).reboot && elapsedMs(clock, host.sinceMs) >= REPLACE_AFTER_MS;
 }
 
-/** The primary and the synchronous standby have every commit, so only the third replica is ever replaced. */
+/** The primary and a synchronous standby have every commit, so only the third replica is ever replaced. */
 async function replaceThird(deps: DatabasesDeps, record: DatabaseRecord, signal: AbortSignal): Promise<void> {
   const { records, runner, platform, hostsApi } = deps;
   const { stack } = record;

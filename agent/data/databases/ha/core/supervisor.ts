@@ -62,7 +62,7 @@ def request(url, body):
 def etcd(path, host='127.0.0.1', **body): return json.loads(request(f'https://{host}:2379/v3/{path}', body))
 def key_of(name): return encode('/service/db/' + name)
 def read(name): return ''.join(base64.b64decode(kv['value']).decode() for kv in etcd('kv/range', key=key_of(name)).get('kvs', []))
-def sync_standby(): return json.loads(read('sync') or '{}').get('sync_standby')
+def sync_standbys(): return re.findall('[^,]+', json.loads(read('sync') or '{}').get('sync_standby') or '')
 def setting(name, *options): return subprocess.check_output([BIN / 'postgres', '-C', name, *ARGUMENTS, *options], text=True).strip()
 
 def put_config(config, if_key, has_value):
@@ -113,8 +113,9 @@ def publish_settings():
     parameters = {**{name: setting(name) for name in SHARED}, 'wal_keep_size': '1GB', 'wal_keep_segments': 64}
     # A slot would be copied into every backup, and fill the disk of a server that is restored from it.
     postgresql = dict(use_slots=False, use_pg_rewind=True, remove_data_directory_on_rewind_failure=True, parameters=parameters)
+    # An asynchronous standby can be ahead of the promoted one, and commits would wait until it has been rewound.
     config = dict(json.loads(before or '{}'), ttl=20, loop_wait=2, retry_timeout=9, primary_start_timeout=0,
-      synchronous_mode=True, synchronous_mode_strict=True, maximum_lag_on_failover=1 << 62,
+      synchronous_mode=True, synchronous_mode_strict=True, synchronous_node_count=2, maximum_lag_on_failover=1 << 62,
       ignore_slots=[{'type': 'physical'}, {'type': 'logical'}], postgresql=postgresql)
     put_config(config, 'config', before)
 
@@ -176,9 +177,9 @@ def avoid_etcd_leadership():
     """A new leader of etcd renews all leases, so losing it together with the primary would delay the failover."""
     status = etcd('maintenance/status')
     if status['leader'] != status['header']['member_id']: return
-    standby = sync_standby()
-    for member in etcd('cluster/member/list')['members'] if standby else []:
-        if HOSTS[int(standby.split('-')[1])] in member['peerURLs'][0]: etcd('maintenance/transfer-leadership', targetID=member['ID'])
+    standbys = sync_standbys()
+    for member in etcd('cluster/member/list')['members'] if standbys else []:
+        if HOSTS[int(standbys[0].split('-')[1])] in member['peerURLs'][0]: etcd('maintenance/transfer-leadership', targetID=member['ID'])
 
 def follow(leader):
     """Copies the settings that replication leaves out. Returns this standby's state on the primary."""
@@ -198,7 +199,7 @@ def look_after():
     leader = read('leader')
     if leader: write(RUN / 'leader', leader)
     state = 'primary' if leader == own_name() else leader and follow(leader)
-    if state == 'primary' or state == 'streaming' and sync_standby(): READY.touch()
+    if state == 'primary' or state == 'streaming' and own_name() in sync_standbys(): READY.touch()
     else: READY.unlink(missing_ok=True)
     if state == 'primary':
         with contextlib.suppress(OSError): avoid_etcd_leadership()
@@ -206,7 +207,7 @@ def look_after():
 
 def clone_if_stuck(stuck):
     """Clones a standby again if it makes no progress, as when the primary no longer has the log that it needs."""
-    if sync_standby() == own_name(): return None
+    if own_name() in sync_standbys(): return None
     titles = ' '.join(' '.join(each.info['cmdline'] or []) for each in processes('postgres'))
     if processes('pg_basebackup', 'pg_rewind') or '--single' in titles: return None
     segment = max(re.findall('[0-9A-F]{24}', titles), default='')
@@ -225,7 +226,7 @@ def keep_running():
         if free < ROOMY_BYTES: raise RuntimeError(f'the disk has less than {ROOMY_BYTES >> 20} MiB free')
         start_patroni()
     # PostgreSQL may stay up on a full disk, and only fail writes. A primary without a successor still serves reads.
-    elif free < FULL_BYTES and (read('leader') != own_name() or sync_standby()):
+    elif free < FULL_BYTES and (read('leader') != own_name() or sync_standbys()):
         log('the disk is full, so this replica stops')
         stop_postgres(4)
 
