@@ -171,7 +171,8 @@ def stop_postgres(seconds):
     pg_ctl('stop', '--mode=fast', f'--timeout={seconds}')
     for each in processes('postgres', 'pg_basebackup', 'pg_rewind'):
         with contextlib.suppress(psutil.Error): each.kill()
-    (DATA / 'postmaster.pid').unlink(missing_ok=True)
+    # After a power cut, the process ID in a lock file may be that of another process.
+    for lock in (DATA / 'postmaster.pid', Path('/var/run/postgresql/.s.PGSQL.5432.lock')): lock.unlink(missing_ok=True)
 
 def avoid_etcd_leadership():
     """A new leader of etcd renews all leases, so losing it together with the primary would delay the failover."""
