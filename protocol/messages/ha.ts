@@ -9,6 +9,8 @@ export const ha = {
     'A highly available database cannot have its own {fields}. Remove that from its app. It has one volume, and its command can only be `postgres` with settings.',
   'ha.unsafe-settings':
     'Synchronous replication is not safe or possible with {settings}. Return to the defaults, and try again.',
+  'ha.limits-stay':
+    'Replicas cannot lower {settings}, so the old value stays. To apply the new one, run `shoal db ha {database} --off`, and convert again.',
   'ha.no-standby': 'A database cannot have both high availability and a standby volume. Turn off one of them first.',
   'ha.volumes-left':
     'The replicas need the names of these volumes: {volumes}. Save any data that you need, and delete them with `shoal volume rm`.',

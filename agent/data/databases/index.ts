@@ -1,13 +1,13 @@
 import type { Command } from '../../../protocol/schemas/commands.ts';
 import { isRestore } from '../../../protocol/schemas/data/backups/restore-operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
-import { commandCheck } from '../../foundation/catalog/extension-points.ts';
+import { commandCheck, commandReview } from '../../foundation/catalog/extension-points.ts';
 import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
 import { databaseCommands } from './commands.ts';
 import { ContainerTasks } from './container-tasks.ts';
-import { appCommands, checkApp, checkSecret, checkVersion, checkVolume } from './core/check-app.ts';
+import { appCommands, checkApp, checkSecret, checkVersion, checkVolume, reviewLimits } from './core/check-app.ts';
 import { createDatabasesApi } from './databases-api.ts';
 import type { DatabasesDeps, DatabasesModuleDeps } from './deps.ts';
 import { convertOperation } from './ha/convert-database.ts';
@@ -26,6 +26,7 @@ export const databasesModule = {
   routes: [databaseRoutes],
   adds: {
     appNotManaged: commandCheck(...appCommands),
+    replicaLimits: commandReview('app.deploy'),
     volumeNotManaged: commandCheck('volume.update', 'volume.delete', 'volume.reset'),
     versionNotNeeded: commandCheck('version.delete'),
     passwordNotManaged: commandCheck('secret.set'),
@@ -59,6 +60,7 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     isRestore(deps.senderOf(command));
   const adds: Implementations<typeof databasesModule.adds> = {
     appNotManaged: (command) => isOwn(command) || checkApp(records, command),
+    replicaLimits: (command) => reviewLimits(records, command),
     volumeNotManaged: (command) => isOwn(command) || checkVolume(records, command),
     versionNotNeeded: (command) => checkVersion(records, command),
     passwordNotManaged: (command) => isOwn(command) || passwords.checkSecret(command),

@@ -27,8 +27,13 @@ export interface AppsApi {
   diffVersions(stack: string, app: string, from: number, to: number): VersionDiff | undefined;
   /** Returns the content of a configuration file by its SHA-256. */
   file(stack: string, app: string, sha256: string): Uint8Array | undefined;
-  /** Computes what a deployment would do now, without changing or reserving anything. @throws ShoalError as the command would */
-  plan(command: CommandOf<'app.deploy'>, context: PlanContext): Promise<DeploymentPlan>;
+  /**
+   * Computes what a deployment would do now, without changing or reserving anything.
+   *
+   * @param inPlaceOf another app of the stack, which then does not count for quotas
+   * @throws ShoalError as the command would
+   */
+  plan(command: CommandOf<'app.deploy'>, context: PlanContext, inPlaceOf?: string): Promise<DeploymentPlan>;
   /** Counts how many more replicas would fit. @throws ShoalError not-found, invalid-request */
   capacity(request: CapacityRequest): CapacityResponse;
   /** Proposes at most `maxMoves` moves that would even out the hosts' load, best first. */

@@ -64,8 +64,9 @@ export class DeploymentPlanner {
   }
 
   /** @throws ShoalError as the command itself would */
-  async plan(command: CommandOf<'app.deploy'>, context: PlanContext): Promise<DeploymentPlan> {
-    const { before, verdict } = decideLocally(this.#deps, command, context.actor);
+  async plan(command: CommandOf<'app.deploy'>, context: PlanContext, inPlaceOf?: string): Promise<DeploymentPlan> {
+    const removal = inPlaceOf ? [{ key: appRecords.key(command.stack, inPlaceOf), value: undefined }] : [];
+    const { before, verdict } = decideLocally(this.#deps, command, context.actor, removal);
     const after = overlay(before, verdict.writes);
     const state = this.#stateOf(command, verdict, after);
     const { app, deployment, containers } = state;

@@ -192,11 +192,11 @@ function createAppsApi(deps: AppsModuleDeps, files: FileContents, planner: Deplo
       return before && after && diffVersions(before, after);
     },
     file: (stack, app, sha256) => files.readLocal({ stack, app, sha256 }),
-    async plan(command, context) {
+    async plan(command, context, inPlaceOf) {
       runner.authorize(command, context.actor);
       runner.validate(command);
       const warnings = runner.review(command, context.actor);
-      return { ...(await planner.plan(command, context)), ...(warnings.length > 0 && { warnings }) };
+      return { ...(await planner.plan(command, context, inPlaceOf)), ...(warnings.length > 0 && { warnings }) };
     },
     capacity: (request) => capacityOf(deps, request),
     rebalancePlan: (maxMoves) => rebalancePlan(deps, maxMoves),

@@ -5,7 +5,7 @@ import { type Catalog, catalogViewOf } from '../../foundation/catalog/catalog.ts
 import type { AnyCommand, CommandTable } from '../../foundation/catalog/core/command.ts';
 import { overlay } from '../../foundation/catalog/core/overlay.ts';
 import type { Actor } from '../../foundation/catalog/core/permission.ts';
-import type { Accepted, CatalogView, DecideContext, Verdict } from '../../foundation/catalog/core/verdict.ts';
+import type { Accepted, CatalogView, DecideContext, Verdict, Write } from '../../foundation/catalog/core/verdict.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { readStack } from './core/stacks.ts';
@@ -41,6 +41,7 @@ export function predictVerdict(
 /**
  * Decides a command on this member's catalog, as if its stack existed. Nothing is written.
  *
+ * @param assumed writes that count as done
  * @returns the verdict, and the catalog that it was decided on
  * @throws ShoalError as the command itself would
  */
@@ -48,6 +49,7 @@ export function decideLocally(
   deps: LocalDecisionDeps,
   command: AnyCommand & { readonly stack: string },
   actor: Actor,
+  assumed: readonly Write[] = [],
 ): { readonly before: CatalogView; readonly verdict: Accepted } {
   const { catalog } = deps;
   const context = localContext(deps, actor);
@@ -57,7 +59,7 @@ export function decideLocally(
     return verdict;
   };
   const { stack } = command;
-  const view = catalogViewOf(catalog);
+  const view = overlay(catalogViewOf(catalog), assumed);
   const before =
     readStack(view, stack) === undefined ? overlay(view, decide({ kind: 'stack.put', stack }, view).writes) : view;
   return { before, verdict: decide(command, before) };

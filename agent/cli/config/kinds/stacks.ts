@@ -130,7 +130,11 @@ async function buildUseOf({ name: stack, git }: Stack, secret: string, mesh: Mes
   };
 }
 
-const officialPrefix = (engine: DatabaseEngine): string => `${databaseEngines[engine].repository}:`;
+/** Returns undefined for a variant, such as `postgres:18-trixie`. */
+function officialVersionOf(engine: DatabaseEngine, image: string): string | undefined {
+  const [, repository, version] = /^(.*):([\d.]+)$/.exec(image) ?? [];
+  return repository === databaseEngines[engine].repository ? version : undefined;
+}
 
 const databases = defineKind({
   noun: 'database',
@@ -151,17 +155,19 @@ const databases = defineKind({
           only: [],
           omissions: ['all of it, because it is not deployed'],
         };
-      const prefix = officialPrefix(engine);
-      const { memoryBytes, constraints } = running.version.spec;
+      const version = officialVersionOf(engine, image);
+      const { memoryBytes, constraints, command = [] } = running.version.spec;
       const values = {
         engine,
-        ...(image.startsWith(prefix) ? { version: image.slice(prefix.length) } : { image }),
+        ...(version ? { version } : { image }),
         ...(memoryBytes && { memoryBytes }),
         ...(constraints && { constraints }),
         cluster: running.deployment.cluster,
         ha: ha !== undefined,
       };
-      return { names: [stack, name], values };
+      // Redis and MongoDB start with a command of Shoal's.
+      const hasArguments = !/^($|sh -c |mongod --quiet$)/.test(command.join(' '));
+      return { names: [stack, name], values, omissions: hasArguments ? ['the command of its server'] : [] };
     }),
   async review(update) {
     refuseChange(update, ['engine', 'cluster'], 'give the database a new name');

@@ -147,7 +147,9 @@ const volumes = defineKind({
     const isSamePlugin = before !== undefined && before.plugin?.driver === values.plugin?.driver;
     refuseChange(update, isSamePlugin ? ['nfs'] : ['nfs', 'plugin'], 'give the volume a new name');
     const notes = change.plugin?.options ? ['it keeps the options that its plugin has'] : [];
-    return isSamePlugin ? { changed: Object.keys(change).filter((name) => name !== 'plugin'), notes } : { notes: failoverNotes(update) };
+    return isSamePlugin
+      ? { changed: Object.keys(change).filter((name) => name !== 'plugin'), notes }
+      : { notes: failoverNotes(update) };
   },
   put({ names: [stack = '', volume = ''], change: { plugin, ...change }, before }, { api }) {
     if (before) return api.call('updateVolume', { params: { stack, volume }, body: change });

@@ -15,8 +15,14 @@ import {
 import { databaseRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
-import { asReplicated, asSingleServer, managedPartsOf, unsupportedFieldsOf } from '../ha/core/specs.ts';
-import { fullNameOf, refuseBusy } from './databases.ts';
+import {
+  asReplicated,
+  asSingleServer,
+  loweredLimitsOf,
+  managedPartsOf,
+  unsupportedFieldsOf,
+} from '../ha/core/specs.ts';
+import { deployedVersionOf, fullNameOf, refuseBusy } from './databases.ts';
 
 /** The commands that start a database's app, or delete what an operation would return to. */
 export const appCommands = [
@@ -84,6 +90,15 @@ function whyNotReplicas(spec: VersionSpec, record: DatabaseRecord): Message | un
   if (changed.length > 0) return msg('ha.managed', { database: fullNameOf(record), fields: changed });
   const fields = unsupportedFieldsOf(asSingleServer(spec, record));
   return fields.length > 0 ? msg('ha.unsupported', { fields }) : undefined;
+}
+
+/** Warns of a limit that replicas keep. A standby needs at least that of its primary, and each replica restarts as a standby. */
+export function reviewLimits(view: CatalogView, command: CommandOf<'app.deploy'>): Message[] {
+  const record = readDatabase(view, command.stack, command.app);
+  if (record?.ha === undefined) return [];
+  const [before, after] = [deployedVersionOf(view, record)?.version.spec, specOfCommand(command, view)];
+  const settings = before && after ? loweredLimitsOf(before, after) : [];
+  return settings.length > 0 ? [msg('ha.limits-stay', { settings, database: fullNameOf(record) })] : [];
 }
 
 function mountsData({ volumes = [], env = {} }: VersionSpec, volume: string, path: string): boolean {

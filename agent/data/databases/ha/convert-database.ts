@@ -32,7 +32,7 @@ export async function checkHosts(
   const spec = { image, constraints, affinity, ...(allowWorkers && { allowWorkers }), maxPerHost: 1 };
   const pin = { ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) };
   const app = { stack, app: `${name}-replicas`, cluster: 'default', replicas: HA_REPLICAS };
-  const { fits, auctions } = await platform.plan({ kind: 'app.deploy', ...app, spec, ...pin }, { actor, signal });
+  const { fits, auctions } = await platform.plan({ kind: 'app.deploy', ...app, spec, ...pin }, { actor, signal }, name);
   if (fits) return;
   const refusals = auctions.flatMap((auction) => auction.refusals).filter(({ rule }) => rule !== 'max-per-host');
   const lines = refusals

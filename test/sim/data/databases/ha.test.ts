@@ -101,6 +101,7 @@ it(
   withHaDatabase(
     async (db, patroni, mesh) => {
       await mesh.run(1, { kind: 'team.put', team: 'red' });
+      await mesh.run(1, { kind: 'quota.set', team: 'red', containers: 3 });
       const { config, layers, manifest, mediaType, digest } = testImage('postgres', 10);
       for (const bytes of [config, ...layers]) mesh.upstream.addBlob(bytes);
       mesh.upstream.addManifest('https://registry-1.docker.io', 'library/postgres', '18', manifest, mediaType);
@@ -131,6 +132,12 @@ it(
       [{ kind: 'secret.set', stack: 'team', secret: 'db.database-replicas', fromVersion: 1 }, 'Shoal manages'],
     ];
     for (const [command, text] of refusals) await expect(mesh.run(1, command)).rejects.toThrow(text);
+    const warningsOf = async (setting: string) => {
+      const change = { resolvedImage: spec.image, spec: { ...spec, command: ['postgres', '-c', setting] } };
+      return JSON.stringify(await mesh.settle(platform.plan({ kind: 'app.deploy', ...app, ...change }, context)));
+    };
+    expect(await warningsOf('max_connections=60')).toContain('cannot lower max_connections');
+    expect(await warningsOf('max_connections=200')).not.toContain('cannot lower');
     await deployed(mesh, 1, {
       kind: 'app.deploy',
       ...app,

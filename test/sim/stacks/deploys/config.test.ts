@@ -107,7 +107,8 @@ beforeAll(async () => {
     engine.create = (request, signal) =>
       create(request.image.includes('postgres') ? { ...request, health, command: [] } : request, signal);
     const image = testImage('postgres', 10);
-    putUpstream(mesh, image, 'library/postgres', '18', 'https://registry-1.docker.io');
+    for (const tag of ['18', '18-trixie'])
+      putUpstream(mesh, image, 'library/postgres', tag, 'https://registry-1.docker.io');
     registry.push(`127.0.0.1:5000/docker.io/library/postgres@${image.digest}`);
     mesh.git.repository(REPOSITORY).commit(site('r1'));
   }
@@ -288,3 +289,11 @@ it('says what an automatic failover can lose before it turns one on', async () =
   const { output } = await attempt('apply -f . --dry-run', one(`stacks: {auto: {volumes: {data: ${volume}}}}`));
   expect(output).toMatch(/lost for 5m.*thaws from a freeze/s);
 });
+
+it('exports the variant of a database image, and names the arguments that it leaves out', async () => {
+  await cli('db create variant/db --engine postgres --image postgres:18-trixie');
+  await cli('upgrade variant/db -- postgres -c work_mem=8MB');
+  const directory = join(folder, 'variant');
+  expect(await cli(`export --stack variant -o ${directory}`)).toContain('the command of its server');
+  expect(await cli(`apply -f ${directory} --dry-run`)).toContain('nothing to change');
+}, 120_000);

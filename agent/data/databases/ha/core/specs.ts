@@ -93,3 +93,20 @@ export const managedPartsOf = (spec: VersionSpec) => ({
   secrets: spec.secrets?.find(({ env }) => env === KEY_VARIABLE)?.name,
   tmpfs: spec.tmpfs?.includes(RUN_PATH),
 });
+
+/** PostgreSQL's defaults of the limits that a standby takes over from its primary. */
+const DEFAULT_LIMITS = {
+  max_connections: 100,
+  max_locks_per_transaction: 64,
+  max_prepared_transactions: 0,
+  max_wal_senders: 10,
+  max_worker_processes: 8,
+};
+
+/** Lists those of these limits that a new command lowers. */
+export const loweredLimitsOf = (before: VersionSpec, after: VersionSpec): string[] =>
+  Object.entries(DEFAULT_LIMITS).flatMap(([name, usual]) => {
+    const limitIn = ({ command = [] }: VersionSpec) =>
+      Number(command.findLast((word) => word.replaceAll('-', '_').includes(`${name}=`))?.split('=')[1] ?? usual);
+    return limitIn(after) < limitIn(before) ? name : [];
+  });
