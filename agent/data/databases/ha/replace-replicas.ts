@@ -80,7 +80,9 @@ export function* findReplicaProblems(deps: DatabasesDeps, { records, view }: Che
     const [app, database] = [{ stack: record.stack, app: record.name }, fullNameOf(record)];
     // A replica outlives the agent of its host.
     const isUp = (hostId: HostId) => [undefined, 'agent-down'].includes(view.faultOf(hostId));
-    const serving = deps.hostsApi.containers(app).filter(({ roles, hostId }) => roles?.length && isUp(hostId));
+    const serving = deps.hostsApi
+      .containers(app)
+      .filter(({ roles, hostId }) => roles?.some(({ name }) => name === 'primary' || name === 'sync') && isUp(hostId));
     const { size } = new Set(serving.map(({ replica }) => replica));
     if (size < 2) yield { kind: 'database.writes-wait', ...app, message: msg('ha.writes-wait', { database }) };
     if (size === 2)

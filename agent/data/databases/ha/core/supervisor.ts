@@ -191,8 +191,9 @@ def follow(leader):
         for name in ('postgresql.conf', 'postgresql.auto.conf', 'pg_hba.conf', 'pg_ident.conf'):
             cursor.execute('SELECT pg_read_file(%s)', [name])
             if (DATA / 'postmaster.pid').exists() and write(DATA / name, cursor.fetchone()[0]): pg_ctl('reload')
+        # A standby that has diverged keeps reconnecting, or waits without asking for the log.
         cursor.execute("""SELECT CASE WHEN NOT pg_is_in_recovery() THEN coalesce(max(state), 'absent') END FROM pg_stat_replication
-          WHERE application_name = %s AND (state = 'streaming' OR backend_start < now() - interval '5 s')""", [own_name()])
+          WHERE application_name = %s AND state <> 'startup' AND backend_start < now() - interval '5 s'""", [own_name()])
         return cursor.fetchone()[0]
 
 def look_after():
