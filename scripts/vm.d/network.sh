@@ -48,7 +48,4 @@ registry_up() {
     debian_image_build "${image%:*}"
     debian_image_copy "${image%:*}" registry "library/$image"
   done
-  [[ ${SHOAL_VM_GUESTS-} == 3 ]] || return 0
-  debian_image_build official/postgres-apt
-  debian_image_copy official/postgres-apt registry library/postgres:15-bookworm
 }

@@ -24,7 +24,7 @@ const LOGS = resolve(import.meta.dirname, '../../.cache/vm-logs');
 const PAGE = 'shoal test image';
 const MiB = 2 ** 20;
 
-beforeAll(startGuests);
+beforeAll(() => startGuests());
 beforeEach(({ onTestFailed }) =>
   onTestFailed(async () => {
     await vm('logs', LOGS);

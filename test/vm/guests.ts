@@ -50,11 +50,12 @@ export function startClient(...command: string[]) {
 }
 
 /** Boots new guests. With `SHOAL_VM_KEEP=1`, it uses those that exist. */
-export async function startGuests(): Promise<void> {
+export async function startGuests(count: 1 | 2 = 2): Promise<void> {
   await removeGuests();
-  const [exitCode] = await once(spawn(VM, ['up'], { stdio: ['ignore', 'inherit', 'inherit'] }), 'exit');
+  const env = { ...process.env, SHOAL_VM_GUESTS: String(count) };
+  const [exitCode] = await once(spawn(VM, ['up'], { env, stdio: ['ignore', 'inherit', 'inherit'] }), 'exit');
   if (exitCode !== 0) throw new Error(`scripts/vm up exited with ${exitCode}`);
-  await onAll('ufw allow 22/tcp; ufw --force enable');
+  await Promise.all(GUESTS.slice(0, count).map((guest) => on(guest, 'ufw allow 22/tcp; ufw --force enable')));
 }
 
 /** Removes the guests, unless `SHOAL_VM_KEEP=1` is set. */
@@ -63,13 +64,19 @@ export async function removeGuests(): Promise<void> {
 }
 
 /** Builds a release from the working tree, installs it on v1, and returns the installer's output. */
-export async function installFirstHost(): Promise<string> {
+export async function install(joinToken?: string): Promise<string> {
   await using out = await mkdtempDisposable(join(tmpdir(), 'shoal-release-'));
   await promisify(execFile)(join(SCRIPTS, 'package'), ['--fast', '--target', 'linux-x64', '--out', out.path]);
   for await (const archive of glob(join(out.path, '*.tar.gz')))
     await run(['exec', 'v1', 'cat >release.tar.gz'], await readFile(archive));
   // The variable only saves the time to pack the release again.
-  const output = await on('v1', 'tar -xf release.tar.gz; INSTALL_SHOAL_ARCHIVE=~/release.tar.gz shoal-*/install.sh');
+  const line = 'tar -xf release.tar.gz && INSTALL_SHOAL_ARCHIVE=~/release.tar.gz shoal-*/install.sh';
+  return run(['exec', 'v1', joinToken ? `${line} --join` : line], Buffer.from(joinToken ?? ''));
+}
+
+/** Creates a mesh on v1, and returns the installer's output. */
+export async function installFirstHost(): Promise<string> {
+  const output = await install();
   await shoal('image upstream set docker.io --url http://registry.test:5000');
   return output;
 }

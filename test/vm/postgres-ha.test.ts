@@ -1,55 +1,87 @@
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Container } from '../../protocol/schemas/foundation/host.ts';
-import { ADDRESS, installFirstHost, removeGuests, shoal, startClient, startGuests, vm } from './guests.ts';
+import { PostgresWriter, queryPostgres } from '../framework/postgres-writer.ts';
+import { RealCluster } from '../framework/real-cluster.ts';
+import { install, removeGuests, startGuests, vm } from './guests.ts';
 
-/** Under emulation, the build of the image takes most of this. */
-const TIMEOUT_MS = 2 * 3_600_000;
+// Only the primary runs in a guest. Three emulated guests would be too slow for the timeouts of Patroni and etcd.
 
-beforeAll(async () => {
-  vi.stubEnv('SHOAL_VM_GUESTS', '3');
-  await startGuests();
-  await installFirstHost();
-  for (const guest of ['v2', 'v3']) await vm('exec', guest, await shoal('host add'));
-}, TIMEOUT_MS);
-afterAll(removeGuests);
+const IMAGE = 'postgres:15-bookworm';
+
+let cluster: RealCluster;
+
+const shoal = (line: string, ...more: string[]) => cluster.host(1).exec('shoal', ...line.split(' '), ...more);
 
 async function hostsOf(role: string): Promise<string[]> {
-  const all: Container[] = JSON.parse(await shoal('ps --json'));
-  return all.flatMap(({ ready, roles, hostName }) =>
-    ready && roles?.some(({ name }) => name === role) ? hostName : [],
+  const all: Container[] = JSON.parse(await shoal('ps shop/db --json'));
+  return all.flatMap(({ ready, roles, hostName, hostStatus }) =>
+    ready && hostStatus === 'alive' && roles?.some(({ name }) => name === role) ? hostName : [],
   );
 }
 
-it('loses no commit when the primary loses power and its page cache', { timeout: TIMEOUT_MS }, async () => {
-  // The CLI and the clients go through v1, so the primary must be elsewhere.
-  await shoal('host cordon v1');
-  await shoal('db create shop/db --engine postgres --image postgres:15-bookworm');
-  await shoal('host uncordon v1');
-  await shoal('db ha shop/db --yes');
-  await shoal('route add shop/db tcp/5432:5432 --role primary');
-  const { password } = JSON.parse(await shoal('db show shop/db --url --json'));
-  const psql = ['psql', '-XAtq', `postgres://app:${password}@${ADDRESS.v1}/app?connect_timeout=20`];
-  const sql = (query: string) => vm('outside', ...psql, '-c', query);
-  await expect.poll(() => sql('create table if not exists rows (id uuid default gen_random_uuid())')).toBe('');
+/** Lets the guests' gateway route to the cluster's hosts. */
+async function connectNetworks(): Promise<void> {
+  await vm('outside', 'sysctl', '-q', 'net.ipv4.ip_forward=1');
+  for (const host of cluster.hosts) {
+    const { name, ip } = host;
+    const pid = (await cluster.script('pid', name)).trim();
+    await vm('outside', 'sh', '-ec', `ip link add ${name} up type veth peer name vm netns ${pid}`);
+    await host.exec('sh', '-ec', `ip link set vm up; ip route add 10.77.0.0/24 via 10.77.0.1 dev vm onlink src ${ip}`);
+    await vm('outside', 'ip', 'route', 'add', ip, 'dev', name);
+  }
+}
 
+async function createDatabase(): Promise<void> {
+  cluster = await RealCluster.up({ purpose: 'vm', hosts: 3 });
+  await cluster.script('registry');
+  await cluster.script('registry', 'push', `${IMAGE}=postgres-apt`);
+  await shoal('image upstream set docker.io --url http://registry.test:5000');
+  await shoal(`db create shop/db --engine postgres --image ${IMAGE} --ha`);
+  await shoal('db link shop/db shop');
+  await shoal(`deploy shop/client --image ${IMAGE} --tmpfs /var/lib/postgresql/data -- sleep infinity`);
+}
+
+beforeAll(async () => {
+  await Promise.all([startGuests(1), createDatabase()]);
+  await connectNetworks();
+  await install(JSON.parse(await shoal('token create --json')).token);
+});
+
+afterAll(() => Promise.all([removeGuests(), cluster?.down()]));
+
+it('moves a replica to the guest, and makes it the primary', async () => {
+  // A slow guest refuses containers while its network starts.
+  await expect.poll(() => shoal('volume move shop/db-data-1@2 --to v1'), { timeout: 1_200_000 }).toBeDefined();
+  await expect.poll(() => hostsOf('sync')).toContain('v1');
+  const name = (await shoal('exec shop/db/2 -- sh -c', 'cat /var/lib/shoal-ha/*/name')).trim();
+  await shoal(`exec shop/db/0 -- patronictl -c /run/shoal-ha/patroni.yml switchover --force --candidate ${name}`);
+  await expect.poll(() => hostsOf('primary')).toEqual(['v1']);
+});
+
+it('loses no commit when the primary loses power and its page cache', async () => {
+  const client = { hosts: cluster.hosts, app: 'shop/client', variable: 'DATABASE_URL' };
   await using cleanup = new AsyncDisposableStack();
-  const writers = [1, 2, 3].map(() => cleanup.use(startClient(...psql)));
-  const acknowledged = () => writers.flatMap(({ lines }) => lines.filter((line) => line !== ''));
-  for (const { input } of writers) input.end('insert into rows default values returning id \\watch 0.1\n');
-  await expect.poll(() => acknowledged().length).toBeGreaterThan(500);
+  const writers: PostgresWriter[] = [];
+  for (const firstRow of [1e8, 2e8, 3e8]) writers.push(cleanup.use(await PostgresWriter.start(client, 100, firstRow)));
+  const moreRows = () => Promise.all(writers.map((writer) => writer.waitForRows(100)));
+  await moreRows();
   await expect.poll(() => hostsOf('sync')).toHaveLength(2);
-  const [primary = ''] = await hostsOf('primary');
-  expect(['v2', 'v3']).toContain(primary);
-  await vm('off', primary);
+  expect(await hostsOf('primary')).toEqual(['v1']);
   const cutMs = Date.now();
-  await expect.poll(() => sql('insert into rows default values')).toBe('');
-  const downMs = Date.now() - cutMs;
+  await vm('off', 'v1');
+  await moreRows();
+  const downMs = Math.max(...writers.map((writer) => writer.longestGapSince(cutMs)));
   await cleanup.disposeAsync();
 
-  await vm('on', primary);
-  await expect.poll(() => hostsOf('replica')).toContain(primary);
-  const stored = new Set((await sql('select id from rows')).split('\n'));
-  const lost = acknowledged().filter((id) => !stored.has(id));
-  console.log(`lost ${lost.length} of ${acknowledged().length} commits, no writes for ${downMs / 1_000} s`);
+  const acknowledged = writers.flatMap((writer) => writer.committedBefore());
+  const missingIn = (rows: string) => [...new Set(acknowledged).difference(new Set(rows.split('\n').map(Number)))];
+  const lost = missingIn(await queryPostgres(client, 'SELECT n FROM written'));
+  console.log(`lost ${lost.length} of ${acknowledged.length} commits, no writes for ${downMs / 1_000} s`);
   expect(lost).toEqual([]);
+
+  await vm('on', 'v1');
+  await expect.poll(() => hostsOf('sync')).toContain('v1');
+  await expect
+    .poll(async () => missingIn(await shoal('exec shop/db/2 -- psql -U app -Atc', 'SELECT n FROM written')))
+    .toEqual([]);
 });

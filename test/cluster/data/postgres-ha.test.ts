@@ -133,6 +133,8 @@ describe('a highly available database', { tags: 'long', timeout: 900_000 }, () =
         ),
       );
     await untilComplete();
+    // A rewind copies all of the log, which would take minutes on the test network.
+    for (const setting of ["wal_keep_size = '48MB'", 'wal_recycle = off']) await sql(`ALTER SYSTEM SET ${setting}`);
   }, 1_800_000);
 
   afterAll(async () => {
