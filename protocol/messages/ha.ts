@@ -11,6 +11,8 @@ export const ha = {
     'Synchronous replication is not safe or possible with {settings}. Return to the defaults, and try again.',
   'ha.limits-stay':
     'Replicas cannot lower {settings}, so the old value stays. To apply the new one, run `shoal db ha {database} --off`, and convert again.',
+  'ha.key-stays':
+    'The replicas keep their own superuser login, which anyone with a shell in them could read. To renew it too, run `shoal db ha {database} --off`, and convert again.',
   'ha.no-standby': 'A database cannot have both high availability and a standby volume. Turn off one of them first.',
   'ha.volumes-left':
     'The replicas need the names of these volumes: {volumes}. Save any data that you need, and delete them with `shoal volume rm`.',

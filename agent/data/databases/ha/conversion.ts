@@ -28,8 +28,13 @@ const CERTIFICATE_MS = 36_500 * DAY_MS;
 const PRIMARY_WAIT_MS = 300_000;
 const FAILOVER_WAIT_MS = 45_000;
 const OUTPUT_LENGTH = 1_024;
-/** A stopped database is an outage, so these steps are tried for about an hour. */
-const persistent: StepOptions = { retry: (_error, attempt) => (attempt < 40 ? 5_000 * attempt : undefined) };
+/**
+ * A stopped database is an outage, so these steps are tried for about an hour. A server that exits needs a user's deploy or restore,
+ * which must not wait that long.
+ */
+const persistent: StepOptions = {
+  retry: ({ code }, attempt) => (attempt < (code === 'container-exited' ? 4 : 40) ? 5_000 * attempt : undefined),
+};
 
 const onApp = ({ stack, name }: DatabaseId) => ({ stack, app: name, cluster: 'default' });
 const containersOf = ({ hostsApi }: DatabasesDeps, { stack, name }: DatabaseId) =>

@@ -30,6 +30,7 @@ export const rotatePassword = (deps: DatabasesDeps, passwords: ServerPasswords):
       // Setting the current password proves that the next one can be set.
       await op.step(`check ${name}`, apply, withRetries);
       await op.commit();
+      if (readDatabase(records, stack, name)?.ha) op.note(msg('ha.key-stays', { database }));
       await op.step('create-password', (step) => {
         const secret = passwordSecretOf(name);
         return step.run({

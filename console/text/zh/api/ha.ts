@@ -10,6 +10,8 @@ export const ha: Record<keyof typeof english, string> = {
   'ha.unsafe-settings': '在 {settings} 下无法安全地进行同步复制。请恢复默认值后重试。',
   'ha.limits-stay':
     '副本无法调低 {settings}，因此保留原值。要应用新值，请运行 `shoal db ha {database} --off`，然后重新转换。',
+  'ha.key-stays':
+    '副本保留自己的超级用户登录凭据，能进入副本 shell 的人都可能读到它。要一并更换，请运行 `shoal db ha {database} --off`，然后重新转换。',
   'ha.no-standby': '数据库不能同时使用高可用和备用卷。请先关闭其中一项。',
   'ha.volumes-left': '副本需要使用这些卷的名称：{volumes}。请保存所需数据，再用 `shoal volume rm` 删除它们。',
   'ha.needs-hosts': '高可用需要三台能运行该数据库的主机。请添加主机或放宽约束。',

@@ -78,6 +78,19 @@ it(
 );
 
 it(
+  'lets users deploy soon if the single server keeps exiting',
+  withHaDatabase(async (db, _, mesh) => {
+    db.failingVolume = 'db-data';
+    const startMs = mesh.clock.nowMs();
+    expect(await convert(db, false)).toContain('exit');
+    expect(mesh.clock.nowMs() - startMs).toBeLessThan(300_000);
+    db.failingVolume = '';
+    await deployed(mesh, 1, { kind: 'app.deploy', stack: 'team', app: 'db', cluster: 'default', image: 'postgres:17' });
+    expect(db.servers).toHaveLength(1);
+  }),
+);
+
+it(
   'cancels the build of a cancelled conversion',
   withHaDatabase(
     async (db, _, mesh) => {
