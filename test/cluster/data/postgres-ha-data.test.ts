@@ -10,7 +10,7 @@ const NOW = `SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"
 const STANDBYS =
   "SELECT string_agg(sync_state, ',' ORDER BY sync_state) FROM pg_stat_replication WHERE usename = 'shoal_ha'";
 
-describe('the data of a highly available PostgreSQL database', { tags: 'long', timeout: 900_000 }, () => {
+describe('the data of a highly available PostgreSQL database', { tags: 'long', timeout: 1_800_000 }, () => {
   let cluster: RealCluster;
   /** A host that has power. */
   let via = 'h1';

@@ -80,7 +80,7 @@ const paramsOf = async (place: Place, names: Names, mesh: Mesh) => ({
   volume: await place.volumeOf(names, mesh),
 });
 
-function failoverNotes({ change, values, before }: Update<VolumeChange>): string[] {
+function failoverNotes({ change, values, before }: Update<Type.Static<typeof VolumeChange>>): string[] {
   const delayMs = values.failoverDelayMs ?? before?.failoverDelayMs ?? failoverDelaysMs.default;
   return change.autoFailover ? [formatMessage(msg('standbys.auto-terms', { delay: writeDuration(delayMs) }))] : [];
 }
