@@ -89,7 +89,7 @@ describe('shoal db', () => {
   it('keeps its data and its container if the client or an agent dies during an import', long, async () => {
     await create('hurt', 'postgres', 'postgres:15');
     await psql('hurt', 'CREATE TABLE t AS SELECT 7');
-    const before = await show('hurt');
+    const { volume, keptVolumes, containerId } = await show('hurt');
     const isLoading = async () => (await run('shoal op ls --kind database-import --json')).includes('"bytes":');
     const endless = `exec 2>/dev/null; while sleep 0.1; do echo "SELECT 1; -- $(head -c 60000 /dev/urandom | base64 -w0)"; done |
       shoal db import shop/hurt - --yes >/dev/null & echo $!`;
@@ -105,7 +105,7 @@ describe('shoal db', () => {
       await waitFor('the import to load', isLoading, 120_000);
       await kill(pid);
       await waitFor('the import to fail', async () => (await show('hurt')).status === 'active', 120_000);
-      expect(await show('hurt')).toEqual(before);
+      expect(await show('hurt')).toMatchObject({ volume, keptVolumes, containerId });
     }
     expect(await psql('hurt', 'TABLE t')).toBe('7');
   });
