@@ -37,7 +37,8 @@ export function settle(run: Run): Promise<boolean> {
     // The newest is the innermost, for which the others wait.
     const [operation] = mesh.running.toSorted((a, b) => b.createdAt.localeCompare(a.createdAt));
     // A build waits for a host that a drain has left cordoned.
-    if (operation === undefined && mesh.isHealthy && mesh.building.length > 0) await uncordonHosts(run);
+    const isOnlyBuilding = mesh.building.length > 0 && mesh.running.every(({ kind }) => kind === 'push');
+    if (isOnlyBuilding && mesh.isHealthy) await uncordonHosts(run);
     if (operation === undefined)
       return { kind: mesh.isHealthy ? 'push or build' : 'recovery', detail: JSON.stringify(mesh.building) };
     const phase = 'phase' in operation ? operation.phase : '';
