@@ -69,8 +69,9 @@ export async function install(joinToken?: string): Promise<string> {
   await promisify(execFile)(join(SCRIPTS, 'package'), ['--fast', '--target', 'linux-x64', '--out', out.path]);
   for await (const archive of glob(join(out.path, '*.tar.gz')))
     await run(['exec', 'v1', 'cat >release.tar.gz'], await readFile(archive));
-  // The variable only saves the time to pack the release again.
-  const line = 'tar -xf release.tar.gz && INSTALL_SHOAL_ARCHIVE=~/release.tar.gz shoal-*/install.sh';
+  // The archive saves the time to pack the release again. An emulated agent can take over two minutes to start.
+  const settings = 'INSTALL_SHOAL_ARCHIVE=~/release.tar.gz INSTALL_SHOAL_READY_SECONDS=600';
+  const line = `tar -xf release.tar.gz && ${settings} shoal-*/install.sh`;
   return run(['exec', 'v1', joinToken ? `${line} --join` : line], Buffer.from(joinToken ?? ''));
 }
 
