@@ -87,8 +87,10 @@ describe('the data of a highly available PostgreSQL database', { tags: 'long', t
   it('takes a setting, and rolls back one that is unknown or can lose commits', async () => {
     const upgrade = 'shoal upgrade shop/db -- postgres -c';
     await run(`${upgrade} work_mem=9MB`);
-    expect((await run(`! ${upgrade} work_memory=9MB`)).all).toContain('unrecognized configuration parameter');
-    expect((await run(`! ${upgrade} synchronous_commit=false`)).all).toContain('a failover can lose commits');
+    const logsOfFailed = async (setting: string) =>
+      (await run(`! ${upgrade} ${setting} && shoal logs shop/db --previous`)).all;
+    expect(await logsOfFailed('work_memory=9MB')).toContain('unrecognized configuration parameter');
+    expect(await logsOfFailed('synchronous_commit=false')).toContain('a failover can lose commits');
     await expectReplicated('shop', await sql('shop', ORDERS));
     expect(await sql('shop', 'SHOW work_mem')).toBe('9MB');
   });

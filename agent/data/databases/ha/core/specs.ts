@@ -95,7 +95,7 @@ export const managedPartsOf = (spec: VersionSpec) => ({
 });
 
 /** PostgreSQL's defaults of the limits that a standby takes over from its primary. */
-const DEFAULT_LIMITS = {
+const POSTGRES_DEFAULTS = {
   max_connections: 100,
   max_locks_per_transaction: 64,
   max_prepared_transactions: 0,
@@ -105,7 +105,7 @@ const DEFAULT_LIMITS = {
 
 /** Lists those of these limits that a new command lowers. */
 export const loweredLimitsOf = (before: VersionSpec, after: VersionSpec): string[] =>
-  Object.entries(DEFAULT_LIMITS).flatMap(([name, usual]) => {
+  Object.entries(POSTGRES_DEFAULTS).flatMap(([name, usual]) => {
     const limitIn = ({ command = [] }: VersionSpec) =>
       Number(command.findLast((word) => word.replaceAll('-', '_').includes(`${name}=`))?.split('=')[1] ?? usual);
     return limitIn(after) < limitIn(before) ? name : [];

@@ -171,7 +171,7 @@ def stop_postgres(seconds):
     pg_ctl('stop', '--mode=fast', f'--timeout={seconds}')
     for each in processes('postgres', 'pg_basebackup', 'pg_rewind'):
         with contextlib.suppress(psutil.Error): each.kill()
-    # After a power cut, the process ID in a lock file may be that of another process.
+    # After a power cut, another program may have the PID that a lock file names.
     for lock in (DATA / 'postmaster.pid', Path('/var/run/postgresql/.s.PGSQL.5432.lock')): lock.unlink(missing_ok=True)
 
 def avoid_etcd_leadership():
