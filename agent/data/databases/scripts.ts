@@ -1,4 +1,5 @@
 import type { DatabaseEngine } from '../../../protocol/schemas/data/database.ts';
+import { SESSION_OPTIONS } from './core/postgres-session.ts';
 
 /**
  * The shell scripts that run in a database's container. They are constants: the password comes from the container's environment,
@@ -20,6 +21,7 @@ type Task = Exclude<keyof Scripts, 'shell'>;
 
 const POSTGRES_CLIENT = `
 export PGUSER=$1 PGDATABASE=template1
+export PGOPTIONS='${SESSION_OPTIONS}'
 query() { psql --no-psqlrc --quiet --no-align --tuples-only --set ON_ERROR_STOP=1 "$@"; }`;
 
 const postgresLoad = (load: string) => `${POSTGRES_CLIENT}
@@ -31,9 +33,9 @@ END
 ${load}
 query --command 'SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate ORDER BY 1' | while IFS= read -r name; do
   PGDATABASE=$name query <<'END'
-SET default_transaction_read_only = off;
 SET statement_timeout = 0;
 ANALYZE;
+SET search_path = pg_catalog;
 SELECT CASE count(*) WHEN 0 THEN 'empty ' ELSE 'filled ' END || current_database() FROM (
   SELECT oid FROM pg_class WHERE relkind IN ('r', 'p', 'v', 'm', 'f') UNION SELECT oid FROM pg_proc
   UNION SELECT oid FROM pg_largeobject_metadata EXCEPT SELECT objid FROM pg_depend WHERE deptype = 'e'
@@ -43,7 +45,7 @@ done`;
 
 const postgres: Scripts = {
   shell: 'PGUSER=app PGDATABASE=$0 exec psql "$@"',
-  dump: 'exec pg_dumpall --username app',
+  dump: `PGOPTIONS='${SESSION_OPTIONS}' exec pg_dumpall --username app`,
   // The user exists, and keeps the password of its secret. The range ends before the first table's data.
   load: postgresLoad(
     'LC_ALL=C sed -E "1,/^.connect /{/^(CREATE ROLE \\"?$1\\"?;|ALTER ROLE \\"?$1\\"? WITH )/d;}" | query --dbname postgres >/dev/null',

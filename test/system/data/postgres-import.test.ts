@@ -1,4 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { dropSlotCommand } from '../../../agent/data/backups/wal/scripts.ts';
+import { statsCommandOf } from '../../../agent/data/databases/core/stats.ts';
+import { FIND_OBSTACLES, LEAVE_CLUSTER } from '../../../agent/data/databases/ha/scripts.ts';
+import { passwordCommandOf } from '../../../agent/data/databases/passwords/scripts.ts';
 import { hasProgram, LocalServer } from './local-server.ts';
 
 const lookalikes = `;
@@ -115,6 +119,48 @@ describe.runIf(hasProgram('initdb'))('an import into PostgreSQL', { tags: 'long'
   it('keeps the name of a chosen database', async () => {
     expect(await target.import(source.run('pg_dump -Fc shop'), 'shop')).toMatchObject({ target: 'shop' });
     expectShopIn('shop');
+  });
+
+  it('loads a database that was made read-only for its dump', async () => {
+    query(source, 'postgres', 'ALTER DATABASE shop SET default_transaction_read_only = on');
+    const dump = source.run('pg_dump -Fc shop');
+    query(source, 'postgres', 'ALTER DATABASE shop RESET ALL');
+    await target.import(dump);
+    expectShopIn('app');
+  });
+
+  describe('with defaults that were set for the apps', () => {
+    const asOwner = (sql: string) =>
+      query(target, 'postgres', `SET ROLE NONE; SET default_transaction_read_only = off; ${sql}`);
+    const run = (command: readonly string[] = [], input = '') => {
+      const words = command.map((word) => `'${word.replaceAll("'", `'\\''`)}'`);
+      return target
+        .run(`POSTGRES_USER=app ${words.join(' ')}`, input)
+        .toString()
+        .trim();
+    };
+
+    beforeEach(() => {
+      asOwner(`CREATE ROLE limited; CREATE ROLE shoal_ha;
+        ALTER ROLE app SET role = limited; ALTER ROLE app SET default_transaction_read_only = on`);
+      return () => void asOwner('ALTER ROLE app RESET ALL; ALTER ROLE app RESET role; ALTER ROLE app PASSWORD NULL');
+    });
+
+    it('sets the password of the user, and not that of its default role', () => {
+      run(passwordCommandOf({ engine: 'postgres', user: 'app' }), 'new\0');
+      expect(asOwner('SELECT rolname FROM pg_authid WHERE rolpassword IS NOT NULL')).toBe('app');
+    });
+
+    it('still manages the server', () => {
+      asOwner("SELECT pg_create_physical_replication_slot('shoal_archive')");
+      for (const command of [dropSlotCommand, LEAVE_CLUSTER, statsCommandOf({ user: 'app' })]) run(command);
+      expect(asOwner("TABLE pg_replication_slots; SELECT FROM pg_roles WHERE rolname = 'shoal_ha'")).toBe('');
+    });
+
+    it('calls no function that another user has created', () => {
+      asOwner(`CREATE FUNCTION public.unnest(text[]) RETURNS SETOF text LANGUAGE sql AS $$SELECT 'port=1'$$`);
+      expect(run(FIND_OBSTACLES)).not.toContain('port');
+    });
   });
 
   it.each(['pg_dumpall', 'pg_dumpall --clean', 'pg_dump -Fc postgres'])(

@@ -71,6 +71,13 @@ describe.runIf(hasProgram('initdb'))('the scripts that restore a table', { tags:
     },
   );
 
+  it('ignores the defaults that were set for the apps', () => {
+    change(
+      `DROP TABLE orders; ALTER DATABASE live SET role = reader; ALTER DATABASE live SET default_transaction_read_only = on`,
+    );
+    expect(restore('orders').count).toBe(2);
+  });
+
   it('names what a cascade has removed', () => {
     change('DROP TABLE users CASCADE');
     expect(restore('users').lost.filter((name: string) => !name.includes('log_who'))).toEqual([

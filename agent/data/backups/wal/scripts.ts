@@ -1,7 +1,9 @@
+import { SESSION_OPTIONS } from '../../databases/core/postgres-session.ts';
+
 export const WAL_SLOT = 'shoal_archive';
 
 const PSQL = `export PGUSER="\${POSTGRES_USER:-postgres}" PGDATABASE=postgres PGAPPNAME=${WAL_SLOT}
-export PGOPTIONS='-c search_path=pg_catalog -c log_statement=none -c log_min_duration_statement=-1 -c log_duration=off -c statement_timeout=0'
+export PGOPTIONS='${SESSION_OPTIONS} -c search_path=pg_catalog -c log_statement=none -c log_min_duration_statement=-1 -c log_duration=off -c statement_timeout=0'
 set -- psql --no-psqlrc --quiet --set ON_ERROR_STOP=1`;
 
 /**
@@ -59,7 +61,7 @@ done
 [ "$file" = end ]
 echo 'local all all trust' >/tmp/hba.conf
 : >/tmp/empty.conf
-export PGHOST=/tmp PGPORT=5432 PGUSER=$user PGDATABASE=postgres
+export PGHOST=/tmp PGPORT=5432 PGUSER=$user PGDATABASE=postgres PGOPTIONS='-c search_path=pg_catalog'
 
 # The server's own settings may need files and hosts that are not here, and none of its jobs may run.
 recover() {

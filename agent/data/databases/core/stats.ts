@@ -1,9 +1,10 @@
 import type { DatabaseRecord, DatabaseStats } from '../../../../protocol/schemas/data/database.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
+import { SESSION_OPTIONS } from './postgres-session.ts';
 
 /** The search path keeps the superuser from calling the functions of other users. */
 const SCRIPT = `
-export PGOPTIONS='-c statement_timeout=4s -c search_path=pg_catalog'
+export PGOPTIONS='${SESSION_OPTIONS} -c statement_timeout=4s -c search_path=pg_catalog'
 exec psql --no-psqlrc --no-password --username "$1" --dbname postgres -At -F ' ' --set ON_ERROR_STOP=1 <<'END'
 SELECT 'server', (SELECT sum(pg_database_size(oid)) FROM pg_database WHERE NOT datistemplate), count(*), current_setting('max_connections')
 FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid();

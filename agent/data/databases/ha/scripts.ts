@@ -1,3 +1,4 @@
+import { SESSION_OPTIONS } from '../core/postgres-session.ts';
 import { SUPERVISOR_COMMAND } from './core/supervisor.ts';
 
 /**
@@ -22,7 +23,9 @@ RUN set -e; export DEBIAN_FRONTEND=noninteractive; \\
     { echo 'High availability needs etcd 3.4. Use an image of Debian 12 or later.'; exit 1; }
 `;
 
-const PSQL = 'psql -qAtX -v ON_ERROR_STOP=1 --username "$POSTGRES_USER" --dbname postgres';
+/** The search path keeps the superuser from calling the functions of other users. */
+const PSQL = `PGOPTIONS='${SESSION_OPTIONS} -c search_path=pg_catalog' \\
+psql -qAtX -v ON_ERROR_STOP=1 --username "$POSTGRES_USER" --dbname postgres`;
 
 /** Prints `apt` if the image lacks that, or else the settings of a single server that rule out synchronous replication. */
 export const FIND_OBSTACLES = [

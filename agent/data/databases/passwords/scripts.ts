@@ -1,8 +1,9 @@
 import type { DatabaseEngine, DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
+import { SESSION_OPTIONS } from '../core/postgres-session.ts';
 
 /** psql sends only a hash. The commit does not wait for a standby, because a new primary gets the password again. */
 const postgres = `
-export PGOPTIONS='-c synchronous_commit=local -c default_transaction_read_only=off -c log_statement=none -c lock_timeout=10s'
+export PGOPTIONS='${SESSION_OPTIONS} -c synchronous_commit=local -c log_statement=none -c lock_timeout=10s'
 IFS= read -r line <<<"$NEW"
 printf '%s\\n' "$line" "$line" | psql --no-psqlrc --no-password --username "$1" --dbname postgres --command '\\password'`;
 

@@ -1,10 +1,11 @@
 import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
+import { SESSION_OPTIONS } from '../../../databases/core/postgres-session.ts';
 
 /** Both servers write values in the same way, whatever their settings. Terse errors leave out the content of rows. */
 const SESSION = `
 export PGUSER="$1" PGDATABASE="$2" PGCLIENTENCODING=UTF8 PGOPTIONS='-c search_path= -c DateStyle=ISO -c IntervalStyle=postgres
   -c extra_float_digits=3 -c row_security=off -c client_min_messages=error -c default_transaction_isolation=read\\ committed
-  -c statement_timeout=0 -c lock_timeout=5s -c idle_in_transaction_session_timeout=60s'
+  -c statement_timeout=0 -c lock_timeout=5s -c idle_in_transaction_session_timeout=60s ${SESSION_OPTIONS}'
 table=$3 kept=$4
 psql=(psql -XqAt --set ON_ERROR_STOP=1 --set VERBOSITY=terse --set "table=$table" --set "kept=$kept")`;
 

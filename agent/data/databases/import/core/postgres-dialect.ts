@@ -1,3 +1,4 @@
+import { NO_TRANSACTION_TIMEOUT } from '../../core/postgres-session.ts';
 import type { Report } from './report.ts';
 import type { Dialect, Span } from './sql-filter.ts';
 
@@ -17,8 +18,8 @@ const SETTING = /^(SET |SELECT pg_catalog\.set_config|\\)/;
 const CLEANING = sql(
   /^(DROP |ALTER (FOREIGN )?TABLE .* DROP |SELECT pg_catalog\.lo_unlink|CREATE OR REPLACE VIEW <id>\.<id> AS\s+SELECT\s+NULL::)/,
 );
-/** An older server or client does not know these, and a new server has no database to drop. */
-const NEEDLESS = /^(\\(un)?restrict |SET transaction_timeout = 0;|DROP DATABASE )/;
+/** An older client does not know these commands, and a new server has no database to drop. */
+const NEEDLESS = /^(\\(un)?restrict |DROP DATABASE )/;
 const TABLESPACE = /^((CREATE|ALTER|COMMENT ON|(GRANT|REVOKE) \w+ ON) TABLESPACE |SET default_tablespace = (?!''))/;
 const ROLE = sql(/^(?:CREATE (?:ROLE|USER(?! MAPPING ))|ALTER (?:ROLE|USER)(?= <id> (?:WITH|PASSWORD) )) (<id>)/i);
 const DATABASE = sql(/^(CREATE DATABASE (<id>))(.*?)( TABLESPACE = <id>)?;$/s);
@@ -70,6 +71,7 @@ export class PostgresDialect implements Dialect {
 
   rewrite(statement: string): string {
     if (NEEDLESS.test(statement)) return '';
+    if (statement === 'SET transaction_timeout = 0;') return NO_TRANSACTION_TIMEOUT;
     // What `--clean` removes before anything else does not exist in a new server.
     if (this.#isAtStart && CLEANING.test(statement)) return '';
     this.#isAtStart &&= SETTING.test(statement);
