@@ -18,6 +18,8 @@ export const databases = {
     'The removed database {database} still has data of {engine} {version}. Create it with that engine and version, or delete the data with `shoal db rm {database} --volumes`.',
   'databases.too-many-volumes':
     'Database {database} already keeps {max} old volumes. Delete some with `shoal volume rm`.',
+  'databases.kept-ways-out':
+    'The database no longer uses this volume, so it needs no restore. To delete it, run: shoal volume rm {volume}',
   'databases.one-replica': '{database} is a database, so only one replica in one cluster may write to its volume.',
   'databases.other-version':
     '{database} is a database with data of {engine} {version}, and the tag of {image} does not name that version. To move to a new one, use `shoal db upgrade {database}`.',

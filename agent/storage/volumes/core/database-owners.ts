@@ -50,6 +50,12 @@ export const isOfReplica = (view: CatalogView, { stack, volume }: Pick<DatabaseR
     .list(databaseRecords.prefix(stack))
     .some(({ value }) => value.ha && [value.volume, ...haVolumesOf(view, value)].includes(volume));
 
+/** Checks whether a volume has the data that a database had before an import or an upgrade. */
+export const isKept = (view: CatalogView, { stack, volume }: Pick<DatabaseRecord, 'stack' | 'volume'>): boolean =>
+  view
+    .list(databaseRecords.prefix(stack))
+    .some(({ value }) => value.keptVolumes.some((kept) => kept.volume === volume));
+
 export const databaseLock = (name: string): string => `database ${name}`;
 
 /** The input of an import or an upgrade. Both fill a new volume, and then switch the database to it. */

@@ -14,7 +14,7 @@ import {
   type VersionVolumes,
 } from '../../../workloads/apps/core/deploy/version-volumes.ts';
 import { currentCopy, isArriving, readVolume, restoreTargetOf, runningOperationOf } from './copies.ts';
-import { isOfReplica } from './database-owners.ts';
+import { isKept, isOfReplica } from './database-owners.ts';
 import {
   changesRemote,
   isExclusive,
@@ -30,6 +30,13 @@ import { usableStandbys } from './standby-copies.ts';
 /** `drained`: the host is up, but must run no containers. `gone`: it is no longer a member. */
 export type HostState = 'up' | 'drained' | 'down' | 'gone';
 export type HostStates = (hostId: HostId) => HostState;
+
+function waysOutOf(copy: VolumeCopy, view: CatalogView | undefined): Message {
+  const volume = `${copy.stack}/${copy.volume}`;
+  if (view && isOfReplica(view, copy)) return msg('ha.ways-out');
+  if (view && isKept(view, copy)) return msg('databases.kept-ways-out', { volume });
+  return msg('volumes.ways-out', { stack: copy.stack, volume });
+}
 
 /**
  * Returns why the data of a copy is not available, with the ways out. With `view`, they include a failover to its standby.
@@ -49,10 +56,6 @@ export function problemOfCopy(
     return { status: 'missing', reason: msg(code, { volume: names.volume }) };
   }
   const [standby] = view ? usableStandbys(view, copy.stack, copy.volume).filter((c) => stateOf(c.hostId) === 'up') : [];
-  const others =
-    view && isOfReplica(view, copy)
-      ? msg('ha.ways-out')
-      : msg('volumes.ways-out', { stack: copy.stack, volume: names.volume });
   const params = {
     ...names,
     waysOut: standby
@@ -61,7 +64,7 @@ export function problemOfCopy(
           host: standby.hostName,
           takenAt: standby.standby.finished.takenAt,
         })
-      : others,
+      : waysOutOf(copy, view),
   };
   const reasons = {
     lost: msg('volumes.host-down', params),

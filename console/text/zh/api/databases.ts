@@ -17,6 +17,7 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.other-data':
     '已移除的数据库 {database} 仍有 {engine} {version} 的数据。请用该引擎和版本创建它，或用 `shoal db rm {database} --volumes` 删除数据。',
   'databases.too-many-volumes': '数据库 {database} 已保留 {max} 个旧卷。请用 `shoal volume rm` 删除一些。',
+  'databases.kept-ways-out': '数据库已不再使用此卷，因此无需恢复。如需删除，请运行：shoal volume rm {volume}',
   'databases.one-replica': '{database} 是数据库，因此只允许一个集群中的一个副本写入它的卷。',
   'databases.other-version':
     '{database} 是存有 {engine} {version} 数据的数据库，而 {image} 的标签未指明该版本。如需升级到新版本，请使用 `shoal db upgrade {database}`。',

@@ -157,6 +157,24 @@ it(
 );
 
 it(
+  'advises no restore when the host of a kept volume is lost',
+  withSite(async ({ db, mesh, live }) => {
+    await db.finished(await db.import(gzipped('new')));
+    const kept = () =>
+      live()
+        .platform.volumes.list('team')
+        .find(({ name }) => name === 'db-data-1');
+    const lost = mesh.running.find(({ id }) => id === kept()?.hostId)?.number ?? 0;
+    mesh.kill(lost);
+    mesh.partition(
+      [lost],
+      mesh.running.map(({ number }) => number),
+    );
+    await mesh.until('the advice', () => JSON.stringify(kept()).includes('needs no restore'), 120_000);
+  }),
+);
+
+it(
   'survives a rename and the bin, and comes back as a single server after a purge',
   withSite(async ({ mesh, ...site }) => {
     const run = async (command: Command) => expect(await site.problemOf(await begin(mesh, 1, command))).toBeUndefined();
