@@ -4,6 +4,10 @@ export type Severity = (typeof severities)[number];
 
 /** The severity of each kind of problem, and the command that helps with it. `{}` stands for the problem's subject. */
 export const problemKinds = {
+  'adoption.cut-off': ['critical', 'shoal restart {}'],
+  'adoption.old-container': ['warning', 'shoal adopt --remove-old {}'],
+  'adoption.proxy': ['warning', 'ssh {} shoal adopt'],
+  'adoption.unfinished': ['warning', 'shoal adopt --undo {}'],
   'app.apart': ['warning', 'shoal ps {}'],
   'app.crash-loop': ['warning', 'shoal logs {}'],
   'app.degraded': ['warning', 'shoal ps {}'],

@@ -16,6 +16,7 @@ export const TASKS: Readonly<Record<string, Readonly<Record<string, string>>>> =
     deploy: 'Run an image as an app',
     up: "Deploy this directory's Compose file",
     stack: 'Deploy and manage Compose files, git repositories and templates',
+    adopt: 'Take over the containers that already run on this host',
     apply: 'Make the mesh match files that you keep in git',
     export: 'Write the configuration of the mesh to such files',
     build: 'Build images from git or a directory',

@@ -15,6 +15,7 @@ import { createLinksModule, linksModule } from '../data/links/index.ts';
 import type { PreviewsAdapters } from '../data/previews/deps.ts';
 import { createPreviewsModule, previewsModule } from '../data/previews/index.ts';
 import { createRenamesModule, renamesModule } from '../data/renames/index.ts';
+import { adoptionModule, createAdoptionModule } from '../fleet/adoption/index.ts';
 import { bootstrapModule, createBootstrapModule } from '../fleet/bootstrap/index.ts';
 import {
   createMachinePoolsModule,
@@ -213,6 +214,7 @@ export const modules = ModuleList.of<Base>()
   .add('fleet/workers', workersModule, createWorkersModule)
   .add('fleet/whatif', whatIfModule, createWhatIfModule)
   .add('fleet/reboots', rebootsModule, createRebootsModule)
+  .add('fleet/adoption', adoptionModule, createAdoptionModule)
   .add('health/diagnostics', diagnosticsModule, createDiagnosticsModule)
   .add('health/problems', problemsModule, createProblemsModule)
   .add('health/notifications', notificationsModule, createNotificationsModule);

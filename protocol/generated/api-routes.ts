@@ -8,6 +8,9 @@ interface Schemas {
   AccessTokenRequest: Static<typeof import('../schemas/foundation/user.ts').AccessTokenRequest>;
   Acme: Static<typeof import('../schemas/traffic/certificate.ts').acme.item>;
   AcmeChange: Static<typeof import('../schemas/traffic/certificate.ts').acme.change>;
+  Adoption: Static<typeof import('../schemas/fleet/adoption.ts').Adoption>;
+  AdoptionPlan: Static<typeof import('../schemas/fleet/adoption.ts').AdoptionPlan>;
+  AdoptionRequest: Static<typeof import('../schemas/fleet/adoption.ts').AdoptionRequest>;
   App: Static<typeof import('../schemas/workloads/app.ts').App>;
   AppAddress: Static<typeof import('../schemas/traffic/network.ts').AppAddress>;
   AppChange: Static<typeof import('../schemas/workloads/app.ts').AppChange>;
@@ -295,6 +298,10 @@ export interface RouteTypes {
   addSshKey: {
     request: { params?: never; query?: never; body: Schemas['SshKeyRequest'] };
     response: Schemas['SshKey'];
+  };
+  adoptProject: {
+    request: { params: { stack: string | number }; query?: never; body: Schemas['AdoptionRequest'] };
+    response: Schemas['Operation'];
   };
   answerTeamInvitation: {
     request: { params: { team: string | number }; query?: never; body: Schemas['InvitationAnswer'] };
@@ -897,6 +904,11 @@ export interface RouteTypes {
     response: { items: Array<Schemas['ListedAccessToken']>; nextCursor?: string };
     item: Schemas['ListedAccessToken'];
   };
+  listAdoptions: {
+    request: { params?: never; query?: { limit?: number; cursor?: string }; body?: never };
+    response: { items: Array<Schemas['Adoption']>; nextCursor?: string };
+    item: Schemas['Adoption'];
+  };
   listAppAddresses: {
     request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string }; body?: never };
     response: { items: Array<Schemas['AppAddress']>; nextCursor?: string };
@@ -1032,7 +1044,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-seed' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-seed' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1152,6 +1164,10 @@ export interface RouteTypes {
   openShell: {
     request: { params: { container: string | number }; query?: never; body?: Schemas['ShellRequest'] };
     response: Schemas['ShellTicket'];
+  };
+  planAdoption: {
+    request: { params: { stack: string | number }; query?: never; body: Schemas['AdoptionRequest'] };
+    response: Schemas['AdoptionPlan'];
   };
   planDeployment: {
     request: { params: { stack: string | number; app: string | number }; query?: { keepImageOf?: string; withStack?: boolean }; body?: Schemas['DeployRequest'] };
@@ -1378,6 +1394,10 @@ export interface RouteTypes {
     request: { params: { host: string | number }; query?: { force?: boolean }; body?: Schemas['EvictRequest'] };
     response: { hostId: string };
   };
+  removeOldContainers: {
+    request: { params: { stack: string | number }; query?: never; body?: never };
+    response: Schemas['Operation'];
+  };
   renameStack: {
     request: { params: { stack: string | number }; query?: never; body: Schemas['RenameRequest'] };
     response: Schemas['Operation'];
@@ -1574,6 +1594,10 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number; cluster: string | number }; query?: never; body?: never };
     response: Schemas['Operation'];
   };
+  undoAdoption: {
+    request: { params: { stack: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
+  };
   unlinkDatabase: {
     request: { params: { stack: string | number; database: string | number }; query?: never; body: Schemas['UnlinkRequest'] };
     response: Schemas['LinkResult'];
@@ -1653,6 +1677,7 @@ export const routes = {
   addRelease: { method: 'POST', path: '/v1/releases' },
   addRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   addSshKey: { method: 'POST', path: '/v1/ssh-keys', hasBody: true, hasIdempotencyKey: true },
+  adoptProject: { method: 'PUT', path: '/v1/adoptions/{stack}', hasBody: true },
   answerTeamInvitation: { method: 'POST', path: '/v1/me/team-invitations/{team}', hasBody: true, hasIdempotencyKey: true },
   approvePreview: { method: 'POST', path: '/v1/stacks/{stack}/previews/{number}/approve', hasBody: true, hasIdempotencyKey: true },
   attachShell: { method: 'GET', path: '/v1/containers/{container}/shells/{session}/stream' },
@@ -1806,6 +1831,7 @@ export const routes = {
   isReady: { method: 'GET', path: '/readyz' },
   linkDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/link', hasBody: true },
   listAccessTokens: { method: 'GET', path: '/v1/access-tokens' },
+  listAdoptions: { method: 'GET', path: '/v1/adoptions' },
   listAppAddresses: { method: 'GET', path: '/v1/app-addresses' },
   listApps: { method: 'GET', path: '/v1/apps' },
   listAudit: { method: 'GET', path: '/v1/audit' },
@@ -1858,6 +1884,7 @@ export const routes = {
   maintainBackupTarget: { method: 'POST', path: '/v1/backup-targets/{name}/operations', hasBody: true, hasIdempotencyKey: true },
   moveVolume: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/move', hasBody: true, hasIdempotencyKey: true },
   openShell: { method: 'POST', path: '/v1/containers/{container}/shells', hasBody: true },
+  planAdoption: { method: 'POST', path: '/v1/adoptions/{stack}/plan', hasBody: true },
   planDeployment: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/deployments/plan', hasBody: true },
   planGitStack: { method: 'POST', path: '/v1/stacks/{stack}/git/plan', hasBody: true },
   planRebalance: { method: 'GET', path: '/v1/rebalance' },
@@ -1913,6 +1940,7 @@ export const routes = {
   releaseFloatingAddress: { method: 'DELETE', path: '/v1/floating-addresses' },
   removeClusterHost: { method: 'DELETE', path: '/v1/clusters/{cluster}/hosts/{host}' },
   removeHost: { method: 'DELETE', path: '/v1/hosts/{host}', hasBody: true },
+  removeOldContainers: { method: 'DELETE', path: '/v1/adoptions/{stack}' },
   renameStack: { method: 'POST', path: '/v1/stacks/{stack}/rename', hasBody: true, hasIdempotencyKey: true },
   renewRecoveryCodes: { method: 'PUT', path: '/v1/me/second-factor/recovery-codes', hasBody: true },
   replaceCa: { method: 'POST', path: '/v1/ca/replacements', hasIdempotencyKey: true },
@@ -1962,6 +1990,7 @@ export const routes = {
   transferStack: { method: 'POST', path: '/v1/stacks/{stack}/transfer', hasBody: true, hasIdempotencyKey: true },
   undeleteStack: { method: 'POST', path: '/v1/stacks/{stack}/undelete', hasIdempotencyKey: true },
   undeploy: { method: 'DELETE', path: '/v1/stacks/{stack}/apps/{app}/deployments/{cluster}' },
+  undoAdoption: { method: 'POST', path: '/v1/adoptions/{stack}/undo', hasBody: true, hasIdempotencyKey: true },
   unlinkDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/unlink', hasBody: true },
   updateUser: { method: 'PATCH', path: '/v1/users/{user}', hasBody: true },
   updateVolume: { method: 'PATCH', path: '/v1/stacks/{stack}/volumes/{volume}', hasBody: true },

@@ -1,5 +1,9 @@
 /** What a host does during each call between agents, by method. These complete `mesh.host-timed-out`. */
 export const calls = {
+  'calls.adoption.give-back': 'starting the old containers',
+  'calls.adoption.prepare': 'checking the old containers',
+  'calls.adoption.remove': 'removing the old containers',
+  'calls.adoption.take-over': 'stopping the old containers',
   'calls.archives.read': 'reading stored data',
   'calls.archives.verify': 'verifying stored data',
   'calls.audit.copy': 'storing a copy of the audit log',

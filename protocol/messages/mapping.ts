@@ -67,6 +67,7 @@ export const mapping = {
     '{path} is too large to ship, or does not consist of regular files, so it becomes the volume "{volume}" and its services run on one host.',
   'mapping.nested-path':
     '{path} and {parent} become separate copies, so a write to one is not visible in the other; to share data, mount the same path.',
+  'mapping.adopted-path': '{path} was adopted, and is the volume {volume}',
   'mapping.data-path': '{path} is a path on the host, so the app stays on one host. Nothing is copied there.',
   'mapping.host-path-created': 'If {path} is missing on the host, it is created as a directory.',
   'mapping.route-flag': 'Invalid route "{text}". Use APP=NAME:PORT with one of these apps: {services}.',

@@ -1,5 +1,7 @@
 /** The title of each kind of sequential operation. A kind exists once it is listed here. */
 export const operationKinds = {
+  'operation-kinds.adoption-finish': 'removal of the old containers of stack {stack}',
+  'operation-kinds.adoption-undo': 'undo of the adoption of stack {stack}',
   'operation-kinds.backup': 'backup of stack {stack}',
   'operation-kinds.backup-check': 'check of backup target {name}',
   'operation-kinds.backup-prune': 'prune of backup target {name}',
@@ -20,6 +22,7 @@ export const operationKinds = {
   'operation-kinds.stack-bin': 'move of stack {stack} to the bin',
   'operation-kinds.stack-undelete': 'undelete of stack {stack}',
   'operation-kinds.stack-deploy': 'deploy of stack {stack}',
+  'operation-kinds.stack-adopt': 'adoption of stack {stack}',
   'operation-kinds.stack-fork': 'creation of the fork {stack}',
   'operation-kinds.stack-remove': 'removal of stack {stack}',
   'operation-kinds.stack-rename': 'rename of stack {stack} to {name}',

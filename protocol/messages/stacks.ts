@@ -53,6 +53,10 @@ export const stacks = {
     'Nothing is copied from {path}, because it cannot be compared with its volume: {reason}',
   'stacks.directory-slow':
     'that takes too long, so try again, or copy it without a comparison: shoal stack deploy --overwrite {path}',
+  'stacks.adopted-image':
+    '{name} keeps the {image} that it was adopted with. To change that, name another image, or run: shoal stack deploy --pull',
+  'stacks.directory-adopted':
+    'Your changes to {path} are not copied, because its volume is the adopted directory {directory} on {host}. Edit the files there, or mount it with :ro.',
   'stacks.directory-expired':
     'The files that {path} had in that deploy are no longer stored, so its volume stays as it is; to get them back, deploy them again.',
   'stacks.directory-unknown':

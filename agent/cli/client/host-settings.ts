@@ -23,3 +23,7 @@ function readSettings(file: string): Env {
 export function localApiUrl({ SHOAL_API_LISTEN: listen = '127.0.0.1:7420' }: Env): string {
   return `http://${listen.replace(/^(0\.0\.0\.0|\[::\]):/, '127.0.0.1:')}`;
 }
+
+/** Returns the path of the Docker socket that the local agent uses. */
+export const dockerSocketOf = ({ SHOAL_DOCKER_SOCKET, DOCKER_HOST }: Env): string =>
+  SHOAL_DOCKER_SOCKET ?? DOCKER_HOST?.replace(/^unix:\/\//, '') ?? '/var/run/docker.sock';

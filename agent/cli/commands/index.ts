@@ -3,6 +3,7 @@ import { backupCommands } from './data/backup.ts';
 import { dbCommands } from './data/db.ts';
 import { meshRestoreCommands } from './data/mesh-restore.ts';
 import { restoreCommands } from './data/restore.ts';
+import { adoptCommands } from './fleet/adopt.ts';
 import { agentCommands } from './foundation/agent.ts';
 import { auditCommands } from './foundation/audit.ts';
 import { changesCommands } from './foundation/changes.ts';
@@ -89,6 +90,7 @@ export const commandModules: readonly CommandModule[] = [
   imageCommands,
   namespaceCommands,
   hostCommands,
+  adoptCommands,
   capacityCommands,
   clusterCommands,
   teamCommands,

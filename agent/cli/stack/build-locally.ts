@@ -41,6 +41,26 @@ export async function buildLocally(
   return pushImage(session, name, registry);
 }
 
+/** Pushes an image of the local engine to the mesh as `REPOSITORY:TAG`. Returns its digest. */
+export async function pushLocalImage(
+  session: Session,
+  imageId: string,
+  reference: string,
+  socket: string,
+): Promise<string> {
+  const registry = await defaultRegistry(session);
+  const name = `${registry}/${reference}`;
+  // The login must not stay in the user's own configuration.
+  await using config = await mkdtempDisposable(resolve(tmpdir(), 'shoal-docker-'));
+  const env = { DOCKER_CONFIG: config.path, DOCKER_HOST: `unix://${socket}` };
+  await logIn(session, registry, env);
+  await runProgram(session, 'docker', ['tag', '--', imageId, name], {
+    failure: `cannot tag the image of ${reference}`,
+    env,
+  });
+  return pushImage(session, name, registry, env);
+}
+
 /** Returns the registry of the member that serves the API. */
 async function defaultRegistry(session: Session): Promise<string> {
   const { env } = session.io;
@@ -52,7 +72,7 @@ async function defaultRegistry(session: Session): Promise<string> {
 }
 
 /** Logs Docker in with the CLI's token. The token goes only to the host that already receives it for the API. */
-async function logIn(session: Session, registry: string): Promise<void> {
+async function logIn(session: Session, registry: string, env = {}): Promise<void> {
   const { transport } = await session.api();
   const hosts = [transport.member().hostname, registry.replace(/:\d+$/, '')];
   if (hosts[0] !== hosts[1] && !hosts.every((host) => LOOPBACK.test(host))) return;
@@ -60,6 +80,7 @@ async function logIn(session: Session, registry: string): Promise<void> {
     failure: `cannot log in to the mesh's registry at ${registry}`,
     next: `make sure that Docker reaches it and trusts its certificate (/etc/docker/certs.d/${registry}/ca.crt), or pass --registry HOST:PORT`,
     input: transport.target.token,
+    env,
   });
 }
 
@@ -120,11 +141,12 @@ function buildFlags({ context, dockerfile, ...build }: Build): string[] {
 }
 
 /** Returns the digest of the pushed image. */
-async function pushImage(session: Session, tag: string, registry: string): Promise<string> {
+async function pushImage(session: Session, tag: string, registry: string, env = {}): Promise<string> {
   session.info(`pushing ${tag}`);
   const output = await runProgram(session, 'docker', ['push', '--', tag], {
     failure: `cannot push to the mesh's registry at ${registry}`,
     next: 'if this machine is not a member: let Docker trust the CA (shoal login shows how), and run docker login HOST:5443 with an API token as the password',
+    env,
   });
   const digest = /digest: (sha256:[0-9a-f]{64})/.exec(output)?.[1];
   if (digest === undefined) throw new CliError(exitCodes.failed, `docker push did not report the digest of ${tag}`);

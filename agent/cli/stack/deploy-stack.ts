@@ -51,7 +51,9 @@ async function deployFiles(
   const { name } = stack;
   const { loaded, compose, partial } = await loadLocalProject(session, flags, stack, paths);
   // Only the agent knows what the stack has stored.
-  const own = loaded.notices.filter(({ codedDetail }) => !codedDetail?.code.startsWith('sources.'));
+  const own = loaded.notices.filter(
+    ({ codedDetail }) => !/^(sources\.|mapping\.data-path$)/.test(codedDetail?.code ?? ''),
+  );
   if (loaded.document === undefined || loaded.project === undefined) return refuse(session, own);
   const { directory } = loaded.project;
   for (const { source, seed } of loaded.document.volumes ?? [])

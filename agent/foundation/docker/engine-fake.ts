@@ -5,6 +5,7 @@ import type { PluginState } from '../../../protocol/schemas/storage/volume-plugi
 import type { Clock } from '../lib/clock.ts';
 import { sortedByKey } from '../lib/core/order.ts';
 import type { ListedImage } from './core/engine-usage.ts';
+import type { ContainerNames, ExtraAttachment } from './engine.ts';
 import {
   type ContainerExport,
   type CreateContainer,
@@ -64,6 +65,9 @@ interface Entry {
   readonly logReaders: Set<() => void>;
   readonly execs: Set<FakeExec>;
   mounted?: ReadonlyMap<string, string>;
+  restartPolicy?: string;
+  /** Its aliases, by each network that it was connected to after its creation. */
+  networks?: Map<string, readonly string[]>;
 }
 
 const CALL_DEADLINE_MS = 10_000;
@@ -123,9 +127,12 @@ export class FakeEngine implements Engine {
     this.#state = 'frozen';
   }
 
-  /** Ends a simulated crash or freeze. */
+  /** Ends a simulated crash or freeze. After a crash, it starts the containers whose restart policy is `always`. */
   recover(): void {
+    const restarted = this.#state === 'down' ? [...this.#entries.values()] : [];
     this.#state = 'up';
+    for (const { container, restartPolicy } of restarted)
+      if (restartPolicy === 'always') this.start(container.engineId, new AbortController().signal).catch(() => {});
   }
 
   /** Makes the container's main process exit. */
@@ -295,7 +302,34 @@ export class FakeEngine implements Engine {
     for (const name of this.networks) if (name.startsWith(prefix) && !keep.includes(name)) this.networks.delete(name);
   }
 
-  async connect(): Promise<void> {}
+  async connect(engineId: string, { network, aliases = [] }: ExtraAttachment): Promise<void> {
+    if (!this.networks.has(network)) throw new ShoalError('not-found', verbatim(`network ${network} not found`));
+    const entry = this.#get(engineId);
+    entry.networks = new Map(entry.networks).set(network, aliases);
+  }
+
+  async disconnect(engineId: string, network: string): Promise<void> {
+    this.#find(engineId)?.networks?.delete(network);
+  }
+
+  async networksOf(engineId: string): Promise<readonly ContainerNames[]> {
+    const entry = this.#find(engineId);
+    const { name = '', address = '' } = entry?.container ?? {};
+    return [...(entry?.networks ?? [])].map(([network, aliases]) => ({ network, address, names: [name, ...aliases] }));
+  }
+
+  setRestartPolicy(engineId: string, policy: string, signal: AbortSignal): Promise<void> {
+    return this.#call('setRestartPolicy', 0, signal, () => {
+      this.#get(engineId).restartPolicy = policy;
+    });
+  }
+
+  /** This engine is in no swarm. */
+  async updateService(name: string): Promise<void> {
+    throw new ShoalError('not-found', verbatim(`service ${name} not found`));
+  }
+
+  async removeService(): Promise<void> {}
 
   async networkNamespaceOf(engineId: string): Promise<string | undefined> {
     return isUp(this.#find(engineId)) ? `/run/docker/netns/${engineId}` : undefined;
@@ -491,14 +525,18 @@ export class FakeEngine implements Engine {
     });
   }
 
-  remove(engineId: string, signal: AbortSignal): Promise<void> {
+  removeKeepingVolumes(engineId: string, signal: AbortSignal): Promise<void> {
+    return this.remove(engineId, signal, true);
+  }
+
+  remove(engineId: string, signal: AbortSignal, keepsVolumes = false): Promise<void> {
     return this.#call('remove', 0, signal, () => {
       const entry = this.#find(engineId);
       if (entry === undefined) return;
       if (isUp(entry)) this.#emit(entry, 'kill');
       this.#end(entry, KILLED, true);
       this.#entries.delete(entry.container.engineId);
-      for (const name of this.volumes.keys())
+      for (const name of keepsVolumes ? [] : this.volumes.keys())
         if (name.startsWith(entry.container.engineId) && this.#usersOf(name).length === 0) this.volumes.delete(name);
       this.#emit(entry, 'destroy');
     });

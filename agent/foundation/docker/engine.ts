@@ -138,6 +138,25 @@ export interface EngineAttachment {
   readonly address: string;
 }
 
+/** Another network of a container. Without an address, Docker chooses one. */
+export interface ExtraAttachment extends Partial<EngineAttachment> {
+  readonly network: string;
+  readonly aliases?: readonly string[];
+}
+
+/** How other containers find a container on one of Docker's networks. The address is empty unless it runs. */
+export interface ContainerNames extends EngineAttachment {
+  readonly names: readonly string[];
+}
+
+/** The settings of a replicated Swarm service that stop it, or start it again. `volumes` replace its mounts at their paths. */
+export interface ServiceChange {
+  readonly replicas: number;
+  /** Docker's `EndpointSpec.Ports`. */
+  readonly ports: readonly object[];
+  readonly volumes?: readonly { readonly name: string; readonly target: string }[];
+}
+
 /** The DNS server that a container uses instead of Docker's. */
 interface EngineResolver {
   readonly address: string;
@@ -334,8 +353,12 @@ export interface Engine {
   ensureNetwork(network: EngineNetwork | EngineLan, signal: AbortSignal): Promise<void>;
   /** Removes the networks whose name starts with `prefix`, except those in `keep`. Throws if one of them is in use. */
   pruneNetworks(prefix: string, keep: readonly string[], signal: AbortSignal): Promise<void>;
-  /** Adds a container to another network. Succeeds if it is already on it. @throws ShoalError create-failed */
-  connect(engineId: string, attachment: EngineAttachment, signal: AbortSignal): Promise<void>;
+  /** Adds a container to another network. Succeeds if it is already on it. @throws ShoalError create-failed, not-found */
+  connect(engineId: string, attachment: ExtraAttachment, signal: AbortSignal): Promise<void>;
+  /** Takes a container off a network. Succeeds if it is not on it. */
+  disconnect(engineId: string, network: string, signal: AbortSignal): Promise<void>;
+  /** Lists the networks of a container. The list is empty if the container does not exist. */
+  networksOf(engineId: string, signal: AbortSignal): Promise<readonly ContainerNames[]>;
   /** Returns the path of a container's network namespace, or undefined if it is not running. */
   networkNamespaceOf(engineId: string, signal: AbortSignal): Promise<string | undefined>;
   /** Returns what the engine gave a container on a network, or undefined unless it runs there. The container cannot change the answer. */
@@ -369,6 +392,14 @@ export interface Engine {
   healthcheckOf(engineId: string, signal: AbortSignal): Promise<HealthcheckState | undefined>;
   /** Force-removes a container and its anonymous volumes, and keeps named volumes. Succeeds if the container does not exist. */
   remove(engineId: string, signal: AbortSignal): Promise<void>;
+  /** Like `remove`, but it keeps anonymous volumes too. */
+  removeKeepingVolumes(engineId: string, signal: AbortSignal): Promise<void>;
+  /** Sets when Docker restarts a container, in the notation of `docker run --restart`. @throws ShoalError not-found */
+  setRestartPolicy(engineId: string, policy: string, signal: AbortSignal): Promise<void>;
+  /** Changes a Swarm service. This engine must be a manager. @throws ShoalError not-found */
+  updateService(name: string, change: ServiceChange, signal: AbortSignal): Promise<void>;
+  /** Removes a Swarm service. Succeeds if it does not exist. */
+  removeService(name: string, signal: AbortSignal): Promise<void>;
   /**
    * Streams the container's log in order, in batches and with backpressure. With `follow`, the stream continues until the
    * container stops.

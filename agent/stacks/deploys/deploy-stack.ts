@@ -1,24 +1,28 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
-import type { Write } from '../../foundation/catalog/core/verdict.ts';
+import type { CatalogView, Write } from '../../foundation/catalog/core/verdict.ts';
 import type { Op } from '../../foundation/operations/op.ts';
 import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { whatIsLeftIn } from '../../workloads/apps/check-stack-empty.ts';
 import { hasSettings, previewParentOf } from '../../workloads/apps/core/stacks.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
 import type { ChangeSet } from './core/change-set.ts';
 import { pausesOnFailure } from './core/crashes.ts';
 import { storedDeploysOf } from './core/history.ts';
 import { asStackRun } from './core/operation-types.ts';
 import { removedAppsOf } from './core/progress.ts';
-import { finishWrites } from './core/stacks.ts';
+import { operationActor } from './core/stack-actor.ts';
+import { finishWrites, isCurrent } from './core/stacks.ts';
 import { restoreAdviceOf } from './data-operations.ts';
 import { cleanUp, deleteApps, inTurn, objectDeletionsOf } from './delete-parts.ts';
 import { addRoutes, deployAppStep, lateRoutesOf } from './deploy-app.ts';
 import type { StacksDeps } from './deps.ts';
 import { seedDeletionsOf } from './directories.ts';
 import { forkSteps } from './extension-points.ts';
+import { chunkRecords } from './records.ts';
 import { releaseCommandStep } from './run-release-command.ts';
 import { onStack, type StackStep } from './stack-step.ts';
 import { readChanges } from './stored-changes.ts';
@@ -34,8 +38,18 @@ export function planDeploy({ apps, copiesData }: StackInput): StepName[] {
   return copiesData ? ['copy-stack', ...ofApps] : ofApps;
 }
 
-/** Performs the change set of a deploy, a rollback or a fork. */
-export async function performDeploy(deps: StacksDeps, op: Op<StackInput>): Promise<void> {
+/** Returns what the operations that perform a stack's change set, or remove it, have in common. */
+export const stackSequence = (deps: StacksDeps) => ({
+  stewardKey: ({ stack = '' }: SequentialRecord) => stackRecords.key(stack),
+  isReferenced: (view: CatalogView, record: SequentialRecord) => isCurrent(view, asStackRun(record)),
+  actor: (record: SequentialRecord) => operationActor(deps.records, asStackRun(record), deps.clock.nowMs()),
+  // After a key rotation, a new steward may get the change set before its key.
+  isReady: ({ id, stack = '' }: SequentialRecord) =>
+    !deps.cipher.lacksKeyFor(deps.records.get(chunkRecords.key(stack, id, 0))?.text ?? ''),
+});
+
+/** Performs the change set of a deploy, a rollback, a fork or an adoption. `begin` runs its first steps. */
+export async function performDeploy(deps: StacksDeps, op: Op<StackInput>, begin?: () => Promise<void>): Promise<void> {
   const changes = readChanges(deps, op.stack, op.record.id);
   const { setup, fork, document, rollsBack } = changes;
   const step = (name: StepName, work: (step: StackStep) => Promise<void>) => op.step(name, onStack(deps, work));
@@ -44,6 +58,7 @@ export async function performDeploy(deps: StacksDeps, op: Op<StackInput>): Promi
   if (changes.apps.some(({ deploy }) => deploy.stack !== op.stack))
     throw new ShoalError('conflict', msg('renames.deploy-outdated'));
   addUndoSteps(deps, op, changes);
+  await begin?.();
 
   const copyData = (each: StackStep) => deps.extensions.one(forkSteps).copyData(each, changes);
   if (op.input.copiesData) await op.step('copy-stack', onStack(deps, copyData), NO_TIMEOUT);

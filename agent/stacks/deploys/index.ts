@@ -1,5 +1,6 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
+import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { commandCheck, commandPreparation, commandReview } from '../../foundation/catalog/extension-points.ts';
@@ -18,9 +19,7 @@ import { stackCommands } from './commands.ts';
 import type { StackKind } from './core/operation-types.ts';
 import { asStackRun, stackOperationType } from './core/operation-types.ts';
 import { othersOf } from './core/others.ts';
-import { operationActor } from './core/stack-actor.ts';
-import { isCurrent } from './core/stacks.ts';
-import { performDeploy, planDeploy } from './deploy-stack.ts';
+import { performDeploy, planDeploy, stackSequence } from './deploy-stack.ts';
 import type { DeploysModuleDeps, StacksDeps } from './deps.ts';
 import { knownValuesOf } from './known-values.ts';
 import { diffDeploy, diffStacks, listOverrides } from './overrides.ts';
@@ -115,13 +114,8 @@ export function createDeploysModule(base: DeploysModuleDeps) {
 /** Defines one kind of operation on a stack. */
 function defineStackOperation(deps: StacksDeps, planner: StackPlanner, kind: StackKind): OperationKind {
   const isRemoval = kind === 'stack-remove';
-  return defineOperation(stackOperationType(kind), {
-    stewardKey: ({ stack = '' }) => stackRecords.key(stack),
-    isReferenced: (view, record) => isCurrent(view, asStackRun(record)),
-    actor: (record) => operationActor(deps.records, asStackRun(record), deps.clock.nowMs()),
-    // After a key rotation, a new steward may get the change set before its key.
-    isReady: ({ id, stack = '' }) =>
-      !deps.cipher.lacksKeyFor(deps.records.get(chunkRecords.key(stack, id, 0))?.text ?? ''),
+  return defineOperation<StackInput>(stackOperationType(kind), {
+    ...stackSequence(deps),
     plan: ({ input }) => (isRemoval ? planRemoval(input) : planDeploy(input)),
     run: (op) => (isRemoval ? performRemoval(deps, op) : performDeploy(deps, op)),
     canRetry: (record) => kind !== 'stack-fork' && !needsConfirmation(asStackRun(record).input),

@@ -11,11 +11,11 @@ import type { StacksDeps } from './deps.ts';
 const startingApps = ({ records, view }: StacksDeps, stack: string, { apps }: ChangeSet): string[] =>
   apps.flatMap(({ name }) => (firstStartOf(records, stack, name, view.containersOf(stack, name)) ? name : []));
 
-/** Returns the apps that a revert leaves as they are. A user who cancels a deploy wants all of it undone. */
+/** Returns the apps that a revert leaves as they are. A user who cancels a deploy wants all of it undone, and old containers need their data back. */
 export function keptApps(deps: StacksDeps, operation: StackRun, changes: ChangeSet): ReadonlySet<string> {
   const { problem, stack } = operation;
   const { apps } = changes.document;
-  if (problem?.code === 'cancelled') return new Set();
+  if (problem?.code === 'cancelled' || operation.kind === 'stack-adopt') return new Set();
   const withData = apps.flatMap((app) => (hasData(deps.records, stack, app) ? app.name : []));
   return appsToKeep(apps, appsOf(operation), startingApps(deps, stack, changes), withData);
 }

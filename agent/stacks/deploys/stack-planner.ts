@@ -153,7 +153,7 @@ export class StackPlanner {
   async #resolve(stack: string, request: PlanRequest, context: PlanContext): Promise<Resolved> {
     const deps = this.#deps;
     checkRestrictedRequest(context.actor, request);
-    const { document: given, compose, promote, tree, template, itemsOf: _, ...options } = request;
+    const { document: given, compose, promote, tree, template, itemsOf: _, takeover, ...options } = request;
     if (options.reset && !(given ?? compose ?? promote ?? tree ?? template))
       return {
         ...this.#stateOf(stack),
@@ -177,7 +177,7 @@ export class StackPlanner {
     const isEdit =
       !hasOwnFiles && loaded.facts?.sourceChanges?.some((name) => /^(variables|routes|profiles)\./.test(name));
     const cause = promote ? 'promotion' : isEdit ? 'settings' : 'user';
-    return { ...state, ...loaded, document, notices, options: { ...options, cause } };
+    return { ...state, ...loaded, document, notices, takeover, options: { ...options, cause } };
   }
 
   async #command(
@@ -228,8 +228,12 @@ export class StackPlanner {
   }
 
   /** Decides all commands of a deploy on a draft of the catalog. Every change set comes from here, so this checks the needs of its source. */
-  async draft(input: NeedsInput & Pick<Resolved, 'options' | 'risks'>, document: PinnedDocument, sender: PlanContext) {
-    const { stack, options: request, source, risks = [] } = input;
+  async draft(
+    input: NeedsInput & Pick<Resolved, 'options' | 'risks' | 'takeover'>,
+    document: PinnedDocument,
+    sender: PlanContext,
+  ) {
+    const { stack, options: request, source, risks = [], takeover } = input;
     const { records, runner, platform, view, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
     const usedPorts = await findUsedPorts(
       document.apps.flatMap((app) => wantedRoutes(records, stack, app)).flatMap(choicesOf),
@@ -243,19 +247,20 @@ export class StackPlanner {
       return predictVerdict(this.#deps, command, drafted, context);
     });
     const { needs, risks: ofNeeds } = checkNeeds(this.#deps, draft, input, document, actor);
+    const first = takeover?.prepare(draft, document) ?? [];
     const planned = planStack(draft, {
       ...request,
       ...reviewInputOf(this.#deps, stack, source),
       document: { ...document, apps: withDeadline(document.apps, request) },
       ...(request.overridden && { overridden: withDeadline(request.overridden, request) }),
       sourceRisks: [...ofNeeds, ...risks],
-      usedPorts,
+      usedPorts: takeover?.usedPorts(usedPorts) ?? usedPorts,
       comparisons,
       fleet: {
-        hosts: platform.hosts(),
+        hosts: takeover ? [takeover.host] : platform.hosts(),
         containers: view.containers(),
         volumesOf: volumePlacement().ofVersion,
-        newMachines: this.#deps.newMachines,
+        newMachines: takeover ? undefined : this.#deps.newMachines,
         nowMs: context.nowMs,
       },
       latestApps: () => latestStackApps(this.#deps, stack),
@@ -275,7 +280,8 @@ export class StackPlanner {
       if (put && refusal)
         draft.report('error', msg('common.labelled', { label: formatRoute(put), text: refusal.codedMessage }));
     }
-    return { ...planned, changes: { ...planned.changes, acceptedNeeds: needs }, draft };
+    const setup = [...first, ...planned.changes.setup];
+    return { ...planned, changes: { ...planned.changes, setup, acceptedNeeds: needs }, draft };
   }
 }
 

@@ -7,3 +7,9 @@ export const sleepers = definePoint<() => ReadonlyMap<string, Sleeper>>({
   description: 'Tells the proxy which apps sleep, by `stack/app`',
   isExclusive: true,
 });
+
+/** Call `network.wake()` when the result has changed. */
+export const webPortsTaken = definePoint<() => boolean>({
+  name: 'ingress.webPortsTaken',
+  description: "Keeps this host's proxy off ports 80 and 443, even while they are free",
+});

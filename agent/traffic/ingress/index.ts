@@ -30,7 +30,7 @@ import { isDownForPortChange } from './core/is-down-for-port-change.ts';
 import { reportsOf, rolloutWarnings } from './core/proxy-reports.ts';
 import type { ProxyState, ProxyStats } from './core/proxy-state.ts';
 import { occupiedPortsOf } from './core/route-table.ts';
-import { sleepers } from './extension-points.ts';
+import { sleepers, webPortsTaken } from './extension-points.ts';
 import { createHostQueries } from './host-queries.ts';
 import { createIngressReader } from './ingress-reader.ts';
 import { routeMetrics } from './metrics.ts';
@@ -93,7 +93,11 @@ export function createIngressModule(base: IngressModuleDeps) {
     loggedRoutes.emit(table().served.filter(({ id }) => ids.has(id)));
   };
   const deps = { ...base, table, tableChanged, onDesired, sleepers: () => base.extensions.one(sleepers)() };
-  const controller: ProxyController = new ProxyController({ ...deps, onApplied: () => monitor.routesChanged() });
+  const controller: ProxyController = new ProxyController({
+    ...deps,
+    areWebPortsTaken: () => base.extensions.all(webPortsTaken).some((isTaken) => isTaken()),
+    onApplied: () => monitor.routesChanged(),
+  });
   const ports = createPortQueries(deps);
   const health = new ProxyHealth({ ...deps, catalog: catalogViewOf(catalog), ports, status: () => controller.status });
   const proxyPolled = new Emitter<[ProxyStats]>();

@@ -37,6 +37,7 @@ export interface ProxyControllerDeps {
   /** Returns the same object until the catalog changes. */
   readonly table: () => RouteTable;
   readonly sleepers: () => ReadonlyMap<string, Sleeper>;
+  readonly areWebPortsTaken: () => boolean;
   readonly certificates: Pick<CertificateSource, 'served' | 'consoleName'>;
   readonly cipher: Pick<SecretCipher, 'derive'>;
   readonly view: Pick<MeshView, 'host' | 'apiAddressOf'>;
@@ -195,6 +196,7 @@ export class ProxyController implements NetworkExtension {
       sleepers: this.#deps.sleepers(),
       gateway,
       isSelected,
+      areWebPortsTaken: this.#deps.areWebPortsTaken(),
       tls: certificates.served(),
       isDraining: (self?.drainedBy ?? self?.drainedAt) !== undefined,
       consoleUrl: consoleUrlOf(view.apiAddressOf(hostId), certificates.consoleName()),

@@ -1,5 +1,7 @@
 import type { NetworkCheck } from '../../../protocol/schemas/traffic/network.ts';
+import type { ExtraAttachment } from '../../foundation/docker/engine.ts';
 import { definePoint } from '../../foundation/lib/extensions.ts';
+import type { ContainerIdentity } from '../../workloads/runtime/core/container.ts';
 import type { PublicDns } from './core/public-dns.ts';
 import type { NetworkExtension } from './network-extension.ts';
 
@@ -22,4 +24,16 @@ export const publicDnsSource = definePoint<(served: PublicDns | undefined) => Pu
 export const networkCheck = definePoint<() => Promise<readonly NetworkCheck[]>>({
   name: 'network.networkCheck',
   description: "Adds checks to the diagnosis of this host's network",
+});
+
+/** Docker's own networks on this host, which an app joins besides the container network. */
+export interface OutsideNetworks {
+  networksOf(container: ContainerIdentity): readonly (Pick<ExtraAttachment, 'aliases'> & { readonly name: string })[];
+  /** Returns the addresses of the other containers on them, by lowercase name. Call `network.wake()` when they change. */
+  namesFor(container: ContainerIdentity): Readonly<Record<string, string>>;
+}
+
+export const outsideNetworks = definePoint<OutsideNetworks>({
+  name: 'network.outsideNetworks',
+  description: "Connects a container to Docker's own networks, and names the containers on them",
 });

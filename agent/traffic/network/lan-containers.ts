@@ -16,6 +16,7 @@ import { KeyedQueue } from '../../foundation/lib/keyed-queue.ts';
 import type { ContainerAddresses, ContainerIdentity } from '../../workloads/runtime/core/container.ts';
 import { lanGatewayOf } from './core/lan-addresses.ts';
 import type { Dataplane } from './dataplane.ts';
+import type { OutsideNetworks } from './extension-points.ts';
 import type { LanLeases } from './lan-leases.ts';
 import type { NetworkController } from './network-controller.ts';
 import { lanLeaseRecords, networkRecords } from './records.ts';
@@ -115,7 +116,22 @@ export class LanContainers {
     await dataplane.expectRoute(address, signal);
   }
 
-  /** Routes the mesh's range through the host, because the container's default route leads to the LAN. @throws ShoalError create-failed */
+  /** Adds a container that is about to start to those of Docker's own networks that still exist. */
+  async connectOutside(
+    engineId: string,
+    address: string,
+    networks: ReturnType<OutsideNetworks['networksOf']>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { engine, dataplane } = this.#deps;
+    for (const { name: network, ...names } of networks)
+      await engine.connect(engineId, { network, ...names }, signal).catch((error: unknown) => {
+        if (!(error instanceof ShoalError) || error.code !== 'not-found') throw error;
+      });
+    if (networks.length > 0) await dataplane.expectRoute(address, signal);
+  }
+
+  /** Routes the mesh's range through the host, because the container's default route leads to another network. @throws ShoalError create-failed */
   async addRoute(engineId: string, address: string, signal: AbortSignal): Promise<void> {
     const { engine, dataplane, controller } = this.#deps;
     const namespacePath = await engine.networkNamespaceOf(engineId, signal);

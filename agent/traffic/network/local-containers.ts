@@ -6,6 +6,7 @@ import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { Engine } from '../../foundation/docker/engine.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { compareText } from '../../foundation/lib/core/order.ts';
+import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { ContainerNetwork, NetworkSetup } from '../../workloads/runtime/container-network.ts';
@@ -17,6 +18,7 @@ import { keyOf } from './core/network-model.ts';
 import { BRIDGE, type DnsClient, DOCKER_NETWORK } from './core/network-state.ts';
 import { ownResolvConfPath } from './core/resolv-conf.ts';
 import type { DesiredApps } from './desired-apps.ts';
+import { outsideNetworks } from './extension-points.ts';
 import type { LanContainers } from './lan-containers.ts';
 import type { Applied, NetworkController } from './network-controller.ts';
 import type { PortBinder } from './port-binder.ts';
@@ -49,7 +51,7 @@ const exhausted = (subnet: string): Message =>
 const hasDnsSettings = ({ dns, dnsSearch, dnsOptions }: ContainerIdentity['spec']): boolean =>
   [dns, dnsSearch, dnsOptions].some((list) => list !== undefined && list.length > 0);
 
-export interface LocalContainersDeps {
+export interface LocalContainersDeps extends WithExtensions {
   readonly catalog: Pick<Catalog, 'get'>;
   readonly engine: Pick<Engine, 'ensureNetwork'>;
   readonly controller: Pick<
@@ -57,7 +59,7 @@ export interface LocalContainersDeps {
     'applied' | 'problem' | 'isFailing' | 'wake' | 'waitFor' | 'apps' | 'mayHaveRoute'
   >;
   readonly desired: Pick<DesiredApps, 'leaseChanged'>;
-  readonly lan: Pick<LanContainers, 'attach' | 'adopt' | 'release' | 'connect' | 'addRoute'>;
+  readonly lan: Pick<LanContainers, 'attach' | 'adopt' | 'release' | 'connect' | 'connectOutside' | 'addRoute'>;
   readonly ports: Pick<PortBinder, 'add' | 'remove' | 'guardStart'>;
   readonly withdrawals: Pick<Withdrawals, 'withdraw'>;
   readonly clock: Clock;
@@ -92,10 +94,14 @@ export class LocalContainers implements ContainerNetwork {
   /** Returns the containers that have DNS settings of their own, sorted by address. */
   dnsClients(): readonly DnsClient[] {
     return [...this.#leases.values()]
-      .flatMap(({ address, identity: { spec } }) => {
-        const { dns = [], dnsSearch, dnsOptions = [] } = spec;
-        if (address === undefined || !hasDnsSettings(spec)) return [];
-        return { address, dns, dnsOptions, ...(dnsSearch === undefined ? {} : { dnsSearch }) };
+      .flatMap(({ address, identity }) => {
+        const { dns = [], dnsSearch, dnsOptions = [] } = identity.spec;
+        const outside = this.#deps.extensions
+          .all(outsideNetworks)
+          .flatMap((each) => Object.entries(each.namesFor(identity)));
+        if (address === undefined || (!hasDnsSettings(identity.spec) && outside.length === 0)) return [];
+        const names = outside.length > 0 && { outsideNames: Object.fromEntries(outside) };
+        return { address, dns, dnsOptions, ...(dnsSearch === undefined ? {} : { dnsSearch }), ...names };
       })
       .sort((a, b) => compareText(a.address, b.address));
   }
@@ -165,7 +171,8 @@ export class LocalContainers implements ContainerNetwork {
     const { address, lanAddress } = this.addressesOf(containerId);
     if (address !== undefined && lanAddress !== undefined)
       await this.#deps.lan.connect(identity, engineId, { address, lanAddress }, signal);
-    if (!this.#leases.has(containerId)) return;
+    if (address === undefined) return;
+    await this.#deps.lan.connectOutside(engineId, address, this.#outsideNetworksOf(identity), signal);
     await this.#waitFor((applied) => findIn(applied, identity) !== undefined);
     // An award can arrive before the records of its deploy, and many programs look up their own name at once.
     if (!runsOnce({ identity })) await this.#deps.controller.waitFor((now) => hasNames(now, identity), NAMES_WAIT_MS);
@@ -175,10 +182,16 @@ export class LocalContainers implements ContainerNetwork {
     return this.#deps.ports.guardStart(identity, start);
   }
 
-  async afterStart({ containerId }: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void> {
-    const { address, lanAddress } = this.addressesOf(containerId);
-    if (address !== undefined) this.#deps.bypassDockerResolver(engineId, address, signal);
-    if (address !== undefined && lanAddress !== undefined) await this.#deps.lan.addRoute(engineId, address, signal);
+  async afterStart(identity: ContainerIdentity, engineId: string, signal: AbortSignal): Promise<void> {
+    const { address, lanAddress } = this.addressesOf(identity.containerId);
+    if (address === undefined) return;
+    this.#deps.bypassDockerResolver(engineId, address, signal);
+    if (lanAddress !== undefined || this.#outsideNetworksOf(identity).length > 0)
+      await this.#deps.lan.addRoute(engineId, address, signal);
+  }
+
+  #outsideNetworksOf(identity: ContainerIdentity) {
+    return this.#deps.extensions.all(outsideNetworks).flatMap((each) => each.networksOf(identity));
   }
 
   async beforeStop(identity: ContainerIdentity, graceMs: number): Promise<void> {

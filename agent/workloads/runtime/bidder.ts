@@ -7,7 +7,7 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Context } from '../../foundation/lib/core/context.ts';
 import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
 import { ask, type HostFacts, quote } from '../placement/core/ask.ts';
-import { memoryCapacity } from '../placement/core/capacity.ts';
+import { memoryCapacity, UNLIMITED_BYTES } from '../placement/core/capacity.ts';
 import { entryBytesOf } from '../placement/core/entry-bytes.ts';
 import {
   type AwardResult,
@@ -31,8 +31,6 @@ import type { Machine } from './machine.ts';
 import type { CapacityOptions, HostIdentity } from './options.ts';
 import { type HostTeams, TeamShares } from './team-shares.ts';
 
-/** The memory assumed for a running unmanaged container that has no memory limit. */
-const UNLIMITED_BYTES = 256 * 1024 ** 2;
 const EXPIRE_EVERY_MS = 1_000;
 const UNAWARDED_MAX = 4_096;
 /** The most CPU that a host record can state. */

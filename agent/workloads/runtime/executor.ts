@@ -28,6 +28,7 @@ import { confine, GrantChecker } from './grant-checker.ts';
 import type { ImageFetcher } from './image-fetcher.ts';
 import { encodeLabels } from './labels.ts';
 import type { Machine } from './machine.ts';
+import type { HostAgentOptions } from './options.ts';
 
 /** Limit on the total size of a container's log files. */
 const LOG_MAX_BYTES = 10 * 1024 ** 2;
@@ -50,6 +51,8 @@ export type EngineEffect = Exclude<Effect, { type: 'free' | 'timeline' | 'check'
 export interface ExecutorDeps {
   readonly teamOf?: ((stack: string) => string | undefined) | undefined;
   readonly stackIdOf?: ((stack: string) => string) | undefined;
+  readonly labelsOf?: HostAgentOptions['labelsOf'] | undefined;
+  readonly beforeStart?: HostAgentOptions['beforeStart'] | undefined;
   readonly clock: Clock;
   readonly engine: Engine;
   readonly images: ImageFetcher;
@@ -153,7 +156,7 @@ export class Executor {
     const setup = (await network?.attach(identity, signal)) ?? {};
     const stackId = this.#deps.stackIdOf?.(identity.stack);
     const labels = encodeLabels(identity, meshId, network?.addressesOf(identity.containerId), stackId);
-    const alone = { ...request, ...setup, labels };
+    const alone = { ...request, ...setup, labels: { ...labels, ...this.#deps.labelsOf?.(identity) } };
     const wanted = await extraCreator.create(identity, alone, (extra) => this.#requestOf(extra), signal);
     return this.#createsAndStarts.run(
       async () => ({ engineId: await engine.create(wanted, signal) }),
@@ -211,6 +214,7 @@ export class Executor {
     await this.#deps.logs()?.prepare(identity, signal);
     await this.#grants.check(identity.spec, signal);
     await network?.beforeStart(identity, engineId, signal);
+    await this.#deps.beforeStart?.(identity, signal);
     const onEngine = () => engine.start(engineId, signal);
     const onNetwork = () => network?.guardStart(identity, onEngine) ?? onEngine();
     const team = this.#deps.teamOf?.(identity.stack);

@@ -1,9 +1,11 @@
 import type { WithExtensions } from '../../foundation/lib/extensions.ts';
 import {
   beforeContainerRemoval,
+  beforeContainerStart,
   containerConfinement,
   containerFiles,
   containerImages,
+  containerLabels,
   containerLogs,
   containerNetwork,
   containerReadiness,
@@ -39,6 +41,10 @@ export function extendedOptions({ extensions }: WithExtensions) {
     awaitedPorts: (container) => readiness().awaitedPorts(container),
     isDownForPortChange: (...args) => readiness().isDownForPortChange(...args),
     isWaking: (container) => readiness().isWaking(container),
+    labelsOf: (container) => Object.assign({}, ...extensions.all(containerLabels).map((read) => read(container))),
+    async beforeStart(...args) {
+      for (const hook of extensions.all(beforeContainerStart)) await hook(...args);
+    },
     async beforeRemove(...args) {
       await Promise.all(extensions.all(beforeContainerRemoval).map((hook) => hook(...args)));
     },

@@ -58,6 +58,21 @@ export const containerReadiness = definePoint<Provided<'awaitedPorts' | 'isDownF
   isExclusive: true,
 });
 
+export const containerLabels = definePoint<NonNullable<HostAgentOptions['labelsOf']>>({
+  name: 'runtime.containerLabels',
+  description: "Returns labels that replace those of a new container's spec",
+});
+
+export const beforeContainerStart = definePoint<NonNullable<HostAgentOptions['beforeStart']>>({
+  name: 'runtime.beforeContainerStart',
+  description: 'Runs before every start of a container',
+});
+
+export const hostRule = definePoint<GuardedHostCallsDeps['whyNotOn']>({
+  name: 'runtime.hostRule',
+  description: "Says why a host may not bid for an app's replicas",
+});
+
 export const beforeContainerRemoval = definePoint<NonNullable<HostAgentOptions['beforeRemove']>>({
   name: 'runtime.beforeContainerRemoval',
   description: 'Runs before a container is removed, while its output can still be read',

@@ -39,6 +39,8 @@ export interface GuardedHostCallsDeps
   readonly specOfAsk: (requirement: Ask['requirement']) => ResolvedSpec | undefined;
   /** Checks whether a replica uses host options that its team may use only on its own hosts. */
   readonly needsOwnHost: (replica: OfferedReplica) => boolean;
+  /** Returns why a host may not get the replicas of an app, if a later module has a reason. */
+  readonly whyNotOn: (app: Pick<Award, 'stack' | 'app'>, hostId: HostId) => Message | undefined;
 }
 
 /** Offers a host only what it may be trusted with, corrects the bids of workers, and records what they are awarded. */
@@ -89,11 +91,14 @@ export class GuardedHostCalls extends HostCalls {
     const { view, hostChanges, specOfAsk } = this.#deps;
     const { requirement } = ask;
     const host = view.host(hostId);
-    if (host === undefined || (host.worker === undefined && requirement.cluster === 'default')) return send();
+    if (host === undefined) return send();
     const refuse = (...why: [Parameters<typeof refusal>[1], Message]): Bid => ({
       ok: false,
       refusal: refusal({ id: hostId, name: host.name }, ...why),
     });
+    const reason = this.#deps.whyNotOn(requirement, hostId);
+    if (reason !== undefined) return refuse('constraint', reason);
+    if (host.worker === undefined && requirement.cluster === 'default') return send();
     const untrusted = this.#whyUntrusted(
       hostId,
       { ...requirement, spec: specOfAsk(requirement) },

@@ -160,6 +160,8 @@ export class HostAgent implements HostService {
     this.#executor = new Executor({
       teamOf: options.teamOf,
       stackIdOf: options.stackIdOf,
+      labelsOf: options.labelsOf,
+      beforeStart: options.beforeStart,
       extras: this.#extras,
       extraCreator: new ExtraCreator({ engine, meshId: identity.meshId, arch: () => this.#facts?.arch ?? '' }),
       extraRemover: this.#extraRemover,

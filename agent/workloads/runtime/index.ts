@@ -25,7 +25,7 @@ import { defineAssignments } from './define-assignments.ts';
 import { DiskShortage } from './disk-guard/disk-shortage.ts';
 import { EngineCleaner } from './engine-cleaner.ts';
 import { extendedOptions } from './extended-options.ts';
-import { ownHostRule } from './extension-points.ts';
+import { hostRule, ownHostRule } from './extension-points.ts';
 import { GuardedHostCalls, type GuardedHostCallsDeps } from './guarded-host-calls.ts';
 import { HostAgent } from './host-agent.ts';
 import type { HostCalls } from './host-calls.ts';
@@ -113,7 +113,11 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
     onEvent: (event) => events.record({ ...event, host: hostId }),
   });
   const hostCalls = new GuardedHostCalls(
-    { ...deps, needsOwnHost: (replica) => deps.extensions.one(ownHostRule)(replica) },
+    {
+      ...deps,
+      needsOwnHost: (replica) => deps.extensions.one(ownHostRule)(replica),
+      whyNotOn: (...args) => deps.extensions.all(hostRule).flatMap((rule) => rule(...args) ?? [])[0],
+    },
     host,
   );
   defineAssignments(deps, hostCalls);

@@ -93,6 +93,10 @@ export interface HostAgentOptions {
   readonly containerLogs?: () => ContainerLogs | undefined;
   /** Connects to the volumes module. Not called before `start`. */
   readonly containerVolumes?: () => ContainerVolumes;
+  /** Returns labels that replace those of a new container's spec. */
+  readonly labelsOf?: (identity: ContainerIdentity) => Readonly<Record<string, string>>;
+  /** Runs before every start, and fails it by throwing a ShoalError. */
+  readonly beforeStart?: (identity: ContainerIdentity, signal: AbortSignal) => Promise<void>;
   /** Returns the `confinedTo` of a new replica, given its team's current grants. */
   readonly confinementOf?: (replica: ContainerIdentity, awardedTeam: string | undefined) => string[] | undefined;
   readonly volumeQuotaBytesOf?: (team: string) => number | undefined;

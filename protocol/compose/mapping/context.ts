@@ -13,6 +13,8 @@ export interface MapOptions {
   readonly routes?: readonly string[] | undefined;
   /** Checks whether the stack has a secret. */
   readonly hasSecret?: (name: string) => boolean;
+  /** Checks whether an absolute path of the host was adopted as a volume of the stack. */
+  readonly isVolume?: (path: string) => boolean;
   readonly linkedVariables?: readonly string[] | undefined;
 }
 

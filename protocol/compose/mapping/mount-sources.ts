@@ -19,6 +19,8 @@ type Source =
       readonly volume: Volume;
       readonly isAnonymous?: boolean;
       readonly isMultiWriter?: boolean;
+      /** Whether it stands for an absolute path. */
+      readonly isAdopted?: boolean;
     }
   | { readonly kind: 'host' | 'file'; readonly path: string }
   | { readonly kind: 'directory'; readonly path: string; readonly files: readonly string[] };
@@ -52,7 +54,7 @@ export function resolveMounts(context: Context, apps: readonly App[]): Mount[] {
         .items()
         .flatMap((field) => {
           const target = posix.resolve('/', field.get('target').text() ?? '');
-          const source = sourceOf(context, service, field, target);
+          const source = withAdoptedPath(context, field, sourceOf(context, service, field, target));
           return source
             ? { app, service, field, target, source, isReadOnly: field.get('read_only').flag() ?? false }
             : [];
@@ -65,6 +67,14 @@ export function resolveMounts(context: Context, apps: readonly App[]): Mount[] {
     ...(source.kind === 'local' && { localPath: source.path }),
     source: source.kind === 'local' ? localSourceOf(context, { ...mount, source }, locals) : source,
   }));
+}
+
+/** Replaces an absolute path with the volume that it became in an adoption. That volume may have moved to another host since. */
+function withAdoptedPath(context: Context, field: Field, source: Source | LocalPath | undefined): typeof source {
+  if (source?.kind !== 'host' || !context.isVolume?.(source.path)) return source;
+  const volume = { name: hashedName(source.path), at: field.at };
+  field.note(msg('mapping.adopted-path', { path: source.path, volume: volume.name }));
+  return { kind: 'volume', volume, isAdopted: true };
 }
 
 function sourceOf(context: Context, service: Field, field: Field, target: string): Source | LocalPath | undefined {

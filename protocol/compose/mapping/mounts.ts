@@ -47,7 +47,7 @@ export function mapMounts(context: Context, service: Field, all: readonly Mount[
         name: source.volume.name,
         target,
         ...(mount.isReadOnly && { readOnly: true }),
-        ...(localPath && { noCopy: true }),
+        ...((localPath || source.isAdopted) && { noCopy: true }),
         ...(context.root.get('volumes', field.get('source').text() ?? '', 'x-shoal', 'backup').flag() === false && {
           noBackup: true,
         }),

@@ -97,12 +97,15 @@ export function definitionsOf(service: Field, findApp: AppFinder): Definitions {
   );
 }
 
+/** Dokploy's labels name this middleware, which its own Traefik defines. */
+const FILE_MIDDLEWARE = new Map([['redirect-to-https@file', { isRedirected: true }]]);
+
 function resolve(names: readonly string[], defined: Definitions): Middleware[] {
   const pending = names.slice(0, MIDDLEWARE_MAX + 1);
   const found: Middleware[] = [];
   for (let step = 0, name = pending.shift(); name !== undefined; step++, name = pending.shift()) {
     if (step === MIDDLEWARE_MAX) return [...found, { name, effect: undefined }];
-    const definition = defined.get(localName(name)) ?? [{ name, effect: undefined }];
+    const definition = defined.get(localName(name)) ?? [{ name, effect: FILE_MIDDLEWARE.get(name) }];
     if ('chain' in definition) pending.unshift(...definition.chain.slice(0, MIDDLEWARE_MAX));
     else found.push(...definition);
   }

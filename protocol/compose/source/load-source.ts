@@ -35,6 +35,7 @@ interface Target {
   readonly stack: string;
   readonly stackId?: string;
   readonly hasSecret: (name: string) => boolean;
+  readonly isVolume?: (path: string) => boolean;
   readonly linkedVariables?: readonly string[] | undefined;
 }
 

@@ -7,7 +7,7 @@ import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
 import { VolumeSharing } from '../workloads/version.ts';
 import { DriverName, PluginRequest, StoredPlugin } from './volume-plugin.ts';
 
-const DockerVolumeName = Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9_.-]+$', maxLength: 255 });
+export const DockerVolumeName = Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9_.-]+$', maxLength: 255 });
 const hostChoice = (description: string) => Type.String({ minLength: 1, maxLength: 128, description });
 
 export const NfsShare = Type.Object(
@@ -132,6 +132,10 @@ export const VolumeCopy = Type.Object({
   /** True while there is nothing to keep: the copy is empty, and is for an image's `VOLUME` or an app that has not started. */
   isDisposable: Type.Optional(Type.Boolean()),
   isAdopted: Type.Optional(Type.Boolean()),
+  /** True if it came with an adopted project. A mesh admin has chosen it, so its team needs no grant. */
+  isFromHost: Type.Optional(Type.Boolean()),
+  /** Present if the Docker volume stands for this directory of its host. Shoal never deletes it, and copies no files to it. */
+  directory: Type.Optional(Type.String({ maxLength: 1_024 })),
   /** True if its host no longer finds the Docker volume. */
   isMissing: Type.Optional(Type.Boolean()),
   sizeBytes: Type.Optional(Bytes),
@@ -185,7 +189,7 @@ export const VolumeDeletion = Type.Object({
 });
 export type VolumeDeletion = Type.Static<typeof VolumeDeletion>;
 
-const place = Type.Pick(VolumeCopy, ['hostId', 'hostName', 'dockerName', 'sizeBytes']);
+const place = Type.Pick(VolumeCopy, ['hostId', 'hostName', 'dockerName', 'directory', 'sizeBytes']);
 
 const StandbyStatus = Type.Object({
   state: Type.Union([Type.Literal('pending'), Type.Literal('current'), Type.Literal('stale')], {

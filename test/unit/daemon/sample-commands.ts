@@ -234,6 +234,17 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'git-stack.push', stack: 'web', trigger: 'manual', ref: 'refs/heads/main', commit: 'a'.repeat(40) },
   { kind: 'git-stack.confirm', stack: 'web', id: `op_${'0'.repeat(26)}`, planDigest: '' },
   { kind: 'stack-forge.set', stack: 'web', tokenSecret: 'forge' },
+  {
+    kind: 'adoption.start',
+    stack: 'web',
+    content: '',
+    digest: '',
+    apps: [],
+    inventory: { apps: [], routes: [], networks: [], volumes: [], secrets: [], pins: {} },
+    adoption: { hostId, hostName: 'h1', project: 'web', containers: [], sharedNetworks: [], volumes: [] },
+  },
+  { kind: 'adoption.undo', stack: 'web' },
+  { kind: 'adoption.finish', stack: 'web' },
   { kind: 'stack.rename', stack: 'web', name: 'store' },
   {
     kind: 'stack.fork',

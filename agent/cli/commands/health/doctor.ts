@@ -15,7 +15,7 @@ import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import { certificateWarningsOf } from '../../certificate-warnings.ts';
 import { CliError, nextStep } from '../../cli-error.ts';
 import type { Api } from '../../client/api.ts';
-import { hostSettings } from '../../client/host-settings.ts';
+import { dockerSocketOf, hostSettings } from '../../client/host-settings.ts';
 import { isLocalWorker, localAgent } from '../../client/local-agent.ts';
 import type { CommandModule, Handle } from '../../command-module.ts';
 import { listWithPorts } from '../../deploy-routes.ts';
@@ -134,7 +134,7 @@ function localChecks({ transport }: Api): Check[] {
 /** Checks whether the local Docker engine, if there is one, pulls through the mesh. */
 async function engineChecks({ io }: Session, shouldConfigure: boolean): Promise<Check[]> {
   const env = hostSettings(io.env);
-  const socket = env.DOCKER_HOST?.replace(/^unix:\/\//, '') ?? env.SHOAL_DOCKER_SOCKET ?? '/var/run/docker.sock';
+  const socket = dockerSocketOf(env);
   if (!existsSync(socket) || !statSync(socket).isSocket()) {
     if (shouldConfigure) throw new CliError(exitCodes.notFound, `no Docker engine found at ${socket}`);
     return [{ ok: true, what: 'no local Docker engine (the CLI does not need one)' }];

@@ -191,6 +191,7 @@ async function showVolume(session: Session, _flags: object, args: readonly strin
     ['driver options', plugin && (plugin.hasOptions ? 'encrypted' : 'none')],
     ['nfs options', nfs?.options?.join(',')],
     ['docker volume', volume.dockerName],
+    ['directory', volume.directory],
     ['size', sizeOf(volume)],
     ['sharing', volume.sharing],
     ['multi-writer', volume.multiWriter === true ? 'yes' : 'no'],

@@ -9,13 +9,14 @@ import type { PluginState } from '../../../../protocol/schemas/storage/volume-pl
 import { compareText } from '../../lib/core/order.ts';
 import { readSlices } from '../../lib/read-slices.ts';
 import type { EngineUsage, ListedImage } from '../core/engine-usage.ts';
+import { directoryOf } from '../directory-volume.ts';
 import type {
   ContainerExport,
+  ContainerNames,
   CreateContainer,
   CreateVolume,
   DockerVolume,
   Engine,
-  EngineAttachment,
   EngineContainer,
   EngineEndpoint,
   EngineEvent,
@@ -24,11 +25,13 @@ import type {
   EngineNetwork,
   Exec,
   ExecRequest,
+  ExtraAttachment,
   HealthcheckState,
   LogMessage,
   LogRange,
   PullProgress,
   RegistryLogin,
+  ServiceChange,
   VolumeUser,
 } from '../engine.ts';
 import { HELPER_PREFIX, SUBSCRIBED } from '../engine.ts';
@@ -48,6 +51,7 @@ import { readLog } from './read-log.ts';
 import type { ContainerStorage } from './storage.ts';
 import { storageOf } from './storage.ts';
 import { createOptionsWithSubpaths } from './subpaths.ts';
+import { changedService } from './swarm-services.ts';
 import type { ManagedPlugin } from './volume-plugins.ts';
 import { addressOfManaged, findDisconnectedPaths, findUnmanaged, probeAddress } from './volume-plugins.ts';
 import { declaredPaths, isVolumeName, usersOf, volumeOf } from './volumes.ts';
@@ -338,13 +342,38 @@ export class DockerEngine implements Engine {
       );
   }
 
-  async connect(engineId: string, { network, address }: EngineAttachment, signal: AbortSignal): Promise<void> {
+  async connect(engineId: string, { network, address, aliases }: ExtraAttachment, signal: AbortSignal): Promise<void> {
     const { NetworkSettings } = await this.#read(signal, (abortSignal) =>
       this.#docker.getContainer(engineId).inspect({ abortSignal }),
     );
     if (NetworkSettings.Networks[network] !== undefined) return;
-    const options = { Container: engineId, EndpointConfig: { IPAMConfig: { IPv4Address: address } } };
+    // Docker would accept a missing network for a stopped container, which then could not start.
+    await this.#read(signal, () => this.#docker.getNetwork(network).inspect());
+    const endpoint = {
+      ...(address && { IPAMConfig: { IPv4Address: address } }),
+      ...(aliases && { Aliases: [...aliases] }),
+    };
+    const options = { Container: engineId, EndpointConfig: endpoint };
     await this.#call('start', WRITE_MS, signal, () => this.#docker.getNetwork(network).connect(options));
+  }
+
+  async disconnect(engineId: string, network: string, signal: AbortSignal): Promise<void> {
+    if ((await this.networksOf(engineId, signal)).every((each) => each.network !== network)) return;
+    const options = { Container: engineId, Force: true };
+    await this.#call('change', WRITE_MS, signal, () => this.#docker.getNetwork(network).disconnect(options));
+  }
+
+  async networksOf(engineId: string, signal: AbortSignal): Promise<readonly ContainerNames[]> {
+    const found = await this.#read(signal, (abortSignal) =>
+      this.#docker.getContainer(engineId).inspect({ abortSignal }),
+    ).catch((error: unknown) => undefinedIf('not-found', error));
+    const service = found?.Config.Labels?.['com.docker.swarm.service.name'];
+    const own = [found?.Name.slice(1) ?? [], service ?? []].flat();
+    return Object.entries(found?.NetworkSettings.Networks ?? {}).map(([network, { IPAddress, Aliases }]) => ({
+      network,
+      address: IPAddress,
+      names: [...own, ...(Aliases ?? [])],
+    }));
   }
 
   async networkNamespaceOf(engineId: string, signal: AbortSignal): Promise<string | undefined> {
@@ -369,11 +398,11 @@ export class DockerEngine implements Engine {
     return this.#inspectVolume(name, signal).then(volumeOf, (error: unknown) => undefinedIf('not-found', error));
   }
 
-  /** Returns the host directory of a plain volume, or undefined if there is no such volume. */
+  /** Returns the host directory of a plain volume or of one that stands for a directory, or undefined if there is no such volume. */
   async volumePath(name: string, signal: AbortSignal): Promise<string | undefined> {
     if (!isVolumeName(name)) return undefined;
     const found = await this.#inspectVolume(name, signal).catch((error: unknown) => undefinedIf('not-found', error));
-    return found !== undefined && volumeOf(found).isPlain ? found.Mountpoint : undefined;
+    return found && (volumeOf(found).isPlain ? found.Mountpoint : directoryOf(found.Labels));
   }
 
   #inspectVolume(name: string, signal: AbortSignal): Promise<Docker.VolumeInspectInfo> {
@@ -510,11 +539,39 @@ export class DockerEngine implements Engine {
     return healthcheckStateOf(await this.#read(signal, (abortSignal) => container.inspect({ abortSignal })));
   }
 
-  async remove(engineId: string, signal: AbortSignal): Promise<void> {
+  async setRestartPolicy(engineId: string, policy: string, signal: AbortSignal): Promise<void> {
+    const [name, retries = 0] = policy.split(':');
+    const options = { RestartPolicy: { Name: name, MaximumRetryCount: Number(retries) } };
+    await this.#call('change', WRITE_MS, signal, () => this.#docker.getContainer(engineId).update(options));
+  }
+
+  async updateService(name: string, change: ServiceChange, signal: AbortSignal): Promise<void> {
+    const service = this.#docker.getService(name);
+    const { Spec, Version } = await this.#read(signal, () => service.inspect());
+    // Without `_query` and `_body`, dockerode also puts the spec into the URL, with its variables.
+    const request = { _query: { version: Version.Index }, _body: changedService(Spec, change) };
+    await this.#call('change', WRITE_MS, signal, () => service.update(request));
+  }
+
+  async removeService(name: string, signal: AbortSignal): Promise<void> {
+    await this.#call('change', WRITE_MS, signal, () => this.#docker.getService(name).remove()).catch((error: unknown) =>
+      undefinedIf('not-found', error),
+    );
+  }
+
+  remove(engineId: string, signal: AbortSignal): Promise<void> {
+    return this.#remove(engineId, true, signal);
+  }
+
+  removeKeepingVolumes(engineId: string, signal: AbortSignal): Promise<void> {
+    return this.#remove(engineId, false, signal);
+  }
+
+  async #remove(engineId: string, deletesVolumes: boolean, signal: AbortSignal): Promise<void> {
     const container = this.#docker.getContainer(engineId);
     try {
       await this.#call('change', WRITE_MS, signal, (abortSignal) =>
-        container.remove({ force: true, v: true, abortSignal }),
+        container.remove({ force: true, v: deletesVolumes, abortSignal }),
       );
     } catch (error) {
       // `conflict` means that another removal is already in progress.

@@ -4,6 +4,7 @@ import type { StackRequest } from '../../../../protocol/schemas/stacks/stack.ts'
 import type { StackApp, StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { ForkChanges } from './fork-changes.ts';
+import type { ImagePin } from './image-pins.ts';
 import type { Change, Fields } from './overrides/fields.ts';
 import type { Promoted } from './promoted.ts';
 import type { ReleaseCommandTurn } from './release-command-order.ts';
@@ -71,6 +72,8 @@ export type StoredSource = StackSource & {
   /** The apps that got their image from a build definition, each with the image that its file named then. */
   readonly builtApps?: Readonly<Record<string, string>> | undefined;
   readonly template?: TemplateState | undefined;
+  /** The images of an adopted project that only its host had. They stay until the files name others, or a deploy pulls. */
+  readonly adoptedImages?: readonly ImagePin[] | undefined;
 };
 
 /** Everything that a deploy does, and how to undo it. Any steward can perform it without planning again. */

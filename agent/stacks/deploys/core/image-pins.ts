@@ -1,5 +1,5 @@
 import { extrasOf, MAIN, mapExtras, pinnedImageOf } from '../../../../protocol/extra-containers.ts';
-import { parseImageReference } from '../../../../protocol/image-reference.ts';
+import { isRepository, parseImageReference } from '../../../../protocol/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackApp } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { Version, VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
@@ -11,6 +11,8 @@ export interface ContainerImage {
   readonly container: string;
   readonly image: string;
   readonly digest: string | undefined;
+  /** Present if the digest is in this repository of the mesh, although `image` names another. */
+  readonly repository?: string;
 }
 
 /** An image that is deployed in place of `inFile`, for as long as the files name that. */
@@ -26,12 +28,12 @@ type Pinned = Pick<Version, 'resolvedImage' | 'extraImages'> & { readonly spec: 
 
 export const containerImagesOf = (app: string, version: Pinned): ContainerImage[] =>
   [{ name: MAIN, image: version.spec.image }, ...extrasOf<{ name: string; image: string }>(version.spec)].map(
-    ({ name, image }) => ({
-      app,
-      container: name,
-      image,
-      digest: (name === MAIN ? version.resolvedImage : pinnedImageOf(version, name))?.split('@')[1],
-    }),
+    ({ name, image }) => {
+      const [repository = '', digest] =
+        (name === MAIN ? version.resolvedImage : pinnedImageOf(version, name))?.split('@') ?? [];
+      const isMoved = isRepository(repository) && !/^[^/]*[.:]/.test(repository) && !image.includes(repository);
+      return { app, container: name, image, digest, ...(isMoved && { repository }) };
+    },
   );
 
 /** Pins the containers of some apps to the images that have the same app and container. */
@@ -66,11 +68,11 @@ export function applyPins(declared: StackApp, pins: readonly ImagePin[], deploye
     };
   };
   const running = deployed ? containerImagesOf(name, deployed) : [];
-  const lookup = withImages(({ container, image, digest }) =>
+  const lookup = withImages(({ container, image, digest, repository = parseImageReference(image)?.name }) =>
     digest === undefined ||
     running.some((each) => each.container === container && each.image === image && each.digest === digest)
       ? image
-      : `${parseImageReference(image)?.name}@${digest}`,
+      : `${repository}@${digest}`,
   );
   const pinned = withImages(({ image }) => image);
   return {

@@ -8,6 +8,7 @@ import { runningOperationsOf } from '../../../foundation/operations/core/locks.t
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';
 
 const titles = {
+  'stack-adopt': 'operation-kinds.stack-adopt',
   'stack-bin': 'operation-kinds.stack-bin',
   'stack-undelete': 'operation-kinds.stack-undelete',
   'stack-deploy': 'operation-kinds.stack-deploy',

@@ -53,6 +53,7 @@ export const pendingUpdates = (
       stored,
       seedId: isRollback ? stored : (seed?.id ?? stored),
       hostId: copy.hostId,
+      adopted: copy.directory && { directory: copy.directory, host: copy.hostName },
     };
   });
 type Update = ReturnType<typeof pendingUpdates>[number];
@@ -66,6 +67,10 @@ function review(draft: Draft, { stack, comparisons, isRollback }: DirectoriesInp
   };
   if (isRollback && update.seedId === undefined) return refuse(msg('stacks.directory-expired', { path }));
   const comparison = comparisons.get(name) ?? { reason: msg('catalog.not-synced') };
+  if (update.adopted) {
+    const isSame = !comparisons.has(name) || ('written' in comparison && comparison.written.length === 0);
+    return !isSame && refuse(msg('stacks.directory-adopted', { path, ...update.adopted }));
+  }
   if ('reason' in comparison) return overwrites || refuse(msg('stacks.directory-unchecked', { path, ...comparison }));
   const { conflicts, written, removed } = comparison;
   const names = listing.isComplete || update.stored ? written : [...written, '...'];

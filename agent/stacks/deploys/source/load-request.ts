@@ -5,6 +5,7 @@ import type { ProjectFiles } from '../../../../protocol/compose/project.ts';
 import { replacesFiles } from '../../../../protocol/compose/source/load-source.ts';
 import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import type { StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { SeedItem } from '../../../../protocol/seed-archive.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
@@ -66,6 +67,21 @@ function runningImagesOf(
     return version ? pinsOf([{ name, spec: { ...spec, image } }], containerImagesOf(name, version)) : [];
   });
 }
+
+/** Returns the adopted images that the files still name. */
+const keptImagesOf = (
+  { adoptedImages = [] }: StoredSource,
+  request: PlanRequest,
+  { apps }: StackDocument,
+): ImagePin[] =>
+  adoptedImages.filter(({ app, container, inFile }) => {
+    const { spec, pull = request.pull } = apps.find(({ name }) => name === app) ?? {};
+    return (
+      spec &&
+      !pull &&
+      containerImagesOf(app, { spec }).some((each) => each.container === container && each.image === inFile)
+    );
+  });
 
 /**
  * Returns who wrote the files of a request, unless that is its user. Files stay foreign until a user has replaced them all.
@@ -130,11 +146,17 @@ export async function loadRequest(
     );
   const readDirectory = promoted?.readDirectory ?? directoriesOf(request, loaded);
   const pins = request.pull && !promoted ? [] : (source.promoted?.images ?? []);
+  const { takeover } = request;
+  const adopted = takeover?.pins ?? keptImagesOf(stored, request, document);
+  const adoptedImages = adopted.filter(({ repository }) => repository !== undefined);
+  for (const { app: name, image } of takeover ? [] : adopted)
+    notices.push(notice('note', msg('stacks.adopted-image', { name, image })));
   return {
     source: {
       ...source,
       promoted: source.promoted && { ...source.promoted, images: pins },
       foreign: foreignOriginOf(given, stored, source),
+      adoptedImages: adoptedImages.length > 0 ? adoptedImages : undefined,
     },
     notices,
     facts,
@@ -142,7 +164,7 @@ export async function loadRequest(
     readDirectory,
     document: await withListings(document, request.compose?.directories ?? [], readDirectory),
     settingsId: saved.id ?? '',
-    pins: [...runningImagesOf(loader, given), ...pins],
-    unbuilt: unbuilt.map(({ image }) => image),
+    pins: [...runningImagesOf(loader, given), ...pins, ...adopted],
+    unbuilt: [...unbuilt.map(({ image }) => image), ...(takeover?.missingImages ?? [])],
   };
 }

@@ -1,4 +1,5 @@
 import { Errors } from 'typebox/value';
+import { hashedName } from '../../../../protocol/compose/mapping/names.ts';
 import { noticeOf } from '../../../../protocol/compose/notices.ts';
 import { type LoadedSource, loadSource, replacesFiles } from '../../../../protocol/compose/source/load-source.ts';
 import {
@@ -18,6 +19,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import { StackDocument, type StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackExport, StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
+import { readVolume } from '../../../storage/volumes/core/copies.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import { noDeploysOf } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
@@ -73,13 +75,15 @@ export class StackLoader {
   }
 
   /** Loads the source with the changes of a request. Problems of the files are notices. @throws ShoalError if the request is invalid */
-  load({ compose = {}, tree, commit }: PlanRequest, stored = this.stored): LoadedStack {
+  load({ compose = {}, tree, commit, takeover }: PlanRequest, stored = this.stored): LoadedStack {
     const { stack, deps } = this;
     const change = { ...this.check(compose), tree, commit };
     if (!replacesFiles(change) && !hasFiles(stored)) throw this.noFiles();
     const hasSecret = (name: string) => liveSecret(deps.records, stack, name) !== undefined;
     const linkedVariables = linksOf(deps.records, stack).map(({ env }) => env);
-    const target = { stack, stackId: stackIdOf(deps.records, stack), hasSecret, linkedVariables };
+    const isVolume = (path: string) =>
+      takeover?.directories.includes(path) ?? readVolume(deps.records, stack, hashedName(path)) !== undefined;
+    const target = { stack, stackId: stackIdOf(deps.records, stack), hasSecret, isVolume, linkedVariables };
     const { changes, document, ...loaded } = loadSource(stored, change, target);
     const promoted = replacesFiles(change) ? undefined : stored.promoted && withoutRoutes(stored.promoted, compose);
     const { variables } = loaded.source;

@@ -93,9 +93,14 @@ export function convertOldCopy(
     return refuseField('already-exists', '/name', msg('volumes.exists', { volume: `${stack}/${name}` }));
   if (view.list(volumeRecords.prefix(stack)).length >= limits.volumesPerStack)
     return refuse('conflict', msg('volumes.too-many', { max: limits.volumesPerStack }));
-  const { id, hostId, hostName, dockerName, sizeBytes = 0, isAdopted } = found.copy;
+  const { id, hostId, hostName, dockerName, sizeBytes = 0, isAdopted, isFromHost, directory } = found.copy;
+  const origin = {
+    ...(isAdopted && { isAdopted }),
+    ...(isFromHost && { isFromHost }),
+    ...(directory && { directory }),
+  };
   const volume: VolumeRecord = { stack, name, sharing: 'shared', createdAt: timestamp(context) };
-  const copy = { stack, volume: name, id, hostId, hostName, dockerName, sizeBytes, ...(isAdopted && { isAdopted }) };
+  const copy = { stack, volume: name, id, hostId, hostName, dockerName, sizeBytes, ...origin };
   return accept({}, volumeWrite(volume), copyWrite({ ...copy, generation: 1 }), {
     key: copyKey(found.copy),
     value: undefined,

@@ -12,10 +12,11 @@ import { type HostStates, problemOfCopy } from './locations.ts';
 import { usesOf, workloadsOf } from './mounts.ts';
 import { isOldCopy } from './standby-copies.ts';
 
-const placeOf = ({ hostId, hostName, dockerName, sizeBytes }: VolumeCopy) => ({
+const placeOf = ({ hostId, hostName, dockerName, directory, sizeBytes }: VolumeCopy) => ({
   hostId,
   hostName,
   dockerName,
+  ...(directory && { directory }),
   ...(sizeBytes !== undefined && { sizeBytes }),
 });
 

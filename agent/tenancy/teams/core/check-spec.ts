@@ -45,7 +45,7 @@ export const gpuVariablesOf = (spec: VersionSpec): string[] =>
 export const adoptedVolumesOf = (view: CatalogView, spec: VersionSpec, stack: string): string[] =>
   containersOf(spec).flatMap(({ extra, pointer }) =>
     pointersWhere(extra.volumes, `${pointer}/volumes`, ({ name }) =>
-      view.list(copyRecords.prefix(stack, name)).some(({ value }) => value.isAdopted),
+      view.list(copyRecords.prefix(stack, name)).some(({ value }) => value.isAdopted && !value.isFromHost),
     ),
   );
 

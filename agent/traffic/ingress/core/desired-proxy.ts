@@ -25,6 +25,8 @@ export interface DesiredProxyInput {
   readonly gateway: string;
   /** Whether the selector matches this host. Other hosts serve only internal routes. */
   readonly isSelected: boolean;
+  /** Whether ports 80 and 443 are left to another proxy. */
+  readonly areWebPortsTaken?: boolean;
   readonly isDraining: boolean;
   /** The zones of the ingress hosts, if there are several. */
   readonly locality?: Locality | undefined;
@@ -70,6 +72,7 @@ export function desiredProxy(input: DesiredProxyInput): ProxyState {
   // Ports 80 and 443 are left to other programs until they are needed.
   const servesNames =
     isSelected &&
+    !input.areWebPortsTaken &&
     (isChallengePortNeeded ||
       (domain ?? proxyProtocolPorts) !== undefined ||
       passthroughs.length > 0 ||

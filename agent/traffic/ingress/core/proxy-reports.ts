@@ -16,7 +16,17 @@ import { appKeyOf, type RouteTable } from './route-table.ts';
 const HOSTS_NAMED_MAX = 5;
 /** An older operation gets no warning, because the proxies of today say nothing about it. */
 const WARNS_FOR_MS = 10 * 60_000;
-const ROLLOUTS = ['deploy', 'upgrade', 'restart', 'rollback', 'scale', 'stack-deploy', 'stack-rollback', 'stack-fork'];
+const ROLLOUTS = [
+  'deploy',
+  'upgrade',
+  'restart',
+  'rollback',
+  'scale',
+  'stack-deploy',
+  'stack-rollback',
+  'stack-fork',
+  'stack-adopt',
+];
 
 /** The report of a live host's proxy. */
 export interface HostReport extends ProxyReport {

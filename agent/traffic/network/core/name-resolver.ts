@@ -86,6 +86,7 @@ export class NameResolver {
   readonly #containersByAddress = new MultiMap<string, NetworkContainer>();
   readonly #entries = new MultiMap<string, Entry>();
   #lostHosts = new Set<string>();
+  #dnsClients: NetworkState['dnsClients'];
 
   constructor(state: NetworkState) {
     this.#range = state.range;
@@ -94,7 +95,9 @@ export class NameResolver {
   }
 
   /** Replaces the names of the apps in an update. */
-  update({ settings: { peers }, apps }: NetworkUpdate): void {
+  update({ settings, apps }: NetworkUpdate): void {
+    const { peers, dnsClients } = settings;
+    if (dnsClients !== undefined) this.#dnsClients = dnsClients ?? undefined;
     if (peers) this.#lostHosts = new Set(peers.flatMap(({ hostId, isLost }) => (isLost ? hostId : [])));
     for (const [key, { app, containers }] of apps) {
       this.#index(key, 'delete');
@@ -118,7 +121,11 @@ export class NameResolver {
     if (!this.isClient(clientAddress)) return { kind: 'refuse' };
     const client = this.#containerAt(clientAddress);
     const name = queryName.toLowerCase();
-    const resolution = this.#reverse(name, client) ?? this.#forward(name, client) ?? this.#onNetwork(name, client);
+    const resolution =
+      this.#reverse(name, client) ??
+      this.#forward(name, client) ??
+      this.#onNetwork(name, client) ??
+      this.#outside(name, clientAddress);
     // `.invalid` never exists (RFC 6761). Internal containers get NXDOMAIN, because musl ignores REFUSED and waits 5 seconds.
     return resolution ?? { kind: client?.isInternal === true || name.endsWith('.invalid') ? 'not-found' : 'forward' };
   }
@@ -163,6 +170,12 @@ export class NameResolver {
     const network = name.slice(at + 1).replaceAll('_', '--');
     if (at < 0 || !client.networks.includes(network)) return undefined;
     return this.#forward(name.slice(0, at), { ...client, networks: [network] });
+  }
+
+  #outside(name: string, clientAddress: string): Resolution | undefined {
+    const { outsideNames = {} } = this.#dnsClients?.find(({ address }) => address === clientAddress) ?? {};
+    const address = Object.hasOwn(outsideNames, name) ? outsideNames[name] : undefined;
+    return address === undefined ? undefined : { kind: 'found', addresses: [address], ttlS: REPLICA_TTL_S };
   }
 
   /** Answers for the whole range of the mesh, because no other server knows it, and many would not respond at all. */

@@ -81,6 +81,8 @@ export interface EgressPolicy {
 /** A container's own DNS settings. App names resolve for it as for any other. */
 export interface DnsClient extends Pick<ContainerOptions, 'dns' | 'dnsSearch' | 'dnsOptions'> {
   readonly address: string;
+  /** The addresses of the containers outside Shoal with which it shares a Docker network, by lowercase name. */
+  readonly outsideNames?: Readonly<Record<string, string>>;
 }
 
 /** Another host. */

@@ -60,6 +60,8 @@ import { SavedState } from './saved-state.ts';
 import { TaskFailures } from './task-failures.ts';
 import { Tunnel } from './tunnel.ts';
 
+/** The routing table, in a container with several networks, for what it sends from its address in the mesh. */
+const REPLY_TABLE = '100';
 const WAITING_ROUNDS_MAX = 16;
 
 /** How much a round checks. Each scope includes the one before it, and starts more programs. */
@@ -235,7 +237,12 @@ export class NetworkService implements Dataplane {
 
   async routeToMesh({ namespacePath, range, gateway, address }: MeshRoute): Promise<void> {
     // The kernel refuses `src` in any namespace but the container's own, so a stale path cannot change other routes.
-    await run('nsenter', [`--net=${namespacePath}`, 'ip', 'route', 'replace', range, 'via', gateway, 'src', address]);
+    const ip = (...args: string[]) => run('nsenter', [`--net=${namespacePath}`, 'ip', ...args]);
+    await ip('route', 'replace', range, 'via', gateway, 'src', address);
+    // A reply to the client of a TCP route must return the way it came. The rule exists already if this is a repair.
+    await ip('route', 'replace', 'default', 'via', gateway, 'src', address, 'table', REPLY_TABLE);
+    await ip('route', 'replace', 'throw', range, 'table', REPLY_TABLE);
+    await ip('rule', 'add', 'from', address, 'table', REPLY_TABLE, 'priority', REPLY_TABLE).catch(() => {});
     this.#dns.release(address);
   }
 

@@ -36,6 +36,7 @@ const DEPLOYS: readonly Operation['kind'][] = [
   'stack-deploy',
   'stack-rollback',
   'stack-fork',
+  'stack-adopt',
 ];
 /** For these errors the failed containers are already removed, so the screen links to their last logs. */
 const EXITS: readonly string[] = ['container-exited', 'container-unhealthy'];

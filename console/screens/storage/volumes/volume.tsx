@@ -66,7 +66,7 @@ function DetailsPanel({ volume }: { readonly volume: Volume }) {
     [t('host.one'), locationOf(volume)],
     [t('volume.nfsOptions'), nfs?.options?.join(', ')],
     [t('volume.driverOptions'), plugin?.hasOptions ? t('volume.driverOptionsHidden') : undefined],
-    [t('volume.dockerName'), volume.dockerName],
+    [t('volume.dockerName'), volume.directory ? `${volume.dockerName} (${volume.directory})` : volume.dockerName],
     [t('column.size'), sizeOf(volume)],
     [t('secret.usedBy'), usersOf(volume)],
     [t('column.image'), image && t('volume.fromImage', { paths: image.path })],

@@ -1,6 +1,10 @@
 import type { calls as english } from '../../../../protocol/messages/calls.ts';
 
 export const calls: Record<keyof typeof english, string> = {
+  'calls.adoption.give-back': '启动旧容器',
+  'calls.adoption.prepare': '检查旧容器',
+  'calls.adoption.remove': '删除旧容器',
+  'calls.adoption.take-over': '停止旧容器',
   'calls.archives.read': '读取存储的数据',
   'calls.archives.verify': '校验存储的数据',
   'calls.audit.copy': '保存审计日志副本',

@@ -3,6 +3,7 @@ import type { MessageCode } from '../../../../protocol/messages/english.ts';
 import { nouns } from '../resources.ts';
 import { access } from './access.ts';
 import { accessLogs } from './access-logs.ts';
+import { adoption } from './adoption.ts';
 import { alerts } from './alerts.ts';
 import { apps } from './apps.ts';
 import { archives } from './archives.ts';
@@ -114,6 +115,7 @@ import { workers } from './workers.ts';
 export const apiMessages: Readonly<Record<MessageCode, string>> = {
   ...access,
   ...accessLogs,
+  ...adoption,
   ...alerts,
   ...apps,
   ...archives,

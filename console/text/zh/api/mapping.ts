@@ -51,6 +51,7 @@ export const mapping = {
   'mapping.seeded-read-only':
     '{path} 过大或并非由普通文件组成，无法分发；它将成为卷“{volume}”，因此相关服务将运行在同一台主机上。',
   'mapping.nested-path': '{path} 和 {parent} 将成为各自独立的副本，写入互不可见；如需共享数据，请挂载同一路径。',
+  'mapping.adopted-path': '{path} 已被接管，现在是卷 {volume}',
   'mapping.data-path': '{path} 是主机上的路径，因此该服务固定在一台主机上。不会向该路径复制任何内容。',
   'mapping.host-path-created': '如果主机上没有 {path}，会将其创建为目录。',
   'mapping.route-flag': '路由“{text}”无效。请使用 APP=NAME:PORT，应用可选：{services}。',

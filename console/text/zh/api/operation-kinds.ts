@@ -1,6 +1,8 @@
 import type { operationKinds as english } from '../../../../protocol/messages/operation-kinds.ts';
 
 export const operationKinds: Record<keyof typeof english, string> = {
+  'operation-kinds.adoption-finish': '删除堆栈 {stack} 的旧容器',
+  'operation-kinds.adoption-undo': '撤销堆栈 {stack} 的接管',
   'operation-kinds.backup': '备份堆栈 {stack}',
   'operation-kinds.backup-check': '检查备份目标 {name}',
   'operation-kinds.backup-prune': '清理备份目标 {name}',
@@ -21,6 +23,7 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.stack-bin': '将堆栈 {stack} 移入回收站',
   'operation-kinds.stack-undelete': '从回收站恢复堆栈 {stack}',
   'operation-kinds.stack-deploy': '部署堆栈 {stack}',
+  'operation-kinds.stack-adopt': '接管堆栈 {stack}',
   'operation-kinds.stack-fork': '创建分叉 {stack}',
   'operation-kinds.stack-remove': '移除堆栈 {stack}',
   'operation-kinds.stack-rename': '将堆栈 {stack} 重命名为 {name}',

@@ -41,6 +41,10 @@ export const stacks = {
     '未从 {path} 复制任何内容，因为其卷没有你的文件的记录，且以下文件不同：{names}；要替换它们，请使用 shoal stack deploy --overwrite {path}',
   'stacks.directory-unchecked': '不会从 {path} 复制任何内容，因为无法与其卷比较：{reason}',
   'stacks.directory-slow': '比较耗时过长；请重试，或不经比较直接复制：shoal stack deploy --overwrite {path}',
+  'stacks.adopted-image':
+    '{name} 继续使用接管时的 {image}。如需更改，请指定其他镜像，或运行：shoal stack deploy --pull',
+  'stacks.directory-adopted':
+    '对 {path} 的更改不会被复制，因为它的卷是 {host} 上被接管的目录 {directory}。请在那里编辑文件，或用 :ro 挂载。',
   'stacks.directory-expired': '该部署中 {path} 的文件已不再保存，因此其卷保持不变；如需恢复，请重新部署这些文件。',
   'stacks.directory-unknown': '无法覆盖 {path}，因为它不是会复制到卷的目录。请使用计划中给出的路径。',
   'stacks.directory-unreadable': '不会从 {path} 复制任何内容，因为无法读取：{reason}',

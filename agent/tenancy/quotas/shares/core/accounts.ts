@@ -56,6 +56,7 @@ export const accountRules: ReadonlyMap<string, Rule> = new Map([
   ...each('builddefs builds buildhooks buildtriggers gitstacks stackpushes stacksettings', byStack),
   ...each('volumes volumecopies volumedeletions seeds databases', byStack),
   ...each('backups drills backupschedules schedulestates restorechunks walarchives walpieces', byStack),
+  ...each('adoptedprojects adoptionhosts', byAdmins),
   ...each('previews pullrequests forges forgestatuses dblinks', byStack),
   ...each('floating', ([stack, app]) => account('stack', app && stack)),
   ...each('namespaces', ([name]) => account('namespace', name)),

@@ -1,0 +1,123 @@
+import { statSync } from 'node:fs';
+import { posix } from 'node:path';
+import { isSystemPath, overlaps } from '../../../protocol/system-paths.ts';
+import { diskFiles } from '../disk-files.ts';
+import type { Container, DockerHost, Mount, Volume } from './docker-host.ts';
+import type { Project, Service } from './projects.ts';
+
+/** A larger file is data, not configuration. */
+const CONFIG_BYTES_MAX = 256 * 1024;
+/** Where programs leave files that they do not need again. */
+const SCRATCH =
+  /^\/(tmp|run|dev|proc|sys|var\/(tmp|run|lock|cache|log))(\/|$)|\/(\.cache|__pycache__)(\/|$)|\.(pid|sock|lock|pyc)$/;
+
+/** What a mount of an old container becomes. */
+export type Data = { readonly service: Service; readonly replica: number; readonly mount: Mount } & (
+  | { readonly kind: 'volume'; readonly name: string }
+  /** NFS, or a volume plugin. */
+  | { readonly kind: 'remote'; readonly name: string; readonly volume: Volume }
+  /** A `directory` becomes a volume, and a `config` is shipped with the stack. */
+  | { readonly kind: 'system' | 'directory' | 'config'; readonly path: string }
+  | { readonly kind: 'stays'; readonly path: string; readonly reason: string }
+);
+
+function volumeOf({ volumes }: DockerHost, { swarm }: Service, name: string): Volume {
+  const { Name: Driver = 'local', Options = null } =
+    swarm?.Spec.TaskTemplate.ContainerSpec.Mounts?.find(({ Source }) => Source === name)?.VolumeOptions?.DriverConfig ??
+    {};
+  return volumes.get(name) ?? { Driver, Options, Mountpoint: '' };
+}
+
+/** Returns the path of the host behind a bind mount, or behind a volume that stands for one. */
+function pathOf({ volumes }: DockerHost, { Type, Name = '', Source }: Mount): string | undefined {
+  const { o = '', device } = volumes.get(Name)?.Options ?? {};
+  const path = Type === 'bind' ? Source : /\br?bind\b/.test(o) ? device : undefined;
+  return path && posix.resolve(path);
+}
+
+/** Returns why a path must stay a path of this host, if it must. */
+function whyStays(
+  path: string,
+  { Created }: Container,
+  isWritten: boolean,
+  directory: string | undefined,
+): string | undefined {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  const isInProject = directory !== undefined && `${path}/`.startsWith(`${directory}/`);
+  if (!stats?.isFile() && !stats?.isDirectory()) return 'it is neither a file nor a directory';
+  if (stats.isFile() && isWritten) {
+    const content = stats.size <= CONFIG_BYTES_MAX ? diskFiles.read(path) : undefined;
+    if (!content?.length || content.includes(0) || stats.mtimeMs > Date.parse(Created))
+      return 'it is a single file that holds data';
+  }
+  if (stats.isFile() || !isWritten) return undefined;
+  if (/^\/(tmp|var\/tmp|var\/log|etc)\//.test(path) && !isInProject && !path.startsWith('/etc/dokploy/'))
+    return 'it belongs to the system';
+  if (/^\/(home\/[^/]+|home|root|srv|opt|mnt|media|var(\/lib)?)$/.test(path)) return 'it holds more than this project';
+  return !isInProject && /^\/(mnt|media)\//.test(path) ? 'it is on a mounted disk' : undefined;
+}
+
+/** Decides what each mount of a project's containers becomes. */
+export function dataOf(host: DockerHost, { services, directory }: Project): Data[] {
+  const own = services.flatMap((service) =>
+    service.containers.flatMap((container, replica) =>
+      container.Mounts.filter(({ Type }) => Type !== 'tmpfs').map((mount) => ({ service, replica, mount, container })),
+    ),
+  );
+  const ids = services.flatMap(({ containers }) => containers.map(({ Id }) => Id));
+  const others = host.containers.filter(({ Id, State }) => State.Running && !ids.includes(Id));
+  const userOf = (test: (mount: Mount) => unknown) => others.find(({ Mounts }) => Mounts.some(test))?.Name;
+  return own.map(({ container, ...use }): Data => {
+    const { Name: name = '', RW } = use.mount;
+    const path = pathOf(host, use.mount);
+    if (path === undefined) {
+      const volume = volumeOf(host, use.service, name);
+      if (volume.Driver !== 'local' || Object.keys(volume.Options ?? {}).length > 0)
+        return { ...use, kind: 'remote', name, volume };
+      const user = userOf(({ Name, Source }) => Name === name || Source === volume.Mountpoint);
+      const reason = `${user} uses this volume too. Do not prune it`;
+      return user ? { ...use, kind: 'stays', path: volume.Mountpoint, reason } : { ...use, kind: 'volume', name };
+    }
+    if (isSystemPath(path)) return { ...use, kind: 'system', path };
+    const related = own.flatMap(({ mount }) => {
+      const other = pathOf(host, mount);
+      return other && !isSystemPath(other) && overlaps(other, path) ? { other, isWriter: mount.RW } : [];
+    });
+    const isWritten = RW || related.some(({ isWriter }) => isWriter);
+    const user = userOf((mount) => {
+      const other = pathOf(host, mount) ?? '/';
+      return !isSystemPath(other) && overlaps(other, path) && (isWritten || mount.RW);
+    });
+    const isNested = isWritten && related.some(({ other }) => other !== path);
+    const reason = user
+      ? `${user} mounts it too`
+      : isNested
+        ? 'it overlaps with another mount'
+        : whyStays(path, container, isWritten, directory);
+    if (reason) return { ...use, kind: 'stays', path, reason };
+    return { ...use, kind: isWritten && diskFiles.stat(path)?.kind === 'directory' ? 'directory' : 'config', path };
+  });
+}
+
+/** Lists the folders in which a container has written files to its own file system, which the new container will not have. */
+export function writableLayerOf(
+  { changes }: DockerHost,
+  { Id, Mounts, Config, HostConfig }: Container,
+  targets: readonly string[],
+): string[] {
+  const all = changes.get(Id) ?? [];
+  const parents = new Set(all.map((path) => posix.dirname(path)));
+  const mounted = [
+    ...Mounts.map(({ Destination }) => Destination),
+    ...Object.keys({ ...Config.Volumes, ...HostConfig.Tmpfs }),
+    ...targets,
+  ];
+  const files = all.filter(
+    (path) =>
+      !parents.has(path) &&
+      !SCRATCH.test(path) &&
+      !path.endsWith('/docker-init') &&
+      !mounted.some((each) => overlaps(each, path)),
+  );
+  return [...new Set(files.map((path) => path.split('/').slice(0, 4).join('/')))].sort();
+}

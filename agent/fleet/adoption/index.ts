@@ -1,0 +1,93 @@
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
+import { commandCheck } from '../../foundation/catalog/extension-points.ts';
+import { isDown } from '../../foundation/hosts/core/placed-container.ts';
+import { problemCheck } from '../../foundation/hosts/extension-points.ts';
+import type { Implementations } from '../../foundation/lib/extensions.ts';
+import { operationKind } from '../../foundation/operations/extension-points.ts';
+import { runningOperationOf } from '../../stacks/deploys/core/stacks.ts';
+import { webPortsTaken } from '../../traffic/ingress/extension-points.ts';
+import { outsideNetworks } from '../../traffic/network/extension-points.ts';
+import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
+import { beforeContainerStart, containerLabels, hostRule } from '../../workloads/runtime/extension-points.ts';
+import { AdoptedHost } from './adopted-host.ts';
+import { adoptionCommands } from './commands.ts';
+import { isBeingUndone, isKept, neededNetworksOf, readAdoption } from './core/adoptions.ts';
+import type { AdoptionModuleDeps } from './deps.ts';
+import { Neighbours } from './neighbours.ts';
+import { defineAdoptionOperations } from './operations.ts';
+import { findAdoptionProblems, findProxyProblems } from './problems.ts';
+import { adoptedProjectRecords, adoptionHostRecords } from './records.ts';
+import { type AdoptionApi, adoptionRoutes } from './routes.ts';
+
+export const adoptionModule = {
+  records: [adoptedProjectRecords, adoptionHostRecords],
+  commands: adoptionCommands,
+  routes: [adoptionRoutes],
+  adds: {
+    adopt: operationKind('stack-adopt'),
+    undo: operationKind('adoption-undo'),
+    finish: operationKind('adoption-finish'),
+    stackHasNoOldContainers: stackEmptyCheck,
+    removalHasNoOldContainers: commandCheck('stack.delete'),
+    staysWithNeighbours: hostRule,
+    oldContainersStopped: beforeContainerStart,
+    labelsForOldProxy: containerLabels,
+    outsideNetworks,
+    oldProxyHasPorts: webPortsTaken,
+    problemCheck,
+  },
+};
+
+/** Creates the services that replace a host's own containers with stacks. */
+export function createAdoptionModule(base: AdoptionModuleDeps) {
+  const records = catalogViewOf(base.catalog);
+  const deps = { ...base, records };
+  const host = new AdoptedHost(deps);
+  const neighbours = new Neighbours(deps, host);
+  const api: AdoptionApi = {
+    adoptions: {
+      list: () =>
+        records
+          .list(adoptedProjectRecords.prefix())
+          .flatMap(({ value }) => (isKept(value) ? value : []))
+          .map(({ stack, project, hostId, hostName, createdAt, downtimeMs, containers }) => ({
+            stack,
+            project,
+            hostId,
+            hostName,
+            createdAt,
+            ...(downtimeMs !== undefined && { downtimeMs }),
+            containers: containers.map(({ name }) => name),
+          })),
+      prepare: async (...args) => (await import('./plan-adoption.ts')).planAdoption(deps, ...args),
+    },
+  };
+  const requireNoOldContainers = (stack: string) => {
+    if (isKept(readAdoption(records, stack))) throw new ShoalError('conflict', msg('adoption.kept', { stack }));
+  };
+  const adds: Implementations<typeof adoptionModule.adds> = {
+    ...defineAdoptionOperations(deps, host, neighbours),
+    stackHasNoOldContainers: requireNoOldContainers,
+    removalHasNoOldContainers({ stack }) {
+      if (!isBeingUndone(records, stack)) requireNoOldContainers(stack);
+    },
+    staysWithNeighbours({ stack, app }, hostId) {
+      const adoption = readAdoption(records, stack);
+      if (adoption === undefined || adoption.hostId === hostId) return undefined;
+      const { id, hostName } = adoption;
+      if (runningOperationOf(records, stack)?.id === id) return msg('adoption.starts-here', { host: hostName });
+      const networks = neededNetworksOf(records, adoption, app);
+      const isLost = isDown(deps.view.host(adoption.hostId)?.status ?? 'left');
+      return networks.length === 0 || isLost ? undefined : msg('adoption.stays-here', { host: hostName, networks });
+    },
+    oldContainersStopped: async ({ stack }, signal) =>
+      readAdoption(records, stack) ? host.keepStopped(signal) : undefined,
+    labelsForOldProxy: (identity) => neighbours.sharedBy(identity)?.labels ?? {},
+    outsideNetworks: neighbours,
+    oldProxyHasPorts: () => host.state.proxy?.isStopped === false,
+    problemCheck: (state) => [...findAdoptionProblems(state), ...findProxyProblems(state, deps.servedRoutes)],
+  };
+  return { api, adds };
+}

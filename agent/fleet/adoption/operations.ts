@@ -1,0 +1,145 @@
+import Type from 'typebox';
+import { ShoalError } from '../../../protocol/errors.ts';
+import { msg } from '../../../protocol/messages/message.ts';
+import { AdoptedProject } from '../../../protocol/schemas/fleet/adoption.ts';
+import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
+import type { StackInput } from '../../../protocol/schemas/stacks/stack-operation.ts';
+import { formatDuration } from '../../../protocol/units.ts';
+import { timestamp } from '../../foundation/catalog/core/verdict.ts';
+import { defineHostTask } from '../../foundation/operations/host-tasks.ts';
+import type { Op } from '../../foundation/operations/op.ts';
+import { defineOperation, type OperationKind } from '../../foundation/operations/operation-kind.ts';
+import type { StepScope } from '../../foundation/operations/step-scope.ts';
+import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import { stackOperationType } from '../../stacks/deploys/core/operation-types.ts';
+import { performDeploy, planDeploy, stackSequence } from '../../stacks/deploys/deploy-stack.ts';
+import { readStack } from '../../workloads/apps/core/stacks.ts';
+import { stackRecords } from '../../workloads/apps/records.ts';
+import type { AdoptedHost } from './adopted-host.ts';
+import { adoptVolumeWrites, releaseVolumeWrites } from './core/adopted-volumes.ts';
+import { adoptionFinish, adoptionUndo, adoptionWrite, isKept, readAdoption } from './core/adoptions.ts';
+import type { AdoptionDeps } from './deps.ts';
+import type { Neighbours } from './neighbours.ts';
+import { adoptedProjectRecords } from './records.ts';
+
+/** Each waits for a host that reboots, since only that host can leave its containers in a known state. */
+const task = { input: AdoptedProject, result: Type.Null(), waitsForHost: true };
+const prepareTask = defineHostTask('adoption.prepare', task);
+const takeOverTask = defineHostTask('adoption.take-over', task);
+const giveBackTask = defineHostTask('adoption.give-back', { ...task, result: Type.Array(Type.String()) });
+const removeTask = defineHostTask('adoption.remove', task);
+
+const stewardKey = ({ stack = '' }) => stackRecords.key(stack);
+
+/** Defines the adoption of a project, its undo, and the removal of its old containers. */
+export function defineAdoptionOperations(
+  deps: AdoptionDeps,
+  host: AdoptedHost,
+  neighbours: Neighbours,
+): Record<'adopt' | 'undo' | 'finish', OperationKind> {
+  const { records, clock, hostTasks, view } = deps;
+  const now = () => timestamp({ nowMs: clock.nowMs() });
+  const done = () => null;
+  hostTasks.serve(prepareTask, (adoption, { signal }) => host.prepare(adoption, signal).then(done));
+  hostTasks.serve(takeOverTask, async (adoption, { signal }) => {
+    await host.takeOver(adoption, signal);
+    // The new containers may look up their neighbours at once.
+    return neighbours.refresh(signal).then(done);
+  });
+  hostTasks.serve(giveBackTask, (adoption, { signal }) => host.giveBack(adoption, signal));
+  hostTasks.serve(removeTask, (adoption, { signal }) => host.removeContainers(adoption, signal).then(done));
+
+  /** Returns the work of a step. A step that is repeated may find that the record is gone. */
+  const withAdoption =
+    (op: Op<object>, work: (step: StepScope, adoption: AdoptedProject) => Promise<unknown>) =>
+    async (step: StepScope) => {
+      const adoption = readAdoption(records, op.stack);
+      if (isKept(adoption)) await work(step, adoption);
+    };
+
+  const startOld = (op: Op<object>) =>
+    withAdoption(op, async (step, adoption) => {
+      const names = await step.onHost(adoption.hostId, giveBackTask, adoption);
+      if (names.length > 0) op.note(msg('adoption.not-started', { names }));
+      await step.write(() => [
+        ...releaseVolumeWrites(records, adoption, now()),
+        { key: adoptedProjectRecords.key(op.stack), value: undefined },
+      ]);
+      op.note(msg('adoption.given-back', { project: adoption.project, host: adoption.hostName }));
+    });
+
+  const adopt = defineOperation<StackInput>(stackOperationType('stack-adopt'), {
+    ...stackSequence(deps),
+    // Two sides of a partition could start the old containers and the new ones.
+    quorum: 'majority',
+    plan: ({ input }) => ['adopt-volumes', 'stop-old-containers', ...planDeploy(input), 'measure-downtime'],
+    async run(op) {
+      let stoppedAtMs = 0;
+      op.undo('start-old-containers', startOld(op), NO_TIMEOUT);
+      await performDeploy(deps, op, async () => {
+        const adoptVolumes = withAdoption(op, async (step, adoption) => {
+          await step.onHost(adoption.hostId, prepareTask, adoption);
+          await step.write(() => adoptVolumeWrites(adoption, now()));
+        });
+        stoppedAtMs = await op.step('adopt-volumes', (step) => adoptVolumes(step).then(() => clock.nowMs()));
+        await op.step(
+          'stop-old-containers',
+          withAdoption(op, (step, adoption) => step.onHost(adoption.hostId, takeOverTask, adoption)),
+        );
+      });
+      await op.step(
+        'measure-downtime',
+        withAdoption(op, (step, adoption) => {
+          const downtimeMs = Math.max(0, Math.round((clock.nowMs() - stoppedAtMs) / 100) * 100);
+          step.summary = { message: msg('adoption.downtime', { duration: formatDuration(downtimeMs) }) };
+          return step.write(() => [adoptionWrite({ ...adoption, downtimeMs })]);
+        }),
+      );
+    },
+  });
+
+  const removeStack = (op: Op<object>, name: StepName) =>
+    op.step(name, async (step) => {
+      if (readStack(records, op.stack)) await step.run({ kind: 'stack.delete', stack: op.stack, others: 'remove' });
+    });
+
+  const undo = defineOperation(adoptionUndo, {
+    stewardKey,
+    quorum: 'majority',
+    plan: () => ['check-old-containers', 'delete-apps', 'start-old-containers', 'delete-stack'],
+    async run(op) {
+      await op.step(
+        'check-old-containers',
+        withAdoption(op, async (step, adoption) => {
+          if (view.host(adoption.hostId)?.status !== 'alive')
+            throw new ShoalError('host-unreachable', msg('adoption.host-down', { host: adoption.hostName }));
+          await step.onHost(adoption.hostId, prepareTask, {
+            ...adoption,
+            containers: adoption.containers.map((old) => ({ ...old, id: old.name })),
+          });
+        }),
+      );
+      await removeStack(op, 'delete-apps');
+      await op.step('start-old-containers', startOld(op), NO_TIMEOUT);
+      await removeStack(op, 'delete-stack');
+    },
+  });
+
+  const finish = defineOperation(adoptionFinish, {
+    stewardKey,
+    plan: () => ['remove-old-containers'],
+    run: (op) =>
+      op.step(
+        'remove-old-containers',
+        withAdoption(op, async (step, adoption) => {
+          const isGone = view.host(adoption.hostId) === undefined;
+          if (!isGone) await step.onHost(adoption.hostId, removeTask, adoption);
+          // The host deletes the record when the stack has no more neighbours there.
+          const { proxy: _, ...rest } = adoption;
+          const value = isGone ? undefined : { ...rest, containers: [], volumes: [] };
+          await step.write(() => [{ key: adoptedProjectRecords.key(op.stack), value }]);
+        }),
+      ),
+  });
+  return { adopt, undo, finish };
+}
