@@ -58,7 +58,7 @@ export async function pushLocalImage(
     failure: `cannot tag the image of ${reference}`,
     env,
   });
-  return pushImage(session, name, registry, env);
+  return await pushImage(session, name, registry, env);
 }
 
 /** Returns the registry of the member that serves the API. */
