@@ -4,10 +4,14 @@ import { RealCluster, runInCluster } from '../framework/real-cluster.ts';
 import type { RealHost } from '../framework/real-host.ts';
 import type { Application, DataCheck } from './application.ts';
 import { selectApplications } from './applications/index.ts';
+import { adopt, pullWithoutShoal, succeed } from './docker-compose.ts';
 import { type Container, createSite, eventually, IMAGE, imagesOf, Project } from './project.ts';
 
 /** All applications share one cluster, and go through each step together. See README.md. */
-const { selected, leftOut } = selectApplications(process.env.SHOAL_APPS ?? 'etcd,wordpress');
+const { selected: named, leftOut } = selectApplications(process.env.SHOAL_APPS ?? 'etcd,wordpress');
+/** If set, Docker Compose starts the applications, and Shoal adopts them from their `files` or from their `containers`. */
+const adoptsFrom = process.env.SHOAL_APPS_ADOPT;
+const selected = named.filter(({ needsSwarm }) => !(adoptsFrom && needsSwarm));
 const NEW_TAG_SUFFIX = '-r1';
 
 let cluster: RealCluster;
@@ -18,6 +22,7 @@ beforeAll(async () => {
   cluster = await RealCluster.up({ purpose: 'a', hosts: 3, memory: '4g' });
   const images = await imagesOf(selected);
   const site = await createSite(cluster, [...images, ...images.map((image) => image + NEW_TAG_SUFFIX)]);
+  if (adoptsFrom) await pullWithoutShoal(cluster, cluster.host(1), images);
   for (const application of selected)
     passing.set(application, { project: await Project.create(site, application), checks: [] });
 });
@@ -93,11 +98,35 @@ async function powerOn(hosts: readonly RealHost[]): Promise<void> {
 
 for (const { name } of leftOut) it.todo(`the application ${name}: its image needs micromamba`);
 
-describe('comes up and does its job', () => {
+describe(adoptsFrom ? 'runs with Docker Compose' : 'comes up and does its job', () => {
   stepOfEach(async (project) => {
-    await project.deploy();
+    project.runsEverywhere = !adoptsFrom;
+    await (adoptsFrom ? succeed(project, 'docker-compose', 'up', '--detach') : project.deploy());
     await waitUntilServing(project);
     await project.application.setUp?.(project);
+  });
+});
+
+describe.runIf(adoptsFrom === 'files')('is adopted from its files', () => {
+  stepOfEach(async (project) => {
+    project.deployTimesMs.push(Date.now());
+    assert.match(await adopt(project), /from \S+compose\.yaml\n/);
+    project.runsEverywhere = true;
+  });
+});
+
+describe.runIf(adoptsFrom === 'containers')('is adopted without its files', () => {
+  stepOfEach(async (project) => {
+    await succeed(project, 'mv', 'compose.yaml', 'lost');
+    assert.match(await adopt(project), /from its containers/);
+  });
+});
+
+describe.runIf(adoptsFrom === 'containers')('keeps its data when its own files are deployed', () => {
+  stepOfEach(async (project) => {
+    await succeed(project, 'mv', 'lost', 'compose.yaml');
+    await project.deploy('--yes');
+    project.runsEverywhere = true;
   });
 });
 

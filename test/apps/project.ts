@@ -73,6 +73,8 @@ export class Project {
   readonly address: string;
   /** When each deploy began. */
   readonly deployTimesMs: number[] = [];
+  /** False while a global service runs only on the first host, as with Docker Compose. */
+  runsEverywhere = true;
 
   private constructor(site: Site, application: Application) {
     this.application = application;
@@ -96,10 +98,15 @@ export class Project {
   }
 
   /** Runs `shoal up`, and returns its output. */
-  async deploy(): Promise<string> {
+  async deploy(...flags: string[]): Promise<string> {
     const { route } = this.application;
     this.deployTimesMs.push(Date.now());
-    const { exitCode, out, err } = await this.run('shoal', 'up', ...(route === undefined ? [] : ['--route', route]));
+    const { exitCode, out, err } = await this.run(
+      'shoal',
+      'up',
+      ...flags,
+      ...(route === undefined ? [] : ['--route', route]),
+    );
     assert.equal(exitCode, 0, `shoal up failed:\n${out}${err}`);
     return out + err;
   }

@@ -95,7 +95,7 @@ export function findLostMount(
   const { services = {}, volumes = {}, secrets = {} } = Object(loaded?.model);
   const isKept = (each: Data): boolean => {
     const { Destination: target, Name: dockerName = '', Source } = each.mount;
-    const { spec } = (document && containerOf(document, each.service)) ?? {};
+    const { app, spec } = (document && containerOf(document, each.service)) ?? {};
     const service = services[each.service.key] ?? {};
     const declared: Declared | undefined = service.volumes?.find(
       (one: Declared) => posix.resolve(one.target ?? '') === target,
@@ -112,7 +112,11 @@ export function findLostMount(
       (source === '' ? isAnonymous(dockerName) : names.slice(0, 3).includes(dockerName) || source === names[3]);
     if (!('path' in each)) return isSameVolume && isVolume;
     const isBind = spec?.binds?.some((bind) => bind.startsWith(`${each.path}:${target}`)) === true;
+    // The planner mounts it from the volume of a relative path above it.
+    const { parents = [] } = app?.localMounts?.find((mount) => mount.target === target) ?? {};
+    const isNested = parents.some(({ volume }) => document?.volumes?.some((one) => one.name === volume && one.source));
     const isSame = isSameVolume || (type === 'bind' && posix.resolve(source) === each.path);
+    if (each.kind === 'part') return isSame && isNested;
     return isBind || (isSame && (each.kind === 'config' || (each.kind === 'directory' && isVolume)));
   };
   const lost = data.find((each) => !isKept(each));

@@ -16,10 +16,13 @@ export type Data = { readonly service: Service; readonly replica: number; readon
   | { readonly kind: 'volume'; readonly name: string }
   /** NFS, or a volume plugin. */
   | { readonly kind: 'remote'; readonly name: string; readonly volume: Volume }
-  /** A `directory` becomes a volume, and a `config` is shipped with the stack. */
-  | { readonly kind: 'system' | 'directory' | 'config'; readonly path: string }
+  /** A `directory` becomes a volume, a `part` is a folder in one, and a `config` is shipped with the stack. */
+  | { readonly kind: 'system' | 'directory' | 'part' | 'config'; readonly path: string }
   | { readonly kind: 'stays'; readonly path: string; readonly reason: string }
 );
+
+export const isIn = (directory: string | undefined, path: string): boolean =>
+  directory !== undefined && `${path}/`.startsWith(`${directory}/`);
 
 function volumeOf({ volumes }: DockerHost, { swarm }: Service, name: string): Volume {
   const { Name: Driver = 'local', Options = null } =
@@ -43,7 +46,7 @@ function whyStays(
   directory: string | undefined,
 ): string | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
-  const isInProject = directory !== undefined && `${path}/`.startsWith(`${directory}/`);
+  const isInProject = isIn(directory, path);
   if (!stats?.isFile() && !stats?.isDirectory()) return 'it is neither a file nor a directory';
   if (stats.isFile() && isWritten) {
     const content = stats.size <= CONFIG_BYTES_MAX ? diskFiles.read(path) : undefined;
@@ -57,6 +60,23 @@ function whyStays(
   return !isInProject && /^\/(mnt|media)\//.test(path) ? 'it is on a mounted disk' : undefined;
 }
 
+/** A path of the host that one of the project's containers mounts. */
+interface MountedPath {
+  readonly path: string;
+  readonly mount: Mount;
+  readonly container: Container;
+}
+
+/** Returns why a written path and the mounted paths in it cannot become one volume. Only relative paths can be part of one. */
+function whyNotNested(top: string, family: readonly MountedPath[], directory: string | undefined): string | undefined {
+  const canBePart = ({ path, mount, container }: MountedPath) =>
+    diskFiles.stat(path)?.kind === 'directory' ? mount.RW : !whyStays(path, container, true, directory);
+  const parts = family.filter(({ path }) => path !== top);
+  const isNestable =
+    isIn(directory, top) && family.every(({ mount }) => mount.Type === 'bind') && parts.every(canBePart);
+  return parts.length === 0 || isNestable ? undefined : 'it overlaps with another mount';
+}
+
 /** Decides what each mount of a project's containers becomes. */
 export function dataOf(host: DockerHost, { services, directory }: Project): Data[] {
   const own = services.flatMap((service) =>
@@ -64,11 +84,15 @@ export function dataOf(host: DockerHost, { services, directory }: Project): Data
       container.Mounts.filter(({ Type }) => Type !== 'tmpfs').map((mount) => ({ service, replica, mount, container })),
     ),
   );
+  const paths = own.flatMap(({ mount, container }): MountedPath[] => {
+    const path = pathOf(host, mount);
+    return path && !isSystemPath(path) ? [{ path, mount, container }] : [];
+  });
   const ids = services.flatMap(({ containers }) => containers.map(({ Id }) => Id));
   const others = host.containers.filter(({ Id, State }) => State.Running && !ids.includes(Id));
   const userOf = (test: (mount: Mount) => unknown) => others.find(({ Mounts }) => Mounts.some(test))?.Name;
   return own.map(({ container, ...use }): Data => {
-    const { Name: name = '', RW } = use.mount;
+    const { Name: name = '' } = use.mount;
     const path = pathOf(host, use.mount);
     if (path === undefined) {
       const volume = volumeOf(host, use.service, name);
@@ -79,23 +103,21 @@ export function dataOf(host: DockerHost, { services, directory }: Project): Data
       return user ? { ...use, kind: 'stays', path: volume.Mountpoint, reason } : { ...use, kind: 'volume', name };
     }
     if (isSystemPath(path)) return { ...use, kind: 'system', path };
-    const related = own.flatMap(({ mount }) => {
-      const other = pathOf(host, mount);
-      return other && !isSystemPath(other) && overlaps(other, path) ? { other, isWriter: mount.RW } : [];
-    });
-    const isWritten = RW || related.some(({ isWriter }) => isWriter);
+    const outermost = paths.reduce((top, each) => (isIn(each.path, top) ? each.path : top), path);
+    const family = paths.filter((each) => isIn(outermost, each.path));
+    const isWritten = family.some(({ mount }) => mount.RW);
+    const top = isWritten ? outermost : path;
     const user = userOf((mount) => {
       const other = pathOf(host, mount) ?? '/';
-      return !isSystemPath(other) && overlaps(other, path) && (isWritten || mount.RW);
+      return !isSystemPath(other) && overlaps(other, top) && (isWritten || mount.RW);
     });
-    const isNested = isWritten && related.some(({ other }) => other !== path);
-    const reason = user
-      ? `${user} mounts it too`
-      : isNested
-        ? 'it overlaps with another mount'
-        : whyStays(path, container, isWritten, directory);
+    const reason =
+      (user && `${user} mounts it too`) ??
+      (isWritten ? whyNotNested(top, family, directory) : undefined) ??
+      whyStays(top, container, isWritten, directory);
     if (reason) return { ...use, kind: 'stays', path, reason };
-    return { ...use, kind: isWritten && diskFiles.stat(path)?.kind === 'directory' ? 'directory' : 'config', path };
+    if (!isWritten || diskFiles.stat(path)?.kind !== 'directory') return { ...use, kind: 'config', path };
+    return { ...use, kind: path === top ? 'directory' : 'part', path };
   });
 }
 

@@ -20,7 +20,12 @@ import { swarmFilesOf, whyNotSwarm } from './swarm.ts';
 
 /** These notes describe copies and placements that an adoption does not make. */
 const MISLEADING_NOTES =
-  /^(mapping\.(seeded|data-path|adopted-path|volume-name|traefik-route)|stacks\.(seeded-before|pinned|together))/;
+  /^(mapping\.(seeded|data-path|adopted-path|volume-name|traefik-route)|stacks\.(seeded-before|pinned|together|nested$))/;
+
+const UNADOPTED: Partial<Record<Data['kind'], string>> = {
+  remote: 'the same remote volume',
+  part: "a part of its parent's volume",
+};
 
 /** How a project becomes a stack. It has no secret outside `source` and `request`. */
 export interface ProjectPlan {
@@ -144,17 +149,12 @@ function useOf(document: StackDocument, data: Data) {
     mount: { Destination: target },
   } = data;
   const volume = spec.volumes?.find((each) => posix.resolve(each.target) === target);
-  const isAdopted = data.kind === 'volume' || (volume !== undefined && data.kind !== 'remote');
+  const isAdopted = data.kind === 'volume' || (volume !== undefined && data.kind !== 'remote' && data.kind !== 'part');
   const from = 'path' in data ? data.path : data.name.replace(/^([0-9a-f]{12})[0-9a-f]{52}$/, '$1 (anonymous)');
   const reason = data.kind === 'stays' ? data.reason : 'it is outside the project';
   const isBind = spec.binds?.some((bind) => bind.startsWith(`${from}:`));
-  const becomes = isBind
-    ? `stays on this host: ${reason}`
-    : isAdopted
-      ? 'a volume'
-      : data.kind === 'remote'
-        ? 'the same remote volume'
-        : 'a copy in the stack';
+  const moved = isAdopted ? 'a volume' : (UNADOPTED[data.kind] ?? 'a copy in the stack');
+  const becomes = isBind ? `stays on this host: ${reason}` : moved;
   const source = 'path' in data ? { directory: data.path } : { dockerVolume: data.name };
   return {
     mount: isAdopted ? { app: app.name, ...(sidecar && { sidecar }), replica, target, ...source } : undefined,
@@ -167,8 +167,9 @@ function serviceNotices(host: DockerHost, { kind }: Project, service: Service, i
   const { key, containers, swarm } = service;
   const [first] = containers;
   if (!isRunning(service)) {
+    if (hasFinished(service) && isCovered) return noticeIf(true, 'note', `${key} has finished, and runs again`);
     const fate = isCovered ? 'the stack starts it' : 'is left out with its volumes';
-    return noticeIf(!(hasFinished(service) && isCovered), 'warning', `${key} is stopped, and ${fate}`);
+    return noticeIf(true, 'warning', `${key} is stopped, and ${fate}`);
   }
   const refusal =
     kind === 'swarm'

@@ -14,6 +14,8 @@ import { dokployLabelsOf } from './proxy-labels.ts';
 
 export const SERVICE_LABEL = 'com.docker.swarm.service.name';
 const NS_PER_S = 1e9;
+/** The mode of a secret or a config that sets none. */
+const DEFAULT_MODE = 0o444;
 
 /** Describes a service as its tasks on this host, with the settings of its spec. */
 export function swarmContainersOf(
@@ -140,7 +142,9 @@ export function swarmFilesOf(host: DockerHost, { Spec }: SwarmService, task: Con
     const content = SecretName
       ? files.read(`/proc/${task.State.Pid}/root${target}`)
       : Buffer.from(host.swarm?.configs.get(ConfigName) ?? '', 'base64');
-    const mount = { source: SecretName ?? ConfigName, target, uid: File.UID, gid: File.GID, mode: File.Mode };
+    const { UID: uid, GID: gid, Mode: mode } = File;
+    const access = { ...(uid !== '0' && { uid }), ...(gid !== '0' && { gid }), ...(mode !== DEFAULT_MODE && { mode }) };
+    const mount = { source: SecretName ?? ConfigName, target, ...access };
     return { kind: SecretName ? ('secrets' as const) : ('configs' as const), mount, content };
   };
   return [...(Secrets ?? []), ...(Configs ?? [])].flatMap(describe);

@@ -6,7 +6,7 @@ import { mayBeSecret } from '../../../protocol/looks-secret.ts';
 import { overlaps } from '../../../protocol/system-paths.ts';
 import { stringify } from '../yaml.ts';
 import { type DockerHost, labelsOf, type Network } from './docker-host.ts';
-import type { Data } from './mounts.ts';
+import { type Data, isIn } from './mounts.ts';
 import type { Contents } from './project-files.ts';
 import { isAnonymous, type Project, type Service } from './projects.ts';
 import { definitionOf, escaped } from './service-definition.ts';
@@ -128,9 +128,7 @@ export class ComposeWriter {
   /** A path in the project's directory is relative, as it would be in a file that a user has written. */
   #relative(path: string): string | undefined {
     const { directory } = this.#project;
-    return directory !== undefined && `${path}/`.startsWith(`${directory}/`)
-      ? `./${posix.relative(directory, path)}`
-      : undefined;
+    return isIn(directory, path) ? `./${posix.relative(directory ?? '', path)}` : undefined;
   }
 
   #mount(data: Data): string {
@@ -150,7 +148,8 @@ export class ComposeWriter {
     }
     // The `.env` that this class writes hides the project's own.
     const isShipped = data.kind === 'config' && !overlaps(data.path, `${this.#project.directory}/.env`);
-    const relative = data.kind === 'directory' || isShipped ? this.#relative(data.path) : undefined;
+    const relative =
+      data.kind === 'directory' || data.kind === 'part' || isShipped ? this.#relative(data.path) : undefined;
     if (relative === undefined && data.kind !== 'directory')
       options.push(
         ...Mode.split(',').filter((option) => /^z$/i.test(option)),

@@ -65,7 +65,8 @@ export function defineAdoptionOperations(
         ...releaseVolumeWrites(records, adoption, now()),
         { key: adoptedProjectRecords.key(op.stack), value: undefined },
       ]);
-      op.note(msg('adoption.given-back', { project: adoption.project, host: adoption.hostName }));
+      if (op.record.kind === 'stack-adopt')
+        op.note(msg('adoption.given-back', { project: adoption.project, host: adoption.hostName }));
     });
 
   const adopt = defineOperation<StackInput>(stackOperationType('stack-adopt'), {

@@ -19,14 +19,14 @@ export const prometheus: Application = {
     await project.curl(`http://${project.address}:9100/`);
   },
   async store(project) {
-    const newSamples = `timestamp(node_uname_info) > ${Date.now() / 1_000}`;
+    // Only Shoal resolves the name of the exporters.
+    const hosts = project.runsEverywhere ? project.site.hosts.map(({ name }) => name) : [undefined];
+    const metric = project.runsEverywhere ? 'node_uname_info' : 'prometheus_build_info';
+    const newSamples = `timestamp(${metric}) > ${Date.now() / 1_000}`;
     let atMs = 0;
     const check = async () => {
       const names = (await query(project, newSamples, atMs)).map(({ metric }) => metric.nodename);
-      assert.deepEqual(
-        names.sort(),
-        project.site.hosts.map(({ name }) => name),
-      );
+      assert.deepEqual(names.sort(), hosts);
     };
     await eventually('a scrape of every host', () => {
       atMs = Date.now();
