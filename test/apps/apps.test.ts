@@ -107,28 +107,30 @@ describe(adoptsFrom ? 'runs with Docker Compose' : 'comes up and does its job', 
   });
 });
 
-describe.runIf(adoptsFrom === 'files')('is adopted from its files', () => {
-  stepOfEach(async (project) => {
-    project.deployTimesMs.push(Date.now());
-    assert.match(await adopt(project), /from \S+compose\.yaml\n/);
-    project.runsEverywhere = true;
+if (adoptsFrom === 'files')
+  describe('is adopted from its files', () => {
+    stepOfEach(async (project) => {
+      assert.match(await adopt(project), /from \S+compose\.yaml\n/);
+      project.runsEverywhere = true;
+    });
   });
-});
 
-describe.runIf(adoptsFrom === 'containers')('is adopted without its files', () => {
-  stepOfEach(async (project) => {
-    await succeed(project, 'mv', 'compose.yaml', 'lost');
-    assert.match(await adopt(project), /from its containers/);
+if (adoptsFrom === 'containers')
+  describe('is adopted without its files', () => {
+    stepOfEach(async (project) => {
+      await succeed(project, 'mv', 'compose.yaml', 'lost');
+      assert.match(await adopt(project), /from its containers/);
+    });
   });
-});
 
-describe.runIf(adoptsFrom === 'containers')('keeps its data when its own files are deployed', () => {
-  stepOfEach(async (project) => {
-    await succeed(project, 'mv', 'lost', 'compose.yaml');
-    await project.deploy('--yes');
-    project.runsEverywhere = true;
+if (adoptsFrom === 'containers')
+  describe('keeps its data when its own files are deployed', () => {
+    stepOfEach(async (project) => {
+      await succeed(project, 'mv', 'lost', 'compose.yaml');
+      await project.deploy('--yes');
+      project.runsEverywhere = true;
+    });
   });
-});
 
 describe('keeps its containers and data through a redeploy', () => {
   stepOfEach(async (project) => {
@@ -190,7 +192,8 @@ describe('keeps its data through a power cut of all hosts', () => {
 
 for (const application of selected.toSorted((a, b) => Number(a.cutsPower ?? 0) - Number(b.cutsPower ?? 0))) {
   const { name, cases, cutsPower } = application;
-  if (cases === undefined) continue;
+  // Several cases edit a mounted directory and deploy it, which copies nothing to an adopted one.
+  if (cases === undefined || adoptsFrom) continue;
   describe(name, { concurrent: !cutsPower }, () => {
     for (const [title, action] of Object.entries(cases)) step(application, title, action);
   });

@@ -7,7 +7,7 @@ import { restoreBackups } from './checks/restores.ts';
 import { isAccepted, kindOf, type Reply } from './client.ts';
 import { perform } from './perform.ts';
 import type { Doubt, Run } from './run.ts';
-import { adminDoes, settle } from './settle.ts';
+import { adminDoes, removeOldContainers, settle } from './settle.ts';
 import { CLUSTER, NETWORK, stacks } from './test-app.ts';
 
 const ALL = { stops: ['*/*'], discards: ['*/*'] };
@@ -19,7 +19,7 @@ const EMPTY_DEADLINE_MS = 240_000;
 const KEPT_KINDS = [
   ...recordKinds.flatMap(({ name, retention }) => (retention?.maxAgeMs === undefined ? [] : name)),
   ...`operations history deleted secrets secretversions certificates authorities usage hosts evictions subnets meshkeys
-    teams owners memberships quotas grants backupstates backupdeletions problems`.split(/\s+/),
+    teams owners memberships quotas grants backupstates backupdeletions problems adoptionhosts`.split(/\s+/),
 ];
 
 const allStacks = async (run: Run) => [
@@ -30,6 +30,9 @@ const allStacks = async (run: Run) => [
 /** Deletes everything, and checks that nothing is left. In between, it restores a backup of what it has removed. */
 export async function cleanUp(run: Run, emptyCatalog: readonly string[]): Promise<void> {
   run.journal.say('clean-up');
+  await removeOldContainers(run, () => true);
+  if (!(await settle(run))) return;
+  await run.world.oldProjects?.removeAll();
   const hasBackups = run.layout.features.includes('backups');
   if (hasBackups) await adminDoes(run, 'backup schedule --reset', 'setBackupSchedule', { body: { reset: true } });
   // A backup must restore both into an empty mesh and over what a removal has kept.

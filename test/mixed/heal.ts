@@ -9,7 +9,7 @@ import { isAccepted, kindOf } from './client.ts';
 import { countHistory } from './coverage.ts';
 import { perform } from './perform.ts';
 import type { Run } from './run.ts';
-import { adminDoes, settle, uncordonHosts } from './settle.ts';
+import { adminDoes, removeOldContainers, settle, uncordonHosts } from './settle.ts';
 import { appOf, CLUSTER, isTemporary, LAST_RELEASE_PREFIX, SECRET, SECRET_MARK } from './test-app.ts';
 import { teams } from './users.ts';
 
@@ -43,6 +43,8 @@ export async function heal(run: Run, visitors: Visitors): Promise<boolean> {
 async function removeObstacles(run: Run): Promise<void> {
   const admin = run.admin();
   await uncordonHosts(run);
+  const apps = await admin.list('listApps');
+  await removeOldContainers(run, (stack) => apps.every((app) => app.stack !== stack));
   for (const { name: host, labels } of await admin.list('listHosts')) {
     const request = { params: { cluster: CLUSTER, host } };
     if (Object.values(labels).includes(CLUSTER))

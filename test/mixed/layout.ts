@@ -21,6 +21,7 @@ const needs = {
   hosts: [],
   resources: [],
   crashes: [],
+  adoptions: ['compose', 'volumes'],
 } as const;
 export type Feature = keyof typeof needs;
 export const allFeatures = Object.keys(needs) as Feature[];

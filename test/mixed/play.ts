@@ -1,5 +1,6 @@
 import { Turn } from './actions/action.ts';
 import { actions } from './actions/index.ts';
+import { checkOldWriters } from './checks/adoptions.ts';
 import { ContainerWatch } from './checks/containers.ts';
 import { checkEmptyMesh } from './checks/exports.ts';
 import { watchMixedVersions } from './checks/mixed-versions.ts';
@@ -96,7 +97,7 @@ async function playPhases(run: Run, steps: readonly Step[], { lastPhase, onProgr
   };
   const watching = Promise.all([
     repeat(LOOK_MS, () => mesh.look(run.admin())),
-    repeat(LOOK_MS / 2, () => containers.look()),
+    repeat(LOOK_MS / 2, () => containers.look().then(() => checkOldWriters(run))),
     repeat(LOOK_MS * 3, () => visitors.findTargets()),
     repeat(LOOK_MS / 4, () => visitors.write()),
     repeat(LOOK_MS * 5, async () => onProgress?.(journal.outcome())),

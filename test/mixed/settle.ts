@@ -28,6 +28,13 @@ export async function uncordonHosts(run: Run): Promise<void> {
       await adminDoes(run, `host uncordon ${host}`, 'changeHost', { params: { host }, body: { cordoned: false } });
 }
 
+/** Removes the old containers of some adoptions. */
+export async function removeOldContainers(run: Run, isWanted: (stack: string) => boolean): Promise<void> {
+  for (const { stack } of await run.admin().list('listAdoptions'))
+    if (isWanted(stack))
+      await adminDoes(run, `adopt --remove-old ${stack}`, 'removeOldContainers', { params: { stack } });
+}
+
 /** Waits until the mesh has settled, and answers the operations that wait for a user. Returns false if one never ends. */
 export function settle(run: Run): Promise<boolean> {
   const { mesh } = run;

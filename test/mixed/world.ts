@@ -1,5 +1,6 @@
 import type { ProxyRoute } from '../../agent/traffic/ingress/core/proxy-state.ts';
 import type { BackupTargetValues } from '../../protocol/schemas/data/backup-target.ts';
+import type { OldContainer } from '../../protocol/schemas/fleet/adoption.ts';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -80,10 +81,21 @@ export interface Witness {
   reboots(host: string): () => void;
 }
 
+/** The containers that users run without Shoal. Each belongs to its own Compose project, and has one volume. */
+export interface OldProjects {
+  /** Returns undefined if the engine is down. */
+  run(host: string, project: string): Promise<(OldContainer & { readonly volume: string }) | undefined>;
+  list(): readonly (Pick<DockerContainer, 'host' | 'isRunning' | 'volume'> & { readonly project: string })[];
+  /** Removes them with their volumes. */
+  removeAll(): Promise<void>;
+}
+
 /** A mesh with everything around it. The users and the checks know nothing else, so they run on simulated and on real hosts. */
 export interface World extends AsyncDisposable {
   readonly adminToken: string;
   readonly backupTarget: Partial<BackupTargetValues>;
+  /** Only a simulated world has them. */
+  readonly oldProjects?: OldProjects;
   /** The true time of day. */
   nowMs(): number;
   /** Never resolves once the world is disposed of, which ends all users and checks. */

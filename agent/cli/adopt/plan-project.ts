@@ -86,6 +86,9 @@ export function planProject(
   );
   const { images, imageIds } = imagesOf(host, source);
   const uses = source.data.flatMap((data) => useOf(document, data) ?? []);
+  const lines = uses
+    .flatMap(({ line }) => line ?? [])
+    .sort((a, b) => (`${a.app} ${a.target}` < `${b.app} ${b.target}` ? -1 : 1));
   return {
     stack,
     source,
@@ -106,18 +109,21 @@ export function planProject(
       mounts: uses.flatMap(({ mount }) => mount ?? []),
       images,
     },
-    summary: { apps: document.apps.map(summaryOf), data: uses.flatMap(({ line }) => line ?? []) },
+    summary: { apps: document.apps.map(summaryOf), data: lines },
   };
 }
+
+const formatPort = (parts: readonly unknown[], protocol = 'tcp'): string =>
+  `${parts.filter(Boolean).join(':')}${protocol === 'tcp' ? '' : `/${protocol}`}`;
 
 const summaryOf = ({ name, spec, ports = [], routes = [] }: StackDocument['apps'][number]) => ({
   name,
   image: spec.image,
   variables: Object.keys(spec.env ?? {}),
   ports: [
-    ...ports.map(({ published, target }) => [published, target]),
-    ...(spec.ports ?? []).map(({ address, host: port, container }) => [address, port, container]),
-  ].map((parts) => parts.filter(Boolean).join(':')),
+    ...ports.map(({ published, target, protocol }) => formatPort([published, target], protocol)),
+    ...(spec.ports ?? []).map((port) => formatPort([port.address, port.host, port.container], port.protocol)),
+  ],
   domains: routes.flatMap((route) => (route.host ? formatRoute(route) : [])),
 });
 

@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { ulid } from '../../../protocol/ids.ts';
 import { parseImageReference } from '../../../protocol/image-reference.ts';
+import { DEFAULT_RESERVATION_BYTES } from '../../../protocol/memory.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { AdoptedVolume, AdoptionPlan, AdoptionRequest } from '../../../protocol/schemas/fleet/adoption.ts';
@@ -11,7 +12,6 @@ import { StackPlanner } from '../../stacks/deploys/stack-planner.ts';
 import { networkRecords } from '../../traffic/network/records.ts';
 import type { PlanContext } from '../../workloads/apps/api.ts';
 import { resolveImage } from '../../workloads/apps/routes/resolve-image.ts';
-import { UNLIMITED_BYTES } from '../../workloads/placement/core/capacity.ts';
 import { adoptedVolumesOf, adoptVolumeWrites } from './core/adopted-volumes.ts';
 import { whyNotAdoptable } from './core/adoptions.ts';
 import type { AdoptionDeps } from './deps.ts';
@@ -81,7 +81,7 @@ function withoutContainers(host: Host, stopped: AdoptionRequest['containers']): 
     stopped.some(({ name, service }) => (service ? container.startsWith(`${name}.`) : container === name));
   const freedBytes = host.unmanaged
     .filter(({ name, running }) => running && isStopped(name))
-    .reduce((sum, { memoryBytes }) => sum + (memoryBytes || UNLIMITED_BYTES), 0);
+    .reduce((sum, { memoryBytes }) => sum + (memoryBytes || DEFAULT_RESERVATION_BYTES), 0);
   const { memoryBytes, reserveBytes, unmanagedBytes } = host.capacity;
   const allocatableBytes = Math.max(0, memoryBytes - reserveBytes - unmanagedBytes + freedBytes);
   return { ...host, capacity: { ...host.capacity, allocatableBytes } };

@@ -1,4 +1,5 @@
 import type { ContainerId, ReservationId } from '../../../protocol/ids.ts';
+import { DEFAULT_RESERVATION_BYTES } from '../../../protocol/memory.ts';
 import type { Message } from '../../../protocol/messages/message.ts';
 import { PRIVATE_CLUSTER_LABEL } from '../../../protocol/private-cluster.ts';
 import { replicaReservationOf } from '../../../protocol/replica-resources.ts';
@@ -7,7 +8,7 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import type { Context } from '../../foundation/lib/core/context.ts';
 import { dropOldest } from '../../foundation/lib/core/drop-oldest.ts';
 import { ask, type HostFacts, quote } from '../placement/core/ask.ts';
-import { memoryCapacity, UNLIMITED_BYTES } from '../placement/core/capacity.ts';
+import { memoryCapacity } from '../placement/core/capacity.ts';
 import { entryBytesOf } from '../placement/core/entry-bytes.ts';
 import {
   type AwardResult,
@@ -234,7 +235,8 @@ export class Bidder {
   /** Updates the unmanaged containers and their host ports, and recalculates the allocatable memory. */
   setUnmanaged(unmanaged: readonly UnmanagedContainer[], ports: ReadonlySet<PortKey>): void {
     const { memoryCapacityBytes: totalBytes, reserveBytes } = this.#capacity;
-    const capacity = memoryCapacity({ totalBytes, reserveBytes, unmanaged, unlimitedBytes: UNLIMITED_BYTES });
+    // One without a limit counts as much as it would as an app, so that a busy host has room to adopt it.
+    const capacity = memoryCapacity({ totalBytes, reserveBytes, unmanaged, unlimitedBytes: DEFAULT_RESERVATION_BYTES });
     this.#unmanagedBytes = capacity.unmanagedBytes;
     this.#unmanagedCount = unmanaged.length;
     this.#unmanagedPorts = ports;

@@ -29,9 +29,7 @@ export const postgres: Application = {
       );
       const deploys = times
         .split('\n')
-        .map((ranMs) => project.deployTimesMs.findLastIndex((atMs) => atMs <= Number(ranMs)))
-        // Docker Compose has run it before an adoption.
-        .filter((deploy) => deploy >= 0);
+        .map((ranMs) => project.deployTimesMs.findLastIndex((atMs) => atMs <= Number(ranMs)));
       assert.deepEqual(deploys, [0, project.deployTimesMs.length - 1]);
     },
   },

@@ -1,4 +1,5 @@
 import type { Action } from './action.ts';
+import { adoptionActions } from './adoptions.ts';
 import { appActions } from './apps.ts';
 import { backupActions } from './backups.ts';
 import { buildActions } from './builds.ts';
@@ -12,6 +13,7 @@ import { volumeActions } from './volumes.ts';
 
 /** Everything that the users do, by name. Openings run in this order. */
 export const actions: Readonly<Record<string, Action>> = {
+  ...adoptionActions,
   ...sourceActions,
   ...appActions,
   ...buildActions,

@@ -7,6 +7,7 @@ import type { Doubt, Run } from '../run.ts';
 import { firstNameOf } from '../stack-names.ts';
 import { appOf, DATABASE, isCrashing, isTemporary } from '../test-app.ts';
 import type { DockerContainer } from '../world.ts';
+import { oldProjectsRun } from './adoptions.ts';
 import { historyIsTrue, rollbacksHold } from './history.ts';
 import { nothingIsListed } from './problems.ts';
 import type { Visitors } from './visitors.ts';
@@ -232,6 +233,7 @@ export const doubtsOfSettledMesh: Readonly<Record<string, Check>> = {
   'stacks say what runs': (run) => untruthOf(run, () => true),
   'a push deploys': commitsArrive,
   'a rollback holds': rollbacksHold,
+  'adoptions are all or nothing': oldProjectsRun,
   'history is numbered once and true': historyIsTrue,
   'previews match the forge': previewsMatch,
   'the bin is idle': binIsIdle,

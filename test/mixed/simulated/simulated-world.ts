@@ -12,8 +12,9 @@ import { createMeshRobot } from '../../framework/mesh-robot.ts';
 import { pushing, putUpstream, testImage } from '../../sim/images/registry/image-scenario.ts';
 import type { Layout } from '../layout.ts';
 import { SECRET_MARK } from '../test-app.ts';
-import type { Answer, Fault, HttpRequest, PullRequest, Target, Witness, World } from '../world.ts';
+import type { Answer, Fault, HttpRequest, OldProjects, PullRequest, Target, Witness, World } from '../world.ts';
 import { HostFaults, withFaults } from './faulty-adapters.ts';
+import { oldProjectsOn, projectOf } from './old-projects.ts';
 import { virtualizeRuntime } from './runtime.ts';
 import type { SendToAgent } from './shared-api.ts';
 import { filesOf, simulateDocker } from './simulated-docker.ts';
@@ -35,6 +36,7 @@ export class SimulatedWorld implements World {
     passphrase: `${SECRET_MARK}-of-the-backups`,
     isPassphraseStored: true,
   };
+  readonly oldProjects: OldProjects;
   readonly #mesh: MemoryMesh;
   #patroni: FakePatroni | undefined;
   readonly #witness: Witness;
@@ -60,6 +62,7 @@ export class SimulatedWorld implements World {
       build: (adapters) =>
         assemble({ ...withFaults(adapters, (id) => this.#faultsOf(id), witness), log: this.#logOf(adapters.name) }),
     });
+    this.oldProjects = oldProjectsOn(this.#mesh);
   }
 
   static async start(layout: Layout, witness: Witness, api: SendToAgent): Promise<SimulatedWorld> {
@@ -234,15 +237,17 @@ export class SimulatedWorld implements World {
 
   async containers() {
     return this.#mesh.hosts.flatMap(({ name: host, engine }) =>
-      engine.containers.map(({ engineId, labels, state, startedAt, volumes = {} }) => ({
-        host,
-        engineId,
-        labels,
-        isRunning: state === 'running' || state === 'paused',
-        startedAt,
-        release: engine.startedWith(engineId).env.RELEASE ?? '',
-        volume: Object.values(volumes)[0],
-      })),
+      engine.containers
+        .filter((each) => !projectOf(each))
+        .map(({ engineId, labels, state, startedAt, volumes = {} }) => ({
+          host,
+          engineId,
+          labels,
+          isRunning: state === 'running' || state === 'paused',
+          startedAt,
+          release: engine.startedWith(engineId).env.RELEASE ?? '',
+          volume: Object.values(volumes)[0],
+        })),
     );
   }
 

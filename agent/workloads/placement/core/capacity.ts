@@ -1,8 +1,5 @@
 import type { UnmanagedContainer } from '../../../../protocol/schemas/foundation/host.ts';
 
-/** The memory assumed for a running unmanaged container that has no memory limit. */
-export const UNLIMITED_BYTES = 256 * 1024 ** 2;
-
 export interface MemoryFacts {
   /** The physical memory of the host. */
   readonly totalBytes: number;

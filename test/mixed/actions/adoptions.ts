@@ -1,0 +1,59 @@
+import { isAccepted } from '../client.ts';
+import { filesOf, HEALTHY_DEADLINE_MS, VALUE_MARK } from '../test-app.ts';
+import { type Action, sends, type Turn } from './action.ts';
+
+const adoptions = { features: ['adoptions'], isForAdmins: true } as const;
+
+const adoptedStack = async ({ client, dice }: Turn) =>
+  dice.among('stack', await client.list('listAdoptions'), ({ stack }) => stack)?.stack;
+
+/** Replaces a container outside Shoal with a stack. Its volume is then used like any other. */
+export const adoptionActions: Readonly<Record<string, Action>> = {
+  adopt: sends(
+    'adoptProject',
+    { ...adoptions, weight: 4, isOpening: true, alsoWrites: ['planAdoption'] },
+    async (turn) => {
+      const { run, client, release, dice, layout } = turn;
+      const [stack, host, project] = [turn.stackName(), turn.host(), `old-${release.name}`];
+      const { files, summary } = filesOf(release, dice, layout);
+      const { id: hostId } = (await run.admin().get('getHost', { params: { host } })) ?? {};
+      const old =
+        hostId && files['compose.yaml'].includes('data:/data') && (await run.world.oldProjects?.run(host, project));
+      if (!old) return;
+      const { volume: dockerVolume, ...container } = old;
+      const params = { stack };
+      const body = {
+        hostId,
+        project,
+        containers: [container],
+        sharedNetworks: [],
+        compose: { files, set: { TOKEN: VALUE_MARK } },
+        mounts: [{ app: 'db', replica: 0, target: '/data', dockerVolume }],
+        images: [],
+        healthyDeadlineMs: HEALTHY_DEADLINE_MS,
+      };
+      const reply = await client.send('planAdoption', { params, body });
+      const { notices = [], risks } = reply.body ?? {};
+      return {
+        command: `adopt ${project} --as ${stack}`,
+        note: `on ${host}, ${summary}`,
+        request: { params, body: { ...body, acceptedRisks: risks?.map(({ id }) => id) } },
+        dryRun: { isAccepted: isAccepted(reply) && notices.every(({ level }) => level !== 'error') },
+        stops: [`${stack}/*`],
+        // If it fails, its rows go back to the old container.
+        discards: [`${stack}/*`],
+      };
+    },
+  ),
+  'undo-adoption': sends('undoAdoption', { ...adoptions, weight: 1.5 }, async (turn) => {
+    const stack = await adoptedStack(turn);
+    const effects = { stops: [`${stack}/*`], discards: [`${stack}/*`] };
+    return stack === undefined
+      ? undefined
+      : { command: `adopt --undo ${stack}`, request: { params: { stack } }, ...effects };
+  }),
+  'remove-old-containers': sends('removeOldContainers', { ...adoptions, weight: 1 }, async (turn) => {
+    const stack = await adoptedStack(turn);
+    return stack === undefined ? undefined : { command: `adopt --remove-old ${stack}`, request: { params: { stack } } };
+  }),
+};

@@ -1,0 +1,113 @@
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { type ContainerOptions, composed, container, DIGEST, folderWith, hostWith, plansOf } from './docker-fixture.ts';
+
+const PASSWORD = 'pa$s w0rd#';
+const FILE = `
+services:
+  web:
+    image: app:1
+    restart: always
+    environment: { DB_PASSWORD: "\${PASSWORD}" }
+    ports: [8080:80]
+    volumes: [data:/data, ./uploads:/uploads]
+volumes: { data: {} }
+`;
+
+/** Plans the project of `FILE`, whose container may have been changed. */
+function planShop(change: ContainerOptions = {}, files: Record<string, string> = { 'compose.yaml': FILE }) {
+  const folder = folderWith({ ...files, '.env': `PASSWORD='${PASSWORD}'\n`, 'uploads/photo': 'x' });
+  const web = container('shop-web-1', {
+    env: [`DB_PASSWORD=${PASSWORD}`],
+    ports: ['8080:80'],
+    mounts: ['shop_data:/data', `${folder}/uploads:/uploads`],
+    labels: composed('shop', 'web', folder),
+    ...change,
+  });
+  return { folder, plan: plansOf(hostWith([web])).shop };
+}
+
+describe('a Compose project', () => {
+  it('is deployed from its own files, on its data and the digest that runs', () => {
+    const { folder, plan } = planShop();
+    expect(plan?.source).toBe(`${folder}/compose.yaml`);
+    expect(plan?.request).toMatchObject({
+      containers: [{ name: 'shop-web-1', restartPolicy: 'always', ports: ['tcp/8080'] }],
+      mounts: [
+        { app: 'web', target: '/data', dockerVolume: 'shop_data' },
+        { app: 'web', target: '/uploads', directory: `${folder}/uploads` },
+      ],
+      images: [{ app: 'web', name: 'app:1', digest: DIGEST }],
+    });
+    expect(plan?.apps).toMatchObject([{ variables: ['DB_PASSWORD'], ports: ['8080:80'] }]);
+    expect(plan?.text).not.toContain('w0rd');
+  });
+
+  it.each<[string, ContainerOptions]>([
+    ['the environment of web', { env: ['DB_PASSWORD=other-secret'] }],
+    ['the image of web', { image: 'app:2' }],
+    ['the ports of web', { ports: ['9090:80'] }],
+    ['the command of web', { command: ['debug'] }],
+    ['the mount /data of web', { mounts: ['other_data:/data'] }],
+  ])('is written from its containers if %s has changed', (what, change) => {
+    const { plan } = planShop(change);
+    expect(plan?.source).toMatch(new RegExp(`^its containers, because .*${what} has changed`));
+    expect(plan?.text).not.toMatch(/w0rd|other-secret/);
+  });
+
+  it("gets a file without the image's defaults if its own is gone, and its secrets go to .env", () => {
+    const { files = {} } = planShop({}, {}).plan ?? {};
+    expect(parse(files['compose.yaml'] ?? '')).toEqual(parse(FILE.replace('{PASSWORD}', '{DB_PASSWORD}')));
+    expect(files['.env']).toContain('DB_PASSWORD=');
+  });
+});
+
+describe('a mounted path', () => {
+  const fates = (mounts: readonly string[], ofOther: readonly string[] = []) => {
+    const folder = folderWith({ 'app/data/row': 'x', 'app/app.conf': 'x', 'app.db': 'binary\0' });
+    const inFolder = (all: readonly string[]) => all.map((mount) => mount.replace(/^\./, folder));
+    const web = container('web', { mounts: inFolder(mounts), labels: composed('shop', 'web', folder) });
+    const { shop } = plansOf(hostWith([web, container('other', { mounts: inFolder(ofOther) })]));
+    expect(shop?.notices).not.toContain('error');
+    return shop?.data.map(({ becomes }) => becomes);
+  };
+
+  it.each([
+    [['./app:/app'], ['a volume']],
+    [['./app:/app:ro'], ['a copy in the stack']],
+    [['./app/app.conf:/etc/app.conf'], ['a copy in the stack']],
+    [['./app.db:/app.db'], ['stays on this host: it is a single file that holds data']],
+    [
+      ['./app:/app', './app/data:/data'],
+      ['a volume', "a part of its parent's volume"],
+    ],
+    [['./app:/app', './app/data:/data:ro'], Array(2).fill('stays on this host: it overlaps with another mount')],
+    [['/var/run/docker.sock:/var/run/docker.sock'], []],
+  ])('%j becomes %j', (mounts, expected) => expect(fates(mounts)).toEqual(expected));
+
+  it('stays on its host if another project uses it', () => {
+    expect(fates(['./app:/app'], ['./app/data:/data:ro'])).toEqual(['stays on this host: other mounts it too']);
+  });
+});
+
+describe('a single container', () => {
+  it('is refused if stopping it would delete it', () => {
+    const { job } = plansOf(hostWith([container('job', { hostConfig: { AutoRemove: true } })]));
+    expect(job?.notices).toMatch(/^error: job cannot be adopted: it was started with --rm/m);
+  });
+
+  it('lists the files in its writable layer, and the settings that it loses', () => {
+    const wiki = container('wiki', { hostConfig: { LogConfig: { Type: 'syslog' } } });
+    const changes = new Map([[wiki.Id, ['/srv', '/srv/pages', '/srv/pages/home.md', '/tmp', '/tmp/lock']]]);
+    const { notices } = plansOf(hostWith([wiki], { changes })).wiki ?? {};
+    expect(notices).toContain('will not have: /srv/pages/home.md. ');
+    expect(notices).toContain('loses these settings: --log-driver syslog');
+  });
+
+  it('moves together with the container whose network it uses', () => {
+    const client = container('client', { hostConfig: { NetworkMode: 'container:vpn' } });
+    expect(Object.values(plansOf(hostWith([container('vpn'), client])))).toMatchObject([
+      { containers: ['vpn', 'client'] },
+    ]);
+  });
+});
