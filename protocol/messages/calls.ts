@@ -2,6 +2,7 @@
 export const calls = {
   'calls.adoption.give-back': 'starting the old containers',
   'calls.adoption.prepare': 'checking the old containers',
+  'calls.adoption.pull': 'pulling the images',
   'calls.adoption.remove': 'removing the old containers',
   'calls.adoption.take-over': 'stopping the old containers',
   'calls.archives.read': 'reading stored data',

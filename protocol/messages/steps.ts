@@ -65,6 +65,7 @@ export const steps = {
   'steps.open-target': 'Open backup target {name}',
   'steps.prune-repository': 'Free the space of deleted backups',
   'steps.pull-image': 'Pull the image on {name}',
+  'steps.pull-images': 'Pull the images',
   'steps.plan-commit': 'Fetch and plan commit {name}',
   'steps.queue-commit': 'Queue commit {name}',
   'steps.notify-workers': 'Offer the release to the workers',

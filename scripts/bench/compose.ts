@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { measureAdoptions } from './lib/adoption.ts';
 import { measureApplications } from './lib/applications.ts';
 import { measureCorpus } from './lib/compose-corpus.ts';
 import { measureDatabase } from './lib/database.ts';
@@ -9,7 +10,7 @@ import { measureTemplates } from './lib/template-corpus.ts';
 import { measureVotingApp } from './lib/voting-app.ts';
 
 /** Compares Shoal with Docker Compose. */
-const PARTS = ['corpus', 'templates', 'voting', 'database', 'apps', 'roles'];
+const PARTS = ['corpus', 'templates', 'voting', 'database', 'apps', 'adopt', 'roles'];
 const dockerCompose = process.env.BENCH_COMPOSE ?? 'docker-compose';
 const directory = process.env.BENCH_CORPUS;
 const isCatalog = directory !== undefined && existsSync(join(directory, 'templates/compose'));
@@ -26,5 +27,6 @@ writeResults('compose', {
   voting: parts.includes('voting') ? await measureVotingApp(dockerCompose) : undefined,
   roles: parts.includes('roles') ? await measureRoles() : undefined,
   database: parts.includes('database') ? await measureDatabase() : undefined,
+  adopt: parts.includes('adopt') ? await measureAdoptions(dockerCompose) : undefined,
   apps: parts.includes('apps') ? await measureApplications(dockerCompose) : undefined,
 });

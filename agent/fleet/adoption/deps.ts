@@ -3,10 +3,11 @@ import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { DeploysModuleDeps } from '../../stacks/deploys/deps.ts';
 import type { VolumesServices } from '../../storage/volumes/index.ts';
 import type { NetworkServices } from '../../traffic/network/index.ts';
-import type { RuntimeAdapters } from '../../workloads/runtime/index.ts';
+import type { RuntimeAdapters, RuntimeServices } from '../../workloads/runtime/index.ts';
 
 export type AdoptionModuleDeps = DeploysModuleDeps &
   Pick<RuntimeAdapters, 'engine'> &
+  Pick<RuntimeServices, 'fetchImage'> &
   Pick<NetworkServices, 'network'> &
   Pick<VolumesServices, 'volumeHost'> & { readonly hostId: HostId };
 

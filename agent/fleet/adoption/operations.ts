@@ -25,6 +25,8 @@ import { adoptedProjectRecords } from './records.ts';
 /** Each waits for a host that reboots, since only that host can leave its containers in a known state. */
 const task = { input: AdoptedProject, result: Type.Null(), waitsForHost: true };
 const prepareTask = defineHostTask('adoption.prepare', task);
+const Image = Type.Object({ image: Type.String(), resolvedImage: Type.Optional(Type.String()) });
+const pullTask = defineHostTask('adoption.pull', { ...task, input: Type.Array(Image) });
 const takeOverTask = defineHostTask('adoption.take-over', task);
 const giveBackTask = defineHostTask('adoption.give-back', { ...task, result: Type.Array(Type.String()) });
 const removeTask = defineHostTask('adoption.remove', task);
@@ -41,6 +43,9 @@ export function defineAdoptionOperations(
   const now = () => timestamp({ nowMs: clock.nowMs() });
   const done = () => null;
   hostTasks.serve(prepareTask, (adoption, { signal }) => host.prepare(adoption, signal).then(done));
+  hostTasks.serve(pullTask, (images, { signal }) =>
+    Promise.all(images.map((image) => deps.fetchImage(image, signal))).then(done),
+  );
   hostTasks.serve(takeOverTask, async (adoption, { signal }) => {
     await host.takeOver(adoption, signal);
     // The new containers may look up their neighbours at once.
@@ -73,11 +78,26 @@ export function defineAdoptionOperations(
     ...stackSequence(deps),
     // Two sides of a partition could start the old containers and the new ones.
     quorum: 'majority',
-    plan: ({ input }) => ['adopt-volumes', 'stop-old-containers', ...planDeploy(input), 'measure-downtime'],
+    plan: ({ input }) => [
+      'pull-images',
+      'adopt-volumes',
+      'stop-old-containers',
+      ...planDeploy(input),
+      'measure-downtime',
+    ],
     async run(op) {
       let stoppedAtMs = 0;
       op.undo('start-old-containers', startOld(op), NO_TIMEOUT);
-      await performDeploy(deps, op, async () => {
+      await performDeploy(deps, op, async ({ apps }) => {
+        // Docker has the layers, but not yet under the names of the mesh's registry.
+        const images = apps.map(({ deploy: { spec, resolvedImage } }) => ({
+          image: spec.image,
+          ...(resolvedImage && { resolvedImage }),
+        }));
+        await op.step(
+          'pull-images',
+          withAdoption(op, (step, { hostId }) => step.onHost(hostId, pullTask, images)),
+        );
         const adoptVolumes = withAdoption(op, async (step, adoption) => {
           await step.onHost(adoption.hostId, prepareTask, adoption);
           await step.write(() => adoptVolumeWrites(adoption, now()));

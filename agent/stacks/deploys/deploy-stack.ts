@@ -49,7 +49,11 @@ export const stackSequence = (deps: StacksDeps) => ({
 });
 
 /** Performs the change set of a deploy, a rollback, a fork or an adoption. `begin` runs its first steps. */
-export async function performDeploy(deps: StacksDeps, op: Op<StackInput>, begin?: () => Promise<void>): Promise<void> {
+export async function performDeploy(
+  deps: StacksDeps,
+  op: Op<StackInput>,
+  begin?: (changes: ChangeSet) => Promise<void>,
+): Promise<void> {
   const changes = readChanges(deps, op.stack, op.record.id);
   const { setup, fork, document, rollsBack } = changes;
   const step = (name: StepName, work: (step: StackStep) => Promise<void>) => op.step(name, onStack(deps, work));
@@ -58,7 +62,7 @@ export async function performDeploy(deps: StacksDeps, op: Op<StackInput>, begin?
   if (changes.apps.some(({ deploy }) => deploy.stack !== op.stack))
     throw new ShoalError('conflict', msg('renames.deploy-outdated'));
   addUndoSteps(deps, op, changes);
-  await begin?.();
+  await begin?.(changes);
 
   const copyData = (each: StackStep) => deps.extensions.one(forkSteps).copyData(each, changes);
   if (op.input.copiesData) await op.step('copy-stack', onStack(deps, copyData), NO_TIMEOUT);
@@ -92,7 +96,9 @@ export async function performDeploy(deps: StacksDeps, op: Op<StackInput>, begin?
 /** Fails a deploy if an app has crashed while the others were deployed. A first deploy or a rollback has nothing better to return to. @throws ShoalError */
 function checkNoCrash(deps: StacksDeps, { stack, record }: Op<StackInput>, changes: ChangeSet): void {
   const deploy = storedDeploysOf(deps.records, stack).find(({ operationId }) => operationId === record.id);
-  const crash = deploy?.previous !== undefined && deploy.rollbackTo === undefined && crashOf(deps, stack, deploy);
+  const canReturn =
+    record.kind === 'stack-adopt' || (deploy?.previous !== undefined && deploy.rollbackTo === undefined);
+  const crash = deploy !== undefined && canReturn && crashOf(deps, stack, deploy);
   if (crash && !pausesOnFailure(deps.records, stack, changes, crash.app))
     throw new ShoalError('container-exited', crash.reason);
 }

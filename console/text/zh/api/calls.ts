@@ -3,6 +3,7 @@ import type { calls as english } from '../../../../protocol/messages/calls.ts';
 export const calls: Record<keyof typeof english, string> = {
   'calls.adoption.give-back': '启动旧容器',
   'calls.adoption.prepare': '检查旧容器',
+  'calls.adoption.pull': '拉取镜像',
   'calls.adoption.remove': '删除旧容器',
   'calls.adoption.take-over': '停止旧容器',
   'calls.archives.read': '读取存储的数据',

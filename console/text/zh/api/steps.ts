@@ -63,6 +63,7 @@ export const steps: Record<keyof typeof english, string> = {
   'steps.open-target': '打开备份目标 {name}',
   'steps.prune-repository': '释放已删除备份的空间',
   'steps.pull-image': '在 {name} 上拉取镜像',
+  'steps.pull-images': '拉取镜像',
   'steps.plan-commit': '获取提交 {name} 并生成计划',
   'steps.queue-commit': '将提交 {name} 排队',
   'steps.notify-workers': '向工作主机提供发行版',
