@@ -94,5 +94,7 @@ export function connectionStringOf(
   const { scheme, port } = databaseEngines[engine];
   const host = databaseHostOf({ stack, name }, isForReads);
   const query = engine === 'mongodb' ? '?authSource=admin' : '';
-  return `${scheme}://${user}:${encodeURIComponent(password)}@${host}:${port}/${databaseName}${query}`;
+  // An adopted Redis or Valkey may have no password.
+  const login = password && `${user}:${encodeURIComponent(password)}@`;
+  return `${scheme}://${login}${host}:${port}/${databaseName}${query}`;
 }

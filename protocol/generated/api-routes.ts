@@ -58,6 +58,7 @@ interface Schemas {
   CreatedInvitation: Static<typeof import('../schemas/foundation/user.ts').CreatedInvitation>;
   CreatedToken: Static<typeof import('../schemas/foundation/join-token.ts').CreatedToken>;
   Database: Static<typeof import('../schemas/data/database.ts').Database>;
+  DatabaseAdoptionRequest: Static<typeof import('../schemas/data/database.ts').DatabaseAdoptionRequest>;
   DatabaseConnection: Static<typeof import('../schemas/data/database.ts').DatabaseConnection>;
   DatabaseConversionRequest: Static<typeof import('../schemas/data/database.ts').DatabaseConversionRequest>;
   DatabaseImportRequest: Static<typeof import('../schemas/data/database.ts').DatabaseImportRequest>;

@@ -13,6 +13,8 @@ export const adoption = {
   'adoption.host-down': '{host} is down, and the old containers can run only there. Try again when it is back.',
   'adoption.data-left':
     'The data of {names} was moved, restored or deleted, so the old containers on {host} would start on outdated data. To remove them, run: shoal adopt --remove-old {stack}',
+  'adoption.is-database':
+    '{database} has become a database, whose passwords and settings the old container does not have. To remove the old containers, run: shoal adopt --remove-old {stack}',
   'adoption.proxy-adopted':
     'The old containers need the proxy {proxy}, which stack "{stack}" has replaced. First run: shoal adopt --undo {stack}',
   'adoption.given-back': 'The old containers of {project} run again on {host}.',

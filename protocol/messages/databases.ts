@@ -24,7 +24,7 @@ export const databases = {
   'databases.other-version':
     '{database} is a database with data of {engine} {version}, and the tag of {image} does not name that version. To move to a new one, use `shoal db upgrade {database}`.',
   'databases.other-mount':
-    '{database} is a database, so it must mount all of its volume {volume} at {path} as the only writer, and must not set PGDATA. To return to a kept volume, remove it and use `shoal db create --volume`.',
+    '{database} is a database, so it must mount all of its volume {volume} at {path} as the only writer, and must not change PGDATA. To return to a kept volume, remove it and use `shoal db create --volume`.',
   'databases.password-managed':
     'This secret is the password of database {database}. To change it in the server and its apps, run `shoal db rotate-password {database}`.',
   'databases.password-changed':
@@ -77,6 +77,31 @@ export const databases = {
   'databases.not-reverted':
     'The old data is intact, but the database may be stopped. Start it with `shoal deploy {database} --version {version}`.',
   'databases.new-volume-kept': 'The new volume {volume} is kept, with any writes that reached it.',
+  'databases.adopt-mysql':
+    '{database} runs MySQL, which `shoal db` does not support. To move to MariaDB, create a database with `shoal db create`, and load a dump with `shoal db import`.',
+  'databases.adopt-other-image':
+    '{database} runs {image}, which is not an official image of PostgreSQL, MariaDB, Redis, Valkey or MongoDB. Create a database with `shoal db create`, and load a dump with `shoal db import`.',
+  'databases.adopt-replicas':
+    '{database} must be a service with one replica in one cluster, without autoscaling. Deploy it that way, and adopt it again.',
+  'databases.adopt-command':
+    'The command of {database} does more than start the server. Make it a single redis-server or valkey-server command, deploy that, and adopt it again.',
+  'databases.adopt-no-volume':
+    '{database} keeps its data in {path}, which is not a whole volume at the usual path of its image. A host path cannot be adopted. Move the data to a volume, or load a dump into a new database with `shoal db import`.',
+  'databases.adopt-other-writers':
+    'Other apps can write to the volume {volume}: {apps}. Make their mounts read-only or remove them, deploy that, and adopt the database again.',
+  'databases.adopt-names':
+    '{database} has no database for links, or its user or database has other characters than ASCII letters, digits, dots, hyphens and underscores. Choose a database with `shoal db adopt {database} --database-name NAME`, or rename them.',
+  'databases.adopt-refused':
+    'Shoal cannot manage the server of {database}. It must listen on its usual port, and accept the login in its variables. Correct those, deploy them, and adopt it again. {reason}',
+  'databases.adopted':
+    '{database} is now a database on the volume {volume}. Deploys of the stack ignore its Compose service.',
+  'databases.service-ignored':
+    'The service {name} is now the database {database}, so its definition in the file is ignored. See `shoal db show {database}`.',
+  'databases.needs-password':
+    '{database} is a database, so it must get its password from the secret {secret}. Use a version from after its adoption.',
+  'databases.update-variables':
+    'Apps that have the old password in their own variables cannot connect any more. Give them the new one from `shoal db show {database} --url`, or link them with `shoal db link`.',
+  'databases.event-adopt': 'An adoption of {database} as a database was started',
   'databases.event-create': 'Database {database} was created',
   'databases.event-delete': 'Database {database} is being removed',
   'databases.event-dump-failed': 'A dump of database {database} broke off: {reason}',

@@ -6,6 +6,7 @@ export const operationKinds = {
   'operation-kinds.backup-check': 'check of backup target {name}',
   'operation-kinds.backup-prune': 'prune of backup target {name}',
   'operation-kinds.collect': 'image garbage collection on {count} {count|host|hosts}',
+  'operation-kinds.database-adopt': 'adoption of {database} as a database',
   'operation-kinds.database-import': 'import into database {database}',
   'operation-kinds.database-convert': 'conversion of database {database}',
   'operation-kinds.database-upgrade': 'upgrade of database {database} to {image}',

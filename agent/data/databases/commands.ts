@@ -1,5 +1,9 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import { DatabaseConversionRequest, DatabaseImportRequest } from '../../../protocol/schemas/data/database.ts';
+import {
+  DatabaseAdoptionRequest,
+  DatabaseConversionRequest,
+  DatabaseImportRequest,
+} from '../../../protocol/schemas/data/database.ts';
 import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
 import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
@@ -8,6 +12,7 @@ import { flag } from '../../foundation/http/schemas.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { stewardKeyOf } from '../../workloads/secrets/records.ts';
+import { startAdoption } from './adopt/core/start-adoption.ts';
 import { createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
 import { convertDatabase } from './ha/core/convert.ts';
 import { startImport } from './import/core/start-import.ts';
@@ -31,7 +36,9 @@ const onDatabase = {
 const eventOf =
   (
     kind: string,
-    code: 'ha.event-convert' | `databases.event-${'create' | 'delete' | 'rotate' | 'import' | 'choice' | 'upgrade'}`,
+    code:
+      | 'ha.event-convert'
+      | `databases.event-${'create' | 'adopt' | 'delete' | 'rotate' | 'import' | 'choice' | 'upgrade'}`,
   ) =>
   ({ stack, database }: OnDatabase) => ({
     kind,
@@ -45,6 +52,24 @@ export const databaseCommands = [
     ...onDatabase,
     decide: createDatabase,
     event: eventOf('database.created', 'databases.event-create'),
+  }),
+  defineCommand('database.adopt', {
+    route: {
+      id: 'adoptDatabase',
+      at: 'POST /v1/stacks/:stack/databases/:database/adopt',
+      on: 'stack',
+      tag: 'databases',
+      summary: 'Turn an app into a database',
+      description:
+        'Restarts the app of this name as a database, with its volume, login and DNS names. ' +
+        'Later deploys of the stack ignore its Compose service. After a failure, the app runs as before.',
+      body: DatabaseAdoptionRequest,
+      example: { databaseName: 'shop' },
+      returns: { 202: Operation },
+    },
+    ...onDatabase,
+    decide: startAdoption,
+    event: eventOf('database.adopt', 'databases.event-adopt'),
   }),
   defineCommand('database.rotate', {
     route: {

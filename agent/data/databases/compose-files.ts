@@ -1,5 +1,6 @@
 import { databaseEngines, dataPathOf } from '../../../protocol/database-engines.ts';
 import type { DatabaseEngine } from '../../../protocol/schemas/data/database.ts';
+import { SKIP_EMPTY_AUTH } from './scripts.ts';
 
 /** The variable that holds the generated password. */
 export const DATABASE_PASSWORD_VARIABLE = 'SERVICE_PASSWORD_DB';
@@ -31,7 +32,7 @@ volumes:
 
 /**
  * The server reads its settings from stdin, because any local user can read the arguments of a process.
- * Every byte of the password is escaped, because that syntax interprets quotes and backslashes.
+ * Every byte of the password is escaped, because that syntax interprets quotes and backslashes. An empty one turns the login off.
  */
 const keyValue = (engine: 'redis' | 'valkey') =>
   composeFile(
@@ -42,13 +43,14 @@ const keyValue = (engine: 'redis' | 'valkey') =>
       - sh
       - -c
       - |
+        : "$\${REDISCLI_AUTH?}"
         escaped=$$(printf %s "$$REDISCLI_AUTH" | od -An -v -tx1 | tr -d '\\n' | sed 's/ /\\\\x/g')
-        exec docker-entrypoint.sh ${engine}-server - <<END
-        requirepass "$\${escaped:?}"
+        exec docker-entrypoint.sh ${engine}-server - "$$@" <<END
+        requirepass "$\${REDISCLI_AUTH:+$\${escaped:?}}"
         appendonly yes
         repl-diskless-sync no
         END`,
-    `[CMD-SHELL, 'test "$$(${engine}-cli ping 2>&1)" = PONG']`,
+    `[CMD-SHELL, '${SKIP_EMPTY_AUTH.replace('$', '$$$$')}; test "$$(${engine}-cli ping 2>&1)" = PONG']`,
   );
 
 /** The Compose files from which `shoal db create` makes its apps. */
@@ -60,7 +62,7 @@ export const composeFiles: Record<DatabaseEngine, string> = {
       POSTGRES_DB: app
       POSTGRES_PASSWORD: ${password}
     shm_size: 128m`,
-    '[CMD, pg_isready, --host=127.0.0.1, --username=app, --dbname=postgres]',
+    `[CMD-SHELL, 'exec pg_isready --host=127.0.0.1 --username="$$POSTGRES_USER" --dbname=postgres']`,
   ),
   mariadb: composeFile(
     'mariadb',

@@ -10,6 +10,7 @@ import type {
   DatabaseUpgradeRequest,
 } from '../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import type { CommandContext, CommandResult } from '../../foundation/catalog/api.ts';
 import { readVolume } from '../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../storage/volumes/core/database-owners.ts';
@@ -46,7 +47,7 @@ export async function createDatabase(
 ): Promise<CommandResult> {
   const { runner, records, secretValues } = deps;
   const { name, engine, version: _version, image: _image, cluster = 'default', volume, ha, ...others } = request;
-  const { standbyIntervalMs, autoFailover, failoverDelayMs, ...settings } = others;
+  const { standbyIntervalMs, autoFailover, failoverDelayMs, user, databaseName, isAdopted, ...settings } = others;
   const standby = {
     ...(standbyIntervalMs !== undefined && { standbyIntervalMs }),
     ...(autoFailover !== undefined && { autoFailover }),
@@ -60,7 +61,7 @@ export async function createDatabase(
     database: name,
     engine,
     image: requestedImage(engine, request) ?? defaultImage(deps, stack, request),
-    ...(volume && { volume }),
+    ...withoutUndefined({ volume, user, databaseName, isAdopted }),
     encryptedPassword: secretValues.encrypt(stack, passwordSecretOf(name), password),
   };
   runner.authorize(command, actor);
@@ -114,7 +115,7 @@ function defaultImage({ records }: DatabasesDeps, stack: string, { name, engine,
 }
 
 /** Loads an engine's Compose file. The variables that would hold the password refer to a secret instead. */
-async function specOfEngine(engine: DatabaseEngine, secret: string): Promise<VersionSpec> {
+export async function specOfEngine(engine: DatabaseEngine, secret: string): Promise<VersionSpec> {
   const [{ loadProject }, { mapProject }, { DEFAULT_ROOT, memoryFiles }] = await Promise.all([
     import('../../../protocol/compose/load-project.ts'),
     import('../../../protocol/compose/map-project.ts'),

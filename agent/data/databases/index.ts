@@ -5,6 +5,7 @@ import { commandCheck, commandReview } from '../../foundation/catalog/extension-
 import { problemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
+import { adoptDatabase } from './adopt/adopt-database.ts';
 import { databaseCommands } from './commands.ts';
 import { ContainerTasks } from './container-tasks.ts';
 import { appCommands, checkApp, checkSecret, checkVersion, checkVolume, reviewLimits } from './core/check-app.ts';
@@ -33,6 +34,7 @@ export const databasesModule = {
     rotate: operationKind('database-rotate'),
     secretNotManaged: commandCheck('secret.delete', 'secret.set'),
     replicaProblems: problemCheck,
+    adopt: operationKind('database-adopt'),
     convert: operationKind('database-convert'),
     import: operationKind('database-import'),
     upgrade: operationKind('database-upgrade'),
@@ -67,6 +69,7 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     rotate: rotatePassword(deps, passwords),
     secretNotManaged: (command) => isOwn(command) || checkSecret(records, command),
     replicaProblems: (state) => findReplicaProblems(deps, state),
+    adopt: adoptDatabase(deps, passwords),
     convert: convertOperation(deps),
     import: importDatabase(deps),
     upgrade: upgradeDatabase(deps),

@@ -51,7 +51,7 @@ const REVERT_PAUSE_MAX_MS = 60_000;
 const LOAD = { timeoutMs: Number.POSITIVE_INFINITY };
 
 /** A minority must not return to the old volume while the majority switches to the new one. */
-const onSteward = { stewardKey: ({ stack = '' }) => stewardKeyOf(stack), quorum: 'majority' } as const;
+export const onSteward = { stewardKey: ({ stack = '' }) => stewardKeyOf(stack), quorum: 'majority' } as const;
 
 const copyDatabase = defineHostTask('databases.copy', {
   input: Type.Object({ from: Server, to: Server, target: LoadTarget }),
@@ -158,7 +158,7 @@ async function* counted(dump: Bytes, progress: (progress: Progress) => void): By
 }
 
 /** A stopped database is an outage, so only a user ends the attempts to start it. */
-const untilItWorks: StepOptions = { retry: (_error, attempt) => Math.min(REVERT_PAUSE_MAX_MS, 5_000 * attempt) };
+export const untilItWorks: StepOptions = { retry: (_error, attempt) => Math.min(REVERT_PAUSE_MAX_MS, 5_000 * attempt) };
 
 type Runnable = Pick<Version, 'resolvedImage' | 'platforms' | 'extraImages' | 'extraPlatforms'> & {
   readonly spec: VersionSpec;
@@ -382,7 +382,8 @@ class DataReplacer {
     const kept = keptVolumesOf(records, database);
     if (problem === undefined) {
       const old = { ...dataOf(database), image: this.oldVersion.spec.image };
-      return [databaseWrite({ ...database, ...dataOf(to), keptVolumes: [...kept, old] })];
+      const { pgdata: _, ...others } = database;
+      return [databaseWrite({ ...others, ...dataOf(to), keptVolumes: [...kept, old] })];
     }
     const isDown = (findStep(steps, `start-again ${database.name}`)?.state ?? 'done') !== 'done';
     const names = { database: fullNameOf(database), version: this.#appVersion };

@@ -2,8 +2,8 @@ import type { DatabaseEngine } from '../../../protocol/schemas/data/database.ts'
 import { SESSION_OPTIONS } from './core/postgres-session.ts';
 
 /**
- * The shell scripts that run in a database's container. They are constants: the password comes from the container's environment,
- * and never becomes an argument. `dump` writes all data of the server. The others change a server that is new, and get
+ * The shell scripts that run in a database's container. They are constants: the login comes from the container's environment,
+ * and the password never becomes an argument. `dump` writes all data of the server. The others change a server that is new, and get
  * its user and the database of its links as $1 and $2.
  */
 interface Scripts {
@@ -44,8 +44,8 @@ END
 done`;
 
 const postgres: Scripts = {
-  shell: 'PGUSER=app PGDATABASE=$0 exec psql "$@"',
-  dump: `PGOPTIONS='${SESSION_OPTIONS}' exec pg_dumpall --username app`,
+  shell: 'PGUSER=$POSTGRES_USER PGDATABASE=$0 exec psql "$@"',
+  dump: `PGOPTIONS='${SESSION_OPTIONS}' exec pg_dumpall --username "$POSTGRES_USER"`,
   // The user exists, and keeps the password of its secret. The range ends before the first table's data.
   load: postgresLoad(
     'LC_ALL=C sed -E "1,/^.connect /{/^(CREATE ROLE \\"?$1\\"?;|ALTER ROLE \\"?$1\\"? WITH )/d;}" | query --dbname postgres >/dev/null',
@@ -74,14 +74,14 @@ mariadb-dump --user root --single-transaction --routines --events --hex-blob --m
   --databases -- "\${databases[@]}" | LC_ALL=C sed '\${/^-- Dump completed/d;}'
 mariadb-dump --user root --system=users --insert-ignore --skip-comments | sed -E "
   /[\\\`'](root|healthcheck|mysql|mariadb[.]sys)[\\\`']@/d
-  /\\\`app\\\`@/s/ IDENTIFIED BY PASSWORD '[^']*'//"
+  /\\\`\${MARIADB_USER:-root}\\\`@/s/ IDENTIFIED BY PASSWORD '[^']*'//"
 echo '-- Dump completed'`,
   // A dump may change any account, so those that Shoal and the links use are put back.
   load: `${MARIADB_ROOT}
-accounts=$(mariadb --user root --batch --raw --skip-column-names <<'END'
+accounts=$(mariadb --user root --batch --raw --skip-column-names <<END
 SELECT CONCAT('INSERT INTO mysql.global_priv VALUES (', QUOTE(Host), ',', QUOTE(User), ',', QUOTE(Priv), ')
   ON DUPLICATE KEY UPDATE Priv = IF(JSON_VALUE(Priv, @hash) <=> JSON_VALUE(VALUES(Priv), @hash), Priv, VALUES(Priv));')
-FROM mysql.global_priv WHERE User IN ('root', 'app', 'healthcheck')
+FROM mysql.global_priv WHERE User IN ('root', '$1', 'healthcheck')
 END
 )
 mariadb --user root --execute 'SET GLOBAL max_allowed_packet = 1073741824, event_scheduler = OFF'
@@ -110,11 +110,14 @@ mariadb-dump --user root --routines --events --hex-blob --max-allowed-packet=1G 
 run "$2" "DROP DATABASE \\\`\${3//\\\`/\\\`\\\`}\\\`"`,
 };
 
+/** The client would send an empty password, which a server without one refuses. */
+export const SKIP_EMPTY_AUTH = '[ "$REDISCLI_AUTH" ] || unset REDISCLI_AUTH';
+
 /** An RDB file is a valid append-only file. The next server loads it, so the temporary one must stop writing first. */
 const keyValue = (engine: 'redis' | 'valkey'): Scripts => ({
-  shell: `exec ${engine}-cli "$@"`,
-  dump: `exec ${engine}-cli --rdb -`,
-  load: `
+  shell: `${SKIP_EMPTY_AUTH}; exec ${engine}-cli "$@"`,
+  dump: `${SKIP_EMPTY_AUTH}; exec ${engine}-cli --rdb -`,
+  load: `${SKIP_EMPTY_AUTH}
 [ "$(${engine}-cli config set appendonly no save '')" = OK ]
 cd /data
 rm -rf appendonlydir dump.rdb
@@ -129,13 +132,13 @@ chown -R "$(stat -c %u:%g .)" appendonlydir
 sync appendonlydir/* appendonlydir .`,
 });
 
-const mongoTool = (command: string) =>
-  `${command} --archive --username app --authenticationDatabase admin \\
+export const mongoTool = (command: string) =>
+  `${command} --archive --username "$MONGO_INITDB_ROOT_USERNAME" --authenticationDatabase admin \\
   --config <(printf "password: '%s'\\n" "\${MONGO_INITDB_ROOT_PASSWORD//\\'/\\'\\'}")`;
 
 const mongodb: Scripts = {
   shell: `[ $# -gt 0 ] || set -- --shell
-exec mongosh --quiet "$0" --eval 'void db.getSiblingDB("admin").auth("app", process.env.MONGO_INITDB_ROOT_PASSWORD)' "$@"`,
+exec mongosh --quiet "$0" --eval 'void db.getSiblingDB("admin").auth(process.env.MONGO_INITDB_ROOT_USERNAME, process.env.MONGO_INITDB_ROOT_PASSWORD)' "$@"`,
   dump: mongoTool('mongodump'),
   load: `shift 2; ${mongoTool('mongorestore --stopOnError "$@"')}`,
 };
@@ -156,10 +159,13 @@ export const shellCommandOf = (engine: DatabaseEngine, databaseName: string): st
   databaseName,
 ];
 
-/** Returns the command of a task. The images of Redis and Valkey may have no bash. */
+/** Returns the shell that runs a script, and stops at its first error. The images of Redis and Valkey may have no bash. */
+export const shellOf = (engine: DatabaseEngine): string[] =>
+  engine === 'redis' || engine === 'valkey' ? ['sh', '-ec'] : ['bash', '-o', 'pipefail', '-ec'];
+
+/** Returns the command of a task. */
 export function taskCommandOf(engine: DatabaseEngine, task: Task, ...args: string[]): string[] {
-  const shell = engine === 'redis' || engine === 'valkey' ? ['sh', '-ec'] : ['bash', '-o', 'pipefail', '-ec'];
-  return [...shell, scripts[engine][task] ?? scripts[engine].load, engine, ...args];
+  return [...shellOf(engine), scripts[engine][task] ?? scripts[engine].load, engine, ...args];
 }
 
 /** `pg_restore` reads the files of a directory in its own order, so they are stored in the temporary container first. */

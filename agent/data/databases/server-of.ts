@@ -19,7 +19,11 @@ export function readyContainerOf({ hostsApi, records }: Deps, { stack, name }: D
 }
 
 /** Returns the server of a database or of a temporary app, if it is ready. */
-export function serverOf(deps: Deps, database: DatabaseRecord, actor: Actor): Server | undefined {
+export function serverOf(
+  deps: Deps,
+  database: Pick<DatabaseRecord, 'stack' | 'name' | 'engine'>,
+  actor: Actor,
+): Server | undefined {
   const container = readyContainerOf(deps, database);
   const tenant = deps.access.tenantOf(actor, database.stack);
   return container && { hostId: container.hostId, containerId: container.id, engine: database.engine, tenant };

@@ -5,6 +5,7 @@ import { fromAllContainers } from '../../../protocol/extra-containers.ts';
 import { looksSecret, type NamedValue } from '../../../protocol/looks-secret.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../protocol/schemas/stacks/stack-document.ts';
+import { withoutServices } from '../../stacks/deploys/core/database-parts.ts';
 import { currentSecret } from '../../stacks/deploys/core/plan-objects.ts';
 import type { StacksDeps } from '../../stacks/deploys/deps.ts';
 import { resolveDocument } from '../../stacks/deploys/resolve-document.ts';
@@ -140,7 +141,9 @@ export async function copyDefinition(
 ) {
   const { source, document: loaded, notices } = await load(deps, stack, running, copied, context);
   if (loaded === undefined) return { notices };
-  const declared = loaded.apps.map(({ canary: _, traffic: __, ...app }) => running.withMounts(app));
+  // The files may still have a service that was adopted as a database, even if that has been removed since.
+  const own = withoutServices(loaded.apps, (name) => running.document.apps.every((app) => app.name !== name));
+  const declared = own.map(({ canary: _, traffic: __, ...app }) => running.withMounts(app));
   // A preview takes the routes and policies of its parent at each moment.
   const isPreview = previewParentOf(deps.records, stack) !== undefined;
   const overridden = declared.map((app) => {

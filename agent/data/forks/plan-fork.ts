@@ -166,6 +166,7 @@ export async function planFork(
   const databases = draftDatabases(base, pairs, links, {
     records: old.records,
     servers,
+    networks: isDataOnly ? [] : (running.document.networks ?? []),
     passwordFor: (database, secret) => secretValues.encrypt(stack, secret, Buffer.from(passwordOf(database))),
     filterEnv: (env) =>
       Object.fromEntries(Object.entries(env).map(([name, value]) => [name, copied.filter.valueOf({ name, value })])),

@@ -37,6 +37,8 @@ async function prepare(
     name,
     engine,
     image,
+    // The preview's files may still have the service of that name.
+    ...(model.isAdopted && name === model.name && { isAdopted: true }),
     ...withoutUndefined({ cluster: deployment?.cluster, memoryBytes: version?.spec.memoryBytes }),
   };
   // A database that fails to start is removed again. This key makes one attempt for each commit.

@@ -12,6 +12,7 @@ import { readApp } from '../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
 import type { PinnedApp, PinnedDocument } from './core/change-set.ts';
+import { withoutAdopted } from './core/database-parts.ts';
 import { errorsOf } from './core/draft.ts';
 import { adaptToFork } from './core/fork-document.ts';
 import { applyPins } from './core/image-pins.ts';
@@ -89,11 +90,12 @@ export async function resolveDocument(
 ): Promise<{ document?: PinnedDocument; notices: StackNotice[] }> {
   const notices = [...request.notices];
   if (given === undefined) return { notices };
-  const forked = adaptToFork(deps.records, stack, given);
+  const own = withoutAdopted(deps.records, stack, given);
+  const forked = adaptToFork(deps.records, stack, own.document);
   const confined = adaptToPreview(deps.records, stack, forked.document, (parent) => latestStackApps(deps, parent));
   const { document } = confined;
   const { apps, notices: ofRoutes } = await resolveRoutes(deps, stack, document.apps);
-  notices.push(...forked.notices, ...confined.notices, ...ofRoutes);
+  notices.push(...own.notices, ...forked.notices, ...confined.notices, ...ofRoutes);
   if (apps === undefined) return { notices };
   const limiter = new Limiter(RESOLVES_AT_ONCE);
   const resolve = async (declared: StackApp) => {

@@ -12,6 +12,7 @@ import { readChunks } from '../../workloads/apps/core/file-chunks.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import type { PinnedDocument } from './core/change-set.ts';
 import { declaredDocumentOf, type PinnedApp } from './core/change-set.ts';
+import { withoutAdopted } from './core/database-parts.ts';
 import { currentDeployOf } from './core/history.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { findOverrides } from './core/overrides/find-overrides.ts';
@@ -92,7 +93,7 @@ export function readRunningStack(deps: StacksDeps, stack: string, isEmpty = fals
     throw new ShoalError('not-found', msg('stacks.no-good-deploy', { stack }));
   const changes = deploy && readChanges(deps, stack, deploy.operationId);
   const document: PinnedDocument = changes
-    ? declaredDocumentOf(changes)
+    ? withoutAdopted(records, stack, declaredDocumentOf(changes)).document
     : isEmpty
       ? { apps: [] }
       : documentOfApps(records, stack);

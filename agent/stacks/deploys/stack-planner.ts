@@ -14,6 +14,7 @@ import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
 import { isInBin } from '../../workloads/apps/core/stopped-stacks.ts';
 import { localContext, predictVerdict } from '../../workloads/apps/local-decisions.ts';
 import type { PinnedApp, PinnedDocument } from './core/change-set.ts';
+import { withoutAdopted } from './core/database-parts.ts';
 import { Draft, notice } from './core/draft.ts';
 import { currentDeployOf, originOf, storedDeploysOf } from './core/history.ts';
 import { type BuiltPin, containerImagesOf, pinBuiltImages } from './core/image-pins.ts';
@@ -230,11 +231,13 @@ export class StackPlanner {
   /** Decides all commands of a deploy on a draft of the catalog. Every change set comes from here, so this checks the needs of its source. */
   async draft(
     input: NeedsInput & Pick<Resolved, 'options' | 'risks' | 'takeover'>,
-    document: PinnedDocument,
+    given: PinnedDocument,
     sender: PlanContext,
   ) {
     const { stack, options: request, source, risks = [], takeover } = input;
     const { records, runner, platform, view, usedPorts: findUsedPorts, volumePlacement } = this.#deps;
+    // A stored document may be from before an adoption.
+    const { document, notices } = withoutAdopted(records, stack, given);
     const usedPorts = await findUsedPorts(
       document.apps.flatMap((app) => wantedRoutes(records, stack, app)).flatMap(choicesOf),
     );
@@ -246,6 +249,7 @@ export class StackPlanner {
       runner.authorize(command, actor);
       return predictVerdict(this.#deps, command, drafted, context);
     });
+    draft.notices.push(...notices);
     const { needs, risks: ofNeeds } = checkNeeds(this.#deps, draft, input, document, actor);
     const first = takeover?.prepare(draft, document) ?? [];
     const planned = planStack(draft, {

@@ -38,8 +38,28 @@ export const LINKED_NAME = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}$/;
 export const LinkedName = Type.String({ pattern: LINKED_NAME.source });
 
 /** A volume, with the major version that can read it, the image that it was created with, and the database that links use in it. */
-export const DatabaseData = Type.Object({ volume: AppName, version, image, databaseName: LinkedName });
+export const DatabaseData = Type.Object({
+  volume: AppName,
+  version,
+  image,
+  databaseName: LinkedName,
+  /** The value of PGDATA, if an adopted volume has its data in another folder than the image expects. */
+  pgdata: Type.Optional(Type.String({ pattern: '^/var/lib/postgresql', maxLength: 1_024 })),
+});
 export type DatabaseData = Type.Static<typeof DatabaseData>;
+
+/** What a database keeps of the app that it was adopted from. Its copies in forks and other meshes have the same. */
+const adoption = {
+  user: Type.Optional(
+    Type.String({ ...LinkedName, description: 'Default: app. Redis and Valkey have only `default`.' }),
+  ),
+  databaseName: Type.Optional(
+    Type.String({ ...LinkedName, description: 'The database that links use. Default: app.' }),
+  ),
+  isAdopted: Type.Optional(
+    Type.Boolean({ description: 'It replaces the Compose service of the same name, which deploys then ignore.' }),
+  ),
+};
 
 /** The digest and platforms of an image. */
 export const databaseImagePin = {
@@ -63,7 +83,8 @@ export const DatabaseRecord = Type.Object({
   name: DatabaseName,
   engine: DatabaseEngine,
   ...DatabaseData.properties,
-  user: Name,
+  user: LinkedName,
+  isAdopted: adoption.isAdopted,
   passwordSecret: SecretName,
   /** The volumes that imports and upgrades have replaced, oldest first. */
   keptVolumes: Type.Array(DatabaseData, { maxItems: KEPT_VOLUMES_MAX }),
@@ -156,6 +177,7 @@ export const DatabaseRequest = requestBody(
     ...Type.Pick(VersionSpec, ['memoryBytes', 'constraints']).properties,
     ...standbySettings,
     ha: Type.Optional(ha),
+    ...adoption,
   },
   'Give at most one of `version` and `image`. Default: those of the kept data, or a recent version of the official image.',
 );
@@ -172,6 +194,12 @@ export const DatabaseConversionRequest = requestBody('DatabaseConversionRequest'
   ha,
   force: Type.Optional(
     Type.Boolean({ description: 'Turn it off even without a primary. This can lose the latest commits.' }),
+  ),
+});
+
+export const DatabaseAdoptionRequest = requestBody('DatabaseAdoptionRequest', {
+  databaseName: Type.Optional(
+    Type.String({ ...LinkedName, description: "The database that links use. Default: that in the app's variables." }),
   ),
 });
 
@@ -195,9 +223,11 @@ export const databaseCommands = [
     engine: DatabaseEngine,
     image,
     volume: Type.Optional(AppName),
-    databaseName: Type.Optional(LinkedName),
+    ...adoption,
+    pgdata: DatabaseData.properties.pgdata,
     encryptedPassword: SecretVersionRecord.properties.encrypted,
   }),
+  databaseCommand('database.adopt', DatabaseAdoptionRequest.properties),
   databaseCommand('database.rotate', {}),
   databaseCommand('database.convert', DatabaseConversionRequest.properties),
   databaseCommand('database.delete', { volumes: Type.Optional(Type.Boolean()) }),

@@ -166,6 +166,48 @@ describe('shoal db', () => {
     await run('shoal db rm shop/from --volumes --yes; shoal db rm shop/to --volumes --yes');
   });
 
+  it('adopts the databases of a Compose file with their data and logins', long, async () => {
+    await cluster.script('registry', 'push', 'postgres:latest', 'mariadb:10', 'redis:7');
+    const compose = `services:
+  pg:
+    image: postgres:latest
+    environment: { POSTGRES_USER: old_user, POSTGRES_PASSWORD_FILE: /run/secrets/pg, PGDATA: /pg/main }
+    secrets: [pg]
+    volumes: ["./pg:/pg", "./init.sql:/docker-entrypoint-initdb.d/init.sql:ro"]
+    healthcheck: { test: pg_isready -h 127.0.0.1, interval: 1s, start_period: 2m }
+  maria:
+    image: mariadb:10
+    environment: { MYSQL_ROOT_PASSWORD: of-root, MYSQL_USER: wp_user, MYSQL_PASSWORD: of-maria, MYSQL_DATABASE: wp }
+    volumes: ["./init.sql:/docker-entrypoint-initdb.d/init.sql:ro"]
+    healthcheck: { test: healthcheck.sh, interval: 1s, start_period: 2m }
+  cache:
+    image: redis:7
+    command: redis-server --save "" --requirepass of-cache --maxmemory 64mb
+    depends_on: [pg, maria]
+  open:
+    image: redis:7
+secrets: { pg: { file: ./password } }`;
+    const names = ['pg', 'maria', 'cache', 'open'];
+    const up = 'cd old; shoal stack deploy old --yes --prune 2>&1';
+    await run(`mkdir -p old/pg; echo of-pg >old/password; echo 'CREATE TABLE t AS SELECT 7' >old/init.sql`);
+    await run(`cat >old/compose.yaml; ${up}`, compose);
+    await run(`shoal exec old/cache -- env REDISCLI_AUTH=of-cache redis-cli set t 7
+      shoal exec old/open -- redis-cli set t 7`);
+    const read = `shoal exec old/pg -- psql -At postgresql://old_user:of-pg@pg/old_user -c 'TABLE t'
+      shoal exec old/maria -- env MYSQL_PWD=of-maria mariadb -h maria -u wp_user wp -BNe 'SELECT * FROM t'
+      shoal exec old/open -- env REDISCLI_AUTH=of-cache redis-cli -h cache get t
+      shoal exec old/cache -- env -u REDISCLI_AUTH redis-cli -h open get t`;
+
+    for (const name of names) await run(`shoal db adopt old/${name} --yes`);
+    expect(await run(up)).toContain('The service pg is now the database old/pg');
+    expect(await run(read)).toBe('7\n7\n7\n7');
+    for (const name of ['pg', 'maria'])
+      await run(`shoal db dump old/${name} -o old.gz; shoal db import old/${name} old.gz --yes`);
+    expect(await run(read)).toBe('7\n7\n7\n7');
+    expect(await run('shoal db shell old/cache -- --raw config get maxmemory')).toBe('maxmemory\n67108864');
+    for (const name of names) await run(`shoal db rm old/${name} --volumes --yes`);
+  });
+
   it('starts Redis with a password that has quotes and backslashes', long, async () => {
     await run('shoal secret set shop/odd.database-password', 'a"b\\n$c #d');
     await create('odd', 'redis', 'redis:7');

@@ -277,6 +277,7 @@ export const sampleCommands: readonly AnyCommand[] = [
     image: 'postgres:18',
     encryptedPassword: 'A',
   },
+  { kind: 'database.adopt', stack: 'web', database: 'db' },
   { kind: 'database.rotate', stack: 'web', database: 'db' },
   { kind: 'database.delete', stack: 'web', database: 'db' },
   { kind: 'database.import', stack: 'web', database: 'db' },

@@ -57,9 +57,10 @@ async function rotatePassword(session: Session, flags: ConfirmFlags & DetachFlag
   const [text] = positionals(args);
   const params = parseDatabase(text);
   const api = await session.api();
-  const { engine } = await api.call('getDatabase', { params });
+  const { engine, isAdopted } = await api.call('getDatabase', { params });
   const restarted = engine === 'postgres' ? 'The apps that use it' : 'The database and the apps that use it';
-  await confirm(session, flags, text, `The current password of ${text} stops working. ${restarted} restart.`);
+  const others = isAdopted ? ' Apps that have it in their own variables cannot connect until you update those.' : '';
+  await confirm(session, flags, text, `The current password of ${text} stops working. ${restarted} restart.${others}`);
   await followOperation(session, flags, await api.send('rotateDatabasePassword', { params, body: {} }), '');
   if (flags.detach !== true) session.suggest(`shoal db show ${text} --url   (for clients that are not linked)`);
 }

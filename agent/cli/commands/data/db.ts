@@ -61,6 +61,12 @@ function addDb(program: Command, handle: Handle): void {
     .addOption(repeatable('--constraint <rule>', 'Require a host label, such as disk==ssd', parseConstraint))
     .option('--volume <name>', 'Start a removed database on one of its kept volumes');
   handle(withImageFlags(withStandbyFlags(create)), createDatabase);
+  const adopt = db
+    .command('adopt')
+    .description('Turn an app of an official database image into a database, with its data, login and DNS name')
+    .argument('<stack/app>')
+    .option('--database-name <name>', "The database that links use. Default: that in the app's variables");
+  handle(withConfirmFlags(withDetachFlag(adopt)), adoptDatabase);
   handle(db.command('ls').description('List databases').argument('[stack]'), listDatabases);
   const show = onDatabase('show', "Show a database's address, size, replicas and links");
   show.addOption(
@@ -109,6 +115,19 @@ async function createDatabase(session: Session, flags: CreateFlags, args: readon
   explainFailover(session, flags, engine === 'postgres' ? text : undefined);
   if (flags.detach !== true)
     session.suggest(`shoal db link ${text} STACK   (or open its client: shoal db shell ${text})`);
+}
+
+async function adoptDatabase(
+  session: Session,
+  flags: ConfirmFlags & DetachFlag & { readonly databaseName?: string },
+  args: readonly string[],
+): Promise<void> {
+  const [text] = positionals(args);
+  const params = parseDatabase(text);
+  await confirm(session, flags, text, `${text} restarts as a database, and later deploys ignore its Compose service.`);
+  const body = { databaseName: flags.databaseName };
+  await followOperation(session, flags, await (await session.api()).send('adoptDatabase', { params, body }), '');
+  if (flags.detach !== true) session.suggest(`shoal db show ${text}`);
 }
 
 async function listDatabases(session: Session, _flags: object, [text]: readonly string[]): Promise<void> {

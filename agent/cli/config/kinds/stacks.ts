@@ -140,12 +140,24 @@ const databases = defineKind({
   noun: 'database',
   path: 'stacks/*/databases/*',
   name: DatabaseName,
-  schema: Type.Pick(DatabaseRequest, ['engine', 'version', 'image', 'cluster', 'memoryBytes', 'constraints', 'ha']),
+  schema: Type.Pick(DatabaseRequest, [
+    'engine',
+    'version',
+    'image',
+    'cluster',
+    'memoryBytes',
+    'constraints',
+    'ha',
+    'user',
+    'databaseName',
+    'isAdopted',
+  ]),
   resets: { cluster: 'default', ha: false },
   needs: 'database.create',
   routes: ['createDatabase', 'convertDatabase', 'deleteDatabase'],
   read: (mesh) =>
-    mesh.fromItems(mesh.list('listDatabases'), async ({ stack, name, engine, image, status, ha }) => {
+    mesh.fromItems(mesh.list('listDatabases'), async (database) => {
+      const { stack, name, engine, image, status, ha, user, databaseName, isAdopted } = database;
       if (status === 'removed') return undefined;
       const running = await runningVersionOf(stack, name, mesh);
       if (running === undefined)
@@ -164,13 +176,17 @@ const databases = defineKind({
         ...(constraints && { constraints }),
         cluster: running.deployment.cluster,
         ha: ha !== undefined,
+        ...(isAdopted && { isAdopted }),
+        ...(user !== 'app' && user !== 'default' && { user, databaseName }),
       };
+      if (isAdopted)
+        return { names: [stack, name], values, omissions: ['its password, and its settings from the Compose file'] };
       // Redis and MongoDB start with a command of Shoal's.
       const hasArguments = !/^($|sh -c |mongod --quiet$)/.test(command.join(' '));
       return { names: [stack, name], values, omissions: hasArguments ? ['the command of its server'] : [] };
     }),
   async review(update) {
-    refuseChange(update, ['engine', 'cluster'], 'give the database a new name');
+    refuseChange(update, ['engine', 'cluster', 'user', 'databaseName', 'isAdopted'], 'give the database a new name');
     refuseChange(update, ['version', 'image'], `run it first: shoal db upgrade ${update.names.join('/')}`);
     // A line that is missing in a file must not end synchronous replication.
     if (update.before?.ha) refuseChange(update, ['ha'], `run it first: shoal db ha ${update.names.join('/')} --off`);

@@ -49,7 +49,9 @@ export function planDatabase(
   if (base === undefined) return [];
   const { name, passwordSecret } = base;
   const database = `${stack}/${name}`;
-  const { engine, version, image, databaseName } = { ...base, ...saved, ...data };
+  const { engine, version, image, databaseName, user } = { ...base, ...saved, ...data };
+  // PGDATA belongs to the data, which may be that of a kept volume.
+  const { pgdata } = saved?.keptVolumes.find((kept) => kept.volume === stored.name) ?? saved ?? base;
   if (current && !saved) {
     // With a tar file or --into, the user has chosen this volume.
     if (into || !old) draft.report('warning', msg('restores.database-unchecked', { database, image }));
@@ -58,7 +60,18 @@ export function planDatabase(
   if (current === undefined && readApp(records, stack, name))
     draft.report('error', msg('databases.app-exists', { database }));
   const keptVolumes = current?.engine === engine ? current.keptVolumes : [];
-  const record = { ...base, volume, version, image, databaseName, keptVolumes, createdAt: (current ?? base).createdAt };
+  const { pgdata: _, ...others } = base;
+  const record = {
+    ...others,
+    volume,
+    version,
+    image,
+    databaseName,
+    user,
+    ...(pgdata && { pgdata }),
+    keptVolumes,
+    createdAt: (current ?? base).createdAt,
+  };
   // A restore must not bring back a password that was rotated. MariaDB and MongoDB cannot be opened without that of their data.
   const keepsPassword = current?.createdAt === saved?.createdAt && engine !== 'mariadb' && engine !== 'mongodb';
   const encryptedPassword =
@@ -78,7 +91,8 @@ export function planDatabase(
   if (ha) draft.report('warning', msg('ha.restored-in-place', { database }));
   else if (!current && old && readDatabase(old.saved, stack, name)?.ha)
     draft.report('warning', msg('ha.restored-single', { database }));
-  const unchanged = isDataOnly && isSameServer && current?.databaseName === databaseName && running;
+  const hasSameVariables = current?.databaseName === databaseName && current.user === user && current.pgdata === pgdata;
+  const unchanged = isDataOnly && isSameServer && hasSameVariables && running;
   const wanted = unchanged ? ha && unchanged : deploy;
   const server = wanted && serverFor(wanted, base, record);
   return [{ record, ...(encryptedPassword && { encryptedPassword }), ...server, ...(ha && { ha }) }];

@@ -22,7 +22,7 @@ import {
   managedPartsOf,
   unsupportedFieldsOf,
 } from '../ha/core/specs.ts';
-import { deployedVersionOf, fullNameOf, refuseBusy } from './databases.ts';
+import { type DatabaseId, deployedVersionOf, fullNameOf, refuseBusy } from './databases.ts';
 
 /** The commands that start a database's app, or delete what an operation would return to. */
 export const appCommands = [
@@ -37,17 +37,18 @@ type AppCommand = CommandOf<(typeof appCommands)[number]>;
 
 /** Refuses an ordinary command that would break the data of a database. @throws ShoalError conflict, in-progress */
 export function checkApp(view: CatalogView, command: AppCommand): void {
-  const record = readDatabase(view, command.stack, command.app);
   // Shoal must always be able to stop an app, as when its team exceeds a quota.
-  if (record === undefined || (command.kind === 'app.scale' && command.replicas === 0)) return;
-  checkNotBusy(view, record);
-  if (command.kind === 'app.delete' || command.kind === 'app.restart') return;
+  if (command.kind === 'app.scale' && command.replicas === 0) return;
+  // An app that is being adopted has no record yet.
+  checkNotBusy(view, { stack: command.stack, name: command.app });
+  const record = readDatabase(view, command.stack, command.app);
+  if (record === undefined || command.kind === 'app.delete' || command.kind === 'app.restart') return;
   const reason = whyTwoServers(view, record, command) ?? whyNotSpec(view, record, command);
   if (reason !== undefined) throw new ShoalError('conflict', reason);
 }
 
-function checkNotBusy(view: CatalogView, record: DatabaseRecord): void {
-  const refused = refuseBusy(view, record);
+function checkNotBusy(view: CatalogView, id: DatabaseId): void {
+  const refused = refuseBusy(view, id);
   if (refused !== undefined) throw new ShoalError(refused.code, refused.codedDetail);
 }
 
@@ -78,8 +79,11 @@ function whyNotSpec(view: CatalogView, record: DatabaseRecord, command: AppComma
   if (reason !== undefined) return reason;
   if (!record.ha && majorVersionOf(engine, image) !== version)
     return msg('databases.other-version', { database, image, engine: databaseEngines[engine].label, version });
+  // The versions from before an adoption have their own password, and may not read the append-only file.
+  if (record.isAdopted && !spec.secrets?.some(({ name }) => name === record.passwordSecret))
+    return msg('databases.needs-password', { database, secret: record.passwordSecret });
   const path = dataPathOf(engine, version);
-  return mountsData(spec, volume, path) ? undefined : msg('databases.other-mount', { database, volume, path });
+  return mountsData(spec, record, path) ? undefined : msg('databases.other-mount', { database, volume, path });
 }
 
 function whyNotReplicas(spec: VersionSpec, record: DatabaseRecord): Message | undefined {
@@ -101,16 +105,19 @@ export function reviewLimits(view: CatalogView, command: CommandOf<'app.deploy'>
   return settings.length > 0 ? [msg('ha.limits-stay', { settings, database: fullNameOf(record) })] : [];
 }
 
-function mountsData({ volumes = [], env = {} }: VersionSpec, volume: string, path: string): boolean {
+function mountsData(
+  { volumes = [], env = {} }: VersionSpec,
+  { volume, pgdata }: DatabaseRecord,
+  path: string,
+): boolean {
   const mount = volumes.find(({ target }) => target === path);
   // With another PGDATA, the image would create an empty database next to the data.
-  return mount?.name === volume && !mount.multiWriter && !mount.subpath && !mount.readOnly && env.PGDATA === undefined;
+  return mount?.name === volume && !mount.multiWriter && !mount.subpath && !mount.readOnly && env.PGDATA === pgdata;
 }
 
 /** Keeps the version that an operation may return to. @throws ShoalError in-progress */
 export function checkVersion(view: CatalogView, { stack, app }: CommandOf<'version.delete'>): void {
-  const record = readDatabase(view, stack, app);
-  if (record !== undefined) checkNotBusy(view, record);
+  checkNotBusy(view, { stack, name: app });
 }
 
 /** Keeps a database's volumes for one writer, and out of other commands' reach during an operation. @throws ShoalError */

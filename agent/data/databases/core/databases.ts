@@ -52,11 +52,12 @@ export const fullNameOf = ({ stack, name }: DatabaseId): string => `${stack}/${n
 
 export const passwordSecretOf = (name: string): string => `${name}.database-password`;
 
-export const dataOf = ({ volume, version, image, databaseName }: DatabaseData): DatabaseData => ({
+export const dataOf = ({ volume, version, image, databaseName, pgdata }: DatabaseData): DatabaseData => ({
   volume,
   version,
   image,
   databaseName,
+  ...(pgdata && { pgdata }),
 });
 
 /** Returns the deployment of a database's app, with its version. */
@@ -80,7 +81,7 @@ export const volumesOf = (view: CatalogView, database: DatabaseRecord): Database
 /** Returns a name that no volume of the stack has, and that sorts after the database's other volumes. */
 function nextVolumeName(view: CatalogView, { stack, name }: DatabaseId, before: DatabaseRecord | undefined): string {
   const used = before === undefined ? [] : [before, ...before.keptVolumes];
-  const last = Math.max(0, ...used.map(({ volume }) => Number(/\d+$/.exec(volume)?.[0] ?? 0)));
+  const last = Math.max(0, ...used.map(({ volume }) => Number(/-data-(\d{1,9})$/.exec(volume)?.[1] ?? 0)));
   for (let number = last + 1; ; number++) {
     const volume = `${name}-data-${number}`;
     if (readVolume(view, stack, volume) === undefined && copiesOf(view, stack, volume).length === 0) return volume;
@@ -94,7 +95,7 @@ export const refuseBusy = (view: CatalogView, { stack, name }: DatabaseId): Refu
   refuseLocked(view, { stack, name: databaseLock(name) });
 
 /** Returns the major version of an image, or refuses a tag that could move to another one. */
-function versionOfImage(engine: DatabaseEngine, image: string): string | Refused {
+export function versionOfImage(engine: DatabaseEngine, image: string): string | Refused {
   const { label, defaultVersion: example, oldestVersion: oldest } = databaseEngines[engine];
   const version = majorVersionOf(engine, image);
   if (version === undefined)
@@ -147,6 +148,8 @@ export function createDatabase(
   const isKeyValue = engine === 'redis' || engine === 'valkey';
   // A second request that overlaps with the first must choose the same volume.
   const unused = before !== undefined && copiesOf(view, stack, before.volume).length === 0 ? before.volume : undefined;
+  const { user = 'app', isAdopted } = before && existing.length > 0 ? before : command;
+  const { pgdata } = kept ?? command;
   const record: DatabaseRecord = {
     stack,
     name,
@@ -154,7 +157,9 @@ export function createDatabase(
     volume: kept?.volume ?? unused ?? nextVolumeName(view, { stack, name }, before),
     version,
     image,
-    user: isKeyValue ? 'default' : 'app',
+    user: isKeyValue ? 'default' : user,
+    ...(isAdopted && { isAdopted }),
+    ...(pgdata && { pgdata }),
     databaseName: kept?.databaseName ?? command.databaseName ?? (isKeyValue ? '0' : 'app'),
     passwordSecret,
     keptVolumes: existing.filter((each) => each !== kept).slice(-KEPT_VOLUMES_MAX),

@@ -7,10 +7,23 @@ import type { VersionSpec } from '../../../../protocol/schemas/workloads/version
 export function withData(spec: VersionSpec, database: DatabaseRecord, data: DatabaseData): VersionSpec {
   const others = (spec.volumes ?? []).filter(({ name }) => name !== database.volume);
   const mount = { name: data.volume, target: dataPathOf(database.engine, data.version) };
-  // On an empty volume, as in a preview, the image creates the database that this variable names.
-  const variable = ['POSTGRES_DB', 'MARIADB_DATABASE'].find((name) => spec.env?.[name] !== undefined);
-  const named = variable && { env: { ...spec.env, [variable]: data.databaseName } };
+  const named = spec.env && { env: envWithData(spec.env, database, data) };
   return { ...spec, ...named, image: data.image, volumes: [mount, ...others] };
+}
+
+/** On an empty volume, as in a preview, the image creates the user and the database that the variables name. */
+function envWithData(
+  { PGDATA: _, ...given }: Record<string, string>,
+  { engine, user }: DatabaseRecord,
+  { databaseName, pgdata }: DatabaseData,
+): Record<string, string> {
+  const env: Record<string, string> = { ...given, ...(pgdata && { PGDATA: pgdata }) };
+  for (const name of ['POSTGRES_DB', 'MARIADB_DATABASE']) if (name in env) env[name] = databaseName;
+  for (const name of ['POSTGRES_USER', 'MARIADB_USER', 'MONGO_INITDB_ROOT_USERNAME']) if (name in env) env[name] = user;
+  if (engine !== 'mariadb' || user !== 'root') return env;
+  // The image would create root a second time.
+  const { MARIADB_USER: _user, ...others } = env;
+  return { ...others, MARIADB_ROOT_HOST: '%' };
 }
 
 /**

@@ -31,6 +31,7 @@ export const rotatePassword = (deps: DatabasesDeps, passwords: ServerPasswords):
       await op.step(`check ${name}`, apply, withRetries);
       await op.commit();
       if (readDatabase(records, stack, name)?.ha) op.note(msg('ha.key-stays', { database }));
+      if (readDatabase(records, stack, name)?.isAdopted) op.note(msg('databases.update-variables', { database }));
       await op.step('create-password', (step) => {
         const secret = passwordSecretOf(name);
         return step.run({

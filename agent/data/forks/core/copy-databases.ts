@@ -1,15 +1,19 @@
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
+import type { StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
+import { stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { withoutHostAccess } from '../../../stacks/deploys/core/fork-document.ts';
 import type { Recreation } from '../../../stacks/deploys/core/plan-apps.ts';
 import { type DraftedApp, draftApp } from '../../../stacks/deploys/core/plan-apps.ts';
 import { avoidWorkers } from '../../../stacks/deploys/core/preview-document.ts';
+import { isPreviewNetwork, previewNetworkOf } from '../../../stacks/deploys/core/preview-names.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { networkRecords } from '../../../traffic/network/records.ts';
 import { fullNameOf, passwordSecretOf } from '../../databases/core/databases.ts';
 import { isolated, withData } from '../../databases/core/specs.ts';
 import type { CopiedLink } from './links.ts';
@@ -21,6 +25,8 @@ export interface DatabaseReader {
   passwordFor(source: DatabaseRecord, secret: string): string;
   /** The deploy that fits the data of each database, by its full name. */
   readonly servers: ReadonlyMap<string, Recreation>;
+  /** The networks of the source's files, if the fork gets its apps. */
+  readonly networks: NonNullable<StackDocument['networks']>;
   filterEnv(env: Readonly<Record<string, string>>): Record<string, string>;
 }
 
@@ -41,6 +47,18 @@ function specOf(
     ),
   };
   return withData(spec, copy, { ...copy, image: stored.image });
+}
+
+/** An adopted database has the clients and aliases of its Compose networks, so its copy joins those that the fork gets in their place. */
+function attachmentsOf(reader: DatabaseReader, source: DatabaseRecord, stack: string, { networks = [] }: VersionSpec) {
+  const prefixes = [source.stack, stackIdOf(reader.records, source.stack)];
+  return networks.flatMap(({ name, aliases = [] }) => {
+    const declared = reader.networks.find((each) => each.name === name);
+    if (declared === undefined && name !== 'default') return [];
+    const prefix = prefixes.find((each) => isPreviewNetwork(each, name));
+    const own = prefix ? stack + name.slice(prefix.length) : previewNetworkOf(stack, name);
+    return { name: own, aliases, internal: declared?.internal };
+  });
 }
 
 /** Gives a fork a database for each one of its source, and the same links. Errors are reported to the draft. */
@@ -64,6 +82,7 @@ export function draftDatabases(
     }
     const { spec: saved, cluster, resolvedImage, platforms } = deployed;
     const encryptedPassword = reader.passwordFor(source, passwordSecretOf(name));
+    const isAdopted = name === source.name ? source.isAdopted : undefined;
     const create: Command = {
       kind: 'database.create',
       stack,
@@ -71,11 +90,19 @@ export function draftDatabases(
       engine: source.engine,
       image: saved.image,
       databaseName: source.databaseName,
+      ...withoutUndefined({ user: source.user, pgdata: source.pgdata, isAdopted }),
       encryptedPassword,
     };
     const copy = draft.apply(create) && readDatabase(draft.view, stack, name);
     if (copy === undefined) continue;
-    const spec = avoidWorkers(draft.view, stack, specOf(reader, source, copy, saved), cluster);
+    const attachments = isAdopted ? attachmentsOf(reader, source, stack, saved) : [];
+    for (const { name: network, internal } of attachments) {
+      const command: Command = { kind: 'network.create', network, ...withoutUndefined({ internal }) };
+      const exists = network === 'default' || draft.view.get(networkRecords.key(network)) !== undefined;
+      if (!exists && draft.apply(command)) objects.push(command);
+    }
+    const networks = attachments.length > 0 && { networks: attachments.map(({ internal: _, ...each }) => each) };
+    const spec = avoidWorkers(draft.view, stack, { ...specOf(reader, source, copy, saved), ...networks }, cluster);
     const images = withoutUndefined({ resolvedImage, platforms });
     const drafted = draftApp(draft, stack, { name, spec, images, cluster });
     if (drafted === undefined) continue;

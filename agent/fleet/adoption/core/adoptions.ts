@@ -14,7 +14,7 @@ import { runningOperationsOf } from '../../../foundation/operations/core/locks.t
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';
 import { deployStack, runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { volumeLockOf } from '../../../storage/volumes/core/operations.ts';
-import { copyRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { copyRecords, databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
 import { adoptedProjectRecords, adoptionHostRecords } from '../records.ts';
 import { lostVolumesOf } from './adopted-volumes.ts';
@@ -95,6 +95,8 @@ function whyNotUndoable(view: CatalogView, adoption: AdoptedProject): Message | 
   const { stack, hostId, hostName: host, proxy } = adoption;
   const names = lostVolumesOf(view, adoption);
   if (names.length > 0) return msg('adoption.data-left', { names, host, stack });
+  const database = view.list(databaseRecords.prefix(stack)).find(({ value }) => value.isAdopted)?.value.name;
+  if (database) return msg('adoption.is-database', { database, stack });
   const owner = adoptionsOn(view, hostId).find(
     (other) => other.stack !== stack && other.containers.some(({ name }) => name === proxy?.container.name),
   );

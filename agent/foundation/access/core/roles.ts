@@ -45,6 +45,7 @@ const actionsByRole: Readonly<Record<TeamRole, readonly AccessAction[]>> = {
     'backup.restore',
     'backup.export',
     'database.create',
+    'database.adopt',
     'database.rotate',
     'database.delete',
     'database.import',

@@ -1,9 +1,10 @@
+import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
-import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { haSecretOf, haVolumesOf, nextDataOf } from '../../../storage/volumes/core/database-owners.ts';
+import { haSecretOf, haVolumesOf, nextDataOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
 import type { PinnedDocument } from './change-set.ts';
 import { notice } from './draft.ts';
@@ -31,6 +32,43 @@ export function withoutDatabases(view: CatalogView, stack: string, inventory: St
     apps: own('app', apps),
     volumes: own('volume', volumes),
     secrets: own('secret', secrets),
+  };
+}
+
+/** Leaves some apps out, and the dependencies on them. */
+export const withoutServices = <App extends StackApp>(
+  apps: readonly App[],
+  isLeftOut: (name: string) => boolean,
+): App[] =>
+  apps
+    .filter(({ name }) => !isLeftOut(name))
+    .map((app) => (app.dependsOn ? { ...app, dependsOn: app.dependsOn.filter((each) => !isLeftOut(each.app)) } : app));
+
+/**
+ * Leaves the services that have become databases out of a document, with their volumes and the dependencies on them. A volume that
+ * another service still mounts stays, and one of a database counts as external.
+ */
+export function withoutAdopted<App extends StackApp, Document extends Omit<StackDocument, 'apps'>>(
+  view: CatalogView,
+  stack: string,
+  document: Document & { readonly apps: readonly App[] },
+): { document: Document & { apps: App[] }; notices: StackNotice[] } {
+  const isAdopted = (name = '') => readDatabase(view, stack, name)?.isAdopted === true;
+  const adopted = document.apps.filter(({ name }) => isAdopted(name));
+  const apps = withoutServices(document.apps, isAdopted);
+  const isMountedBy = (users: readonly App[], volume: string) =>
+    users.some(({ spec }) => fromAllContainers(spec, ({ volumes }) => volumes).some(({ name }) => name === volume));
+  const volumes = document.volumes?.flatMap((volume) => {
+    const { name } = volume;
+    const isData = isAdopted(databaseOf(view, stack, 'volume', name)?.split('/')[1]);
+    if (isMountedBy(apps, name)) return isData ? { name, external: true } : volume;
+    return isData || isMountedBy(adopted, name) ? [] : volume;
+  });
+  return {
+    document: { ...document, apps, ...(volumes && { volumes }) },
+    notices: adopted.map(({ name, at }) =>
+      notice('note', msg('databases.service-ignored', { name, database: `${stack}/${name}` }), at),
+    ),
   };
 }
 

@@ -11,6 +11,8 @@ export const adoption = {
   'adoption.host-down': '{host} 已宕机，而旧容器只能在那里运行。请在其恢复后重试。',
   'adoption.data-left':
     '{names} 的数据已被移动、恢复或删除，{host} 上的旧容器将使用过时的数据启动。如需删除它们，请运行：shoal adopt --remove-old {stack}',
+  'adoption.is-database':
+    '{database} 已成为数据库，旧容器没有它的密码和设置。要删除旧容器，请运行：shoal adopt --remove-old {stack}',
   'adoption.proxy-adopted': '旧容器需要代理 {proxy}，而它已被堆栈“{stack}”取代。请先运行：shoal adopt --undo {stack}',
   'adoption.given-back': '{project} 的旧容器已在 {host} 上重新运行。',
   'adoption.not-started': '{names} 已不存在。请用原来的管理工具启动。',

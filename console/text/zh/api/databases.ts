@@ -22,7 +22,7 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.other-version':
     '{database} 是存有 {engine} {version} 数据的数据库，而 {image} 的标签未指明该版本。如需升级到新版本，请使用 `shoal db upgrade {database}`。',
   'databases.other-mount':
-    '{database} 是数据库，必须作为唯一写入者把整个卷 {volume} 挂载到 {path}，且不得设置 PGDATA。如需回到保留的卷，请先移除它，再使用 `shoal db create --volume`。',
+    '{database} 是数据库，必须作为唯一写入者把整个卷 {volume} 挂载到 {path}，且不得更改 PGDATA。如需回到保留的卷，请先移除它，再使用 `shoal db create --volume`。',
   'databases.password-managed':
     '此密钥是数据库 {database} 的密码。要同时在服务器及其应用中更改，请运行 `shoal db rotate-password {database}`。',
   'databases.password-changed': '密码已更改。重启失败的应用可能仍在使用旧密码，请用 `shoal restart` 重启它。',
@@ -69,6 +69,29 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.not-reverted':
     '原有数据完好，但数据库可能已停止。请用 `shoal deploy {database} --version {version}` 启动它。',
   'databases.new-volume-kept': '新卷 {volume} 及写入其中的数据已保留。',
+  'databases.adopt-mysql':
+    '{database} 运行的是 MySQL，`shoal db` 不支持它。要迁移到 MariaDB，请用 `shoal db create` 创建数据库，再用 `shoal db import` 导入转储。',
+  'databases.adopt-other-image':
+    '{database} 运行的 {image} 不是 PostgreSQL、MariaDB、Redis、Valkey 或 MongoDB 的官方镜像。请用 `shoal db create` 创建数据库，再用 `shoal db import` 导入转储。',
+  'databases.adopt-replicas':
+    '{database} 必须是只在一个集群中运行一个副本、且未启用自动伸缩的服务。请按此部署后再接管。',
+  'databases.adopt-command':
+    '{database} 的命令除了启动服务器还执行其他操作。请改为单条 redis-server 或 valkey-server 命令，部署后再接管。',
+  'databases.adopt-no-volume':
+    '{database} 的数据位于 {path}，它不是挂载在镜像常用路径上的完整卷。主机路径无法接管。请把数据移到卷中，或用 `shoal db import` 把转储导入新数据库。',
+  'databases.adopt-other-writers':
+    '其他应用可以写入卷 {volume}：{apps}。请把它们的挂载改为只读或移除，部署后再接管数据库。',
+  'databases.adopt-names':
+    '{database} 没有可供链接使用的数据库，或其用户名、数据库名含有 ASCII 字母、数字、点、连字符和下划线以外的字符。请用 `shoal db adopt {database} --database-name NAME` 选择数据库，或将其重命名。',
+  'databases.adopt-refused':
+    'Shoal 无法管理 {database} 的服务器。它必须监听常用端口，并接受其变量中的登录凭据。请更正并部署后再接管。{reason}',
+  'databases.adopted': '{database} 现在是使用卷 {volume} 的数据库。堆栈的部署会忽略它的 Compose 服务。',
+  'databases.service-ignored':
+    '服务 {name} 现在是数据库 {database}，因此文件中的定义会被忽略。请查看 `shoal db show {database}`。',
+  'databases.needs-password': '{database} 是数据库，必须从密钥 {secret} 获取密码。请使用接管之后的版本。',
+  'databases.update-variables':
+    '在自身变量中保存旧密码的应用将无法再连接。请把 `shoal db show {database} --url` 显示的新密码交给它们，或用 `shoal db link` 链接它们。',
+  'databases.event-adopt': '已开始把 {database} 接管为数据库',
   'databases.event-create': '已创建数据库 {database}',
   'databases.event-delete': '正在移除数据库 {database}',
   'databases.event-dump-failed': '数据库 {database} 的转储已中断：{reason}',

@@ -7,6 +7,7 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.backup-check': '检查备份目标 {name}',
   'operation-kinds.backup-prune': '清理备份目标 {name}',
   'operation-kinds.collect': '在 {count} 台主机上回收镜像垃圾',
+  'operation-kinds.database-adopt': '把 {database} 接管为数据库',
   'operation-kinds.database-import': '导入数据库 {database}',
   'operation-kinds.database-convert': '转换数据库 {database}',
   'operation-kinds.database-upgrade': '将数据库 {database} 升级到 {image}',
