@@ -300,6 +300,10 @@ export interface RouteTypes {
     request: { params?: never; query?: never; body: Schemas['SshKeyRequest'] };
     response: Schemas['SshKey'];
   };
+  adoptDatabase: {
+    request: { params: { stack: string | number; database: string | number }; query?: never; body?: Schemas['DatabaseAdoptionRequest'] };
+    response: Schemas['Operation'];
+  };
   adoptProject: {
     request: { params: { stack: string | number }; query?: never; body: Schemas['AdoptionRequest'] };
     response: Schemas['Operation'];
@@ -1045,7 +1049,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-seed' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-adopt' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-seed' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1678,6 +1682,7 @@ export const routes = {
   addRelease: { method: 'POST', path: '/v1/releases' },
   addRoute: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/routes', hasBody: true, hasIdempotencyKey: true },
   addSshKey: { method: 'POST', path: '/v1/ssh-keys', hasBody: true, hasIdempotencyKey: true },
+  adoptDatabase: { method: 'POST', path: '/v1/stacks/{stack}/databases/{database}/adopt', hasBody: true, hasIdempotencyKey: true },
   adoptProject: { method: 'PUT', path: '/v1/adoptions/{stack}', hasBody: true },
   answerTeamInvitation: { method: 'POST', path: '/v1/me/team-invitations/{team}', hasBody: true, hasIdempotencyKey: true },
   approvePreview: { method: 'POST', path: '/v1/stacks/{stack}/previews/{number}/approve', hasBody: true, hasIdempotencyKey: true },
