@@ -1,5 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
+import { imagesOf } from '../../../protocol/extra-containers.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { AdoptedProject } from '../../../protocol/schemas/fleet/adoption.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
@@ -88,12 +89,11 @@ export function defineAdoptionOperations(
     async run(op) {
       let stoppedAtMs = 0;
       op.undo('start-old-containers', startOld(op), NO_TIMEOUT);
-      await performDeploy(deps, op, async ({ apps }) => {
+      await performDeploy(deps, op, async ({ document }) => {
         // Docker has the layers, but not yet under the names of the mesh's registry.
-        const images = apps.map(({ deploy: { spec, resolvedImage } }) => ({
-          image: spec.image,
-          ...(resolvedImage && { resolvedImage }),
-        }));
+        const images = document.apps
+          .flatMap(({ spec, images: pinned }) => imagesOf({ spec, ...pinned }))
+          .map(({ image, resolvedImage }) => ({ image, ...(resolvedImage && { resolvedImage }) }));
         await op.step(
           'pull-images',
           withAdoption(op, (step, { hostId }) => step.onHost(hostId, pullTask, images)),
