@@ -94,6 +94,10 @@ export class FakePlatform implements Platform {
   listedProblems: HealthProblem[] = [];
   problems: Platform['problems'] = { find: () => [], present: async () => this.listedProblems };
   mailInvitation: Platform['mailInvitation'] = async () => undefined;
+  readonly adoptions: Platform['adoptions'] = {
+    list: () => [],
+    prepare: () => Promise.reject(new ShoalError('conflict', msg('adoption.needs-member'))),
+  };
   readonly sshKeysManagedBy = () => [];
   readonly sshHostKey = {
     describe: async () => ({ publicKey: 'ssh-ed25519 AAAA', fingerprint: `SHA256:${'A'.repeat(43)}` }),

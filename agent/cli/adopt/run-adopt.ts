@@ -63,7 +63,7 @@ export async function runAdopt(session: Session, flags: AdoptFlags, name: string
   const plans = (name === undefined ? open : [findProject(open, local, name)]).map(planOf);
   const [plan] = plans;
   if (flags.out !== undefined) return writeSource(session, plans, flags.out, name === undefined);
-  if (name !== undefined && plan) return takeOver(session, flags, plan, { hostId: member.hostId, socket });
+  if (name !== undefined && plan) return takeOver(session, flags, plan, { hostId: member.hostId as HostId, socket });
   if (session.options.json) return session.json({ projects: plans.map(describePlan), adopted: local });
   if (session.options.quiet) return session.lines(plans.map(({ request }) => request.project));
   for (const each of plans) printPlan(session, each);

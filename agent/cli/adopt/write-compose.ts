@@ -153,7 +153,7 @@ export class ComposeWriter {
     if (relative === undefined && data.kind !== 'directory')
       options.push(
         ...Mode.split(',').filter((option) => /^z$/i.test(option)),
-        ...(/^r?(shared|slave)$/.exec(Propagation) ?? []),
+        ...(/^r?(?:shared|slave)$/.exec(Propagation) ?? []),
       );
     return format(relative ?? data.path);
   }

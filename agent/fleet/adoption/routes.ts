@@ -24,20 +24,22 @@ export interface AdoptionApi {
   };
 }
 
+const example: AdoptionRequest = {
+  hostId: '12D3KooWDpJ7As7BWAwRMfu1VU2WCqNjvq387JEYKDBj4kx6nXTN' as HostId,
+  project: 'web',
+  containers: [{ id: '4f1c', name: 'web', isRunning: true, restartPolicy: 'always', stopGraceMs: 10_000, ports: [] }],
+  sharedNetworks: [],
+  compose: { files: { 'compose.yaml': 'services: {web: {image: nginx}}' } },
+  mounts: [],
+  images: [],
+};
+
 const adoption = {
   needs: ['adoption.start', 'mesh'],
   bodyLimit: limits.apiSpecBodyBytes,
   params: Type.Object({ stack: Name }),
   body: AdoptionRequest,
-  example: {
-    hostId: '12D3KooWDpJ7As7BWAwRMfu1VU2WCqNjvq387JEYKDBj4kx6nXTN' as HostId,
-    project: 'web',
-    containers: [{ id: '4f1c', name: 'web', isRunning: true, restartPolicy: 'always', stopGraceMs: 10_000, ports: [] }],
-    sharedNetworks: [],
-    compose: { files: { 'compose.yaml': 'services: {web: {image: nginx}}' } },
-    mounts: [],
-    images: [],
-  },
+  example,
 } as const;
 
 export const adoptionRoutes = defineRoutes<AdoptionApi & OperationsPlatform>('stacks', (api, { platform }) => {

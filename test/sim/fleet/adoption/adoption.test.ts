@@ -48,9 +48,9 @@ describe('an adoption', () => {
   );
 
   it(
-    'is refused for a project that is adopted, and for a developer',
+    'is refused for a project that is adopted, and for anyone but a mesh admin',
     scenario(async (project, mesh) => {
-      const actor = { id: 'ann', role: 'developer' as const };
+      const actor = { id: 'ann', role: 'member' as const };
       await expect(mesh.run(1, await project.commandOf(), { actor })).rejects.toMatchObject({
         code: expect.stringMatching(/forbidden|not-found/),
       });
