@@ -28,7 +28,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   daemon: 'main',
   'data/databases':
     'core/databases core/specs core/postgres-session core/saved-server passwords/core/rotation ha/core/single-servers ha/core/replicas with-pinned-image byte-streams server-of container-tasks',
-  'foundation/docker': `core/engine-usage brief-pauses engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
+  'foundation/docker': `core/engine-usage brief-pauses directory-volume engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
     dockerode/subpaths`,
   'foundation/events': 'event-recorder',
   'traffic/dns': 'core/name-claims core/zones',
@@ -72,7 +72,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'workloads/secrets': 'restart-apps core/secrets core/usage',
   'storage/archives':
     'seeds archive-store encryption core/allowed-hosts core/archives-of core/drop-writes core/kept-archives core/seeds',
-  'stacks/deploys': `deps data-operations git-records trigger-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
+  'stacks/deploys': `deps data-operations deploy-stack core/operation-types git-records trigger-records stack-controllers stored-changes core/preview-names core/stacks core/suggest-route source/load-stack
     source/stored-source source/plan-request source/stack-loader core/draft core/history core/push-states stack-step core/progress
     resolve-document stack-planner core/inventory core/linked-variables core/release-command-jobs core/stack-actor
     present running-stack source/apply-template core/change-set core/fork-changes core/fork-document

@@ -181,12 +181,12 @@ function serviceNotices(host: DockerHost, { kind }: Project, service: Service, i
     kind === 'swarm'
       ? whyNotSwarm(host, swarm, containers)
       : first.HostConfig.AutoRemove === true &&
-        'it was started with --rm, so stopping it would delete it and its anonymous volumes. Start it without';
+        'Docker removes it and its anonymous volumes when it stops. Start it again without that option';
   const targets = swarm ? swarmFilesOf(host, swarm, first, diskFiles).map(({ mount }) => mount.target) : [];
   const written = [...new Set(containers.flatMap((container) => writableLayerOf(host, container, targets)))];
   const lost = [
     ...lostSettingsOf(first),
-    ...(swarm?.Spec.TaskTemplate.Placement?.Constraints ?? []).map((rule) => `--constraint ${rule}`),
+    ...(swarm?.Spec.TaskTemplate.Placement?.Constraints ?? []).map((rule) => `constraint ${rule}`),
   ];
   return [
     ...noticeIf(refusal, 'error', `${key} cannot be adopted: ${refusal}`),

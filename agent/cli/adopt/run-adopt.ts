@@ -4,10 +4,9 @@ import type { Adoption } from '../../../protocol/schemas/fleet/adoption.ts';
 import { formatDuration } from '../../../protocol/units.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { dockerSocketOf, hostSettings } from '../client/host-settings.ts';
-import type { AdoptFlags } from '../commands/fleet/adopt.ts';
 import { diskFiles } from '../disk-files.ts';
-import { confirm } from '../flags/confirm.ts';
-import { followOperation } from '../flags/detach.ts';
+import { type ConfirmFlags, confirm } from '../flags/confirm.ts';
+import { type DetachFlag, followOperation } from '../flags/detach.ts';
 import { parseName } from '../parse/values.ts';
 import type { Session } from '../session.ts';
 import { printUrls } from '../stack/apply-request.ts';
@@ -20,6 +19,19 @@ import { type Project, projectsOf } from './projects.ts';
 import { pushImages } from './push-images.ts';
 import { adoptableOf, type Surroundings } from './surroundings.ts';
 import { certificateNoticesOf } from './untrusted-names.ts';
+
+export interface AdoptFlags extends ConfirmFlags, DetachFlag {
+  readonly as?: string;
+  readonly out?: string;
+  readonly from?: string;
+  readonly route?: readonly string[];
+  readonly keepProxy?: boolean;
+  readonly autoPorts?: boolean;
+  readonly healthyDeadline?: number;
+  readonly dryRun?: boolean;
+  readonly undo?: boolean;
+  readonly removeOld?: boolean;
+}
 
 /** Runs `shoal adopt`. */
 export async function runAdopt(session: Session, flags: AdoptFlags, name: string | undefined): Promise<void> {

@@ -158,17 +158,17 @@ export function definitionOf(container: Container, image: Config = {}): Record<s
   return { ...set, ...(hasEntrypoint && { entrypoint: config.Entrypoint }) };
 }
 
-/** Names the flags of `docker run` with which a container was started, and that a stack cannot have. */
+/** Names the options of `docker run` with which a container was started, and that a stack cannot have. */
 export function lostSettingsOf({ HostConfig: host, NetworkSettings }: Container): string[] {
   const logDriver = host.LogConfig?.Type ?? 'local';
   return [
-    ...Object.entries(LOST_SETTINGS).flatMap(([flag, field]) => (isSet(host[field]) ? `--${flag}` : [])),
-    ...(['local', 'json-file'].includes(logDriver) ? [] : [`--log-driver ${logDriver}`]),
+    ...Object.entries(LOST_SETTINGS).flatMap(([flag, field]) => (isSet(host[field]) ? flag : [])),
+    ...(['local', 'json-file'].includes(logDriver) ? [] : [`log-driver ${logDriver}`]),
     ...['pid', 'ipc'].flatMap((flag) =>
-      String(host[flag === 'pid' ? 'PidMode' : 'IpcMode']).startsWith('container:') ? `--${flag} container` : [],
+      String(host[flag === 'pid' ? 'PidMode' : 'IpcMode']).startsWith('container:') ? `${flag} container` : [],
     ),
     ...Object.values(NetworkSettings.Networks).flatMap(({ IPAMConfig }) =>
-      IPAMConfig?.IPv4Address ? `--ip ${IPAMConfig.IPv4Address}` : [],
+      IPAMConfig?.IPv4Address ? `ip ${IPAMConfig.IPv4Address}` : [],
     ),
   ];
 }

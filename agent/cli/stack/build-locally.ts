@@ -78,7 +78,7 @@ async function logIn(session: Session, registry: string, env = {}): Promise<void
   if (hosts[0] !== hosts[1] && !hosts.every((host) => LOOPBACK.test(host))) return;
   await runProgram(session, 'docker', ['login', '--username=shoal', '--password-stdin', '--', registry], {
     failure: `cannot log in to the mesh's registry at ${registry}`,
-    next: `make sure that Docker reaches it and trusts its certificate (/etc/docker/certs.d/${registry}/ca.crt), or pass --registry HOST:PORT`,
+    next: `make sure that Docker reaches it and trusts its certificate (/etc/docker/certs.d/${registry}/ca.crt), or set SHOAL_REGISTRY to its HOST:PORT`,
     input: transport.target.token,
     env,
   });

@@ -1,21 +1,9 @@
 import { Option } from 'commander';
+import type { AdoptFlags } from '../../adopt/run-adopt.ts';
 import type { CommandModule, Handler } from '../../command-module.ts';
-import { type ConfirmFlags, withConfirmFlags } from '../../flags/confirm.ts';
-import { type DetachFlag, withDetachFlag } from '../../flags/detach.ts';
+import { withConfirmFlags } from '../../flags/confirm.ts';
+import { withDetachFlag } from '../../flags/detach.ts';
 import { healthyDeadlineOption, routeOption } from '../../flags/stack.ts';
-
-export interface AdoptFlags extends ConfirmFlags, DetachFlag {
-  readonly as?: string;
-  readonly out?: string;
-  readonly from?: string;
-  readonly route?: readonly string[];
-  readonly keepProxy?: boolean;
-  readonly autoPorts?: boolean;
-  readonly healthyDeadline?: number;
-  readonly dryRun?: boolean;
-  readonly undo?: boolean;
-  readonly removeOld?: boolean;
-}
 
 const EXAMPLES = `
 Run it as root, on the host that has the containers. Examples:

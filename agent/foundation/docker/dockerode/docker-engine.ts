@@ -51,7 +51,6 @@ import { readLog } from './read-log.ts';
 import type { ContainerStorage } from './storage.ts';
 import { storageOf } from './storage.ts';
 import { createOptionsWithSubpaths } from './subpaths.ts';
-import { changedService } from './swarm-services.ts';
 import type { ManagedPlugin } from './volume-plugins.ts';
 import { addressOfManaged, findDisconnectedPaths, findUnmanaged, probeAddress } from './volume-plugins.ts';
 import { declaredPaths, isVolumeName, usersOf, volumeOf } from './volumes.ts';
@@ -739,4 +738,25 @@ const NOT_MODIFIED = 304;
 /** Treats "already started" and "already stopped" as success. */
 function ignoreNotModified(error: unknown): void {
   if (!(error instanceof Error && 'statusCode' in error && error.statusCode === NOT_MODIFIED)) throw error;
+}
+
+/** The parts of a Swarm service's spec that Shoal changes. */
+interface ServiceSpec {
+  readonly EndpointSpec?: object;
+  readonly TaskTemplate: { readonly ContainerSpec: { readonly Mounts?: readonly { readonly Target: string }[] } };
+}
+
+/** Applies a change to the spec of a replicated service. */
+function changedService(spec: ServiceSpec, { replicas, ports, volumes = [] }: ServiceChange): object {
+  const { ContainerSpec: container } = spec.TaskTemplate;
+  const Mounts = [
+    ...(container.Mounts ?? []).filter(({ Target }) => volumes.every(({ target }) => target !== Target)),
+    ...volumes.map(({ name, target }) => ({ Type: 'volume', Source: name, Target: target })),
+  ];
+  return {
+    ...spec,
+    Mode: { Replicated: { Replicas: replicas } },
+    EndpointSpec: { ...spec.EndpointSpec, Ports: ports },
+    TaskTemplate: { ...spec.TaskTemplate, ContainerSpec: { ...container, Mounts } },
+  };
 }

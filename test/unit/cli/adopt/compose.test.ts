@@ -93,7 +93,7 @@ describe('a mounted path', () => {
 describe('a single container', () => {
   it('is refused if stopping it would delete it', () => {
     const { job } = plansOf(hostWith([container('job', { hostConfig: { AutoRemove: true } })]));
-    expect(job?.notices).toMatch(/^error: job cannot be adopted: it was started with --rm/m);
+    expect(job?.notices).toMatch(/^error: job cannot be adopted: Docker removes it/m);
   });
 
   it('lists the files in its writable layer, and the settings that it loses', () => {
@@ -101,7 +101,7 @@ describe('a single container', () => {
     const changes = new Map([[wiki.Id, ['/srv', '/srv/pages', '/srv/pages/home.md', '/tmp', '/tmp/lock']]]);
     const { notices } = plansOf(hostWith([wiki], { changes })).wiki ?? {};
     expect(notices).toContain('will not have: /srv/pages/home.md. ');
-    expect(notices).toContain('loses these settings: --log-driver syslog');
+    expect(notices).toContain('loses these settings: log-driver syslog');
   });
 
   it('moves together with the container whose network it uses', () => {
