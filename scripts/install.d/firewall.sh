@@ -132,6 +132,7 @@ check_web_ports() {
     [ -n "$owner" ] || continue
     note "warning: $owner uses port $port, so this host cannot serve routes with a host name there. Other routes are not affected"
     advice='stop and disable it, or move it to another port. Shoal then takes the port by itself.
+      If it is the proxy of your containers, move them to Shoal one by one: shoal adopt
       To keep it, serve HTTP routes on other hosts: shoal setting set ingress --selector LABEL==VALUE'
   done
   [ -z "$advice" ] || note "next: $advice"

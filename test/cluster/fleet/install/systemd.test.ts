@@ -58,6 +58,7 @@ beforeAll(async () => {
   await Promise.allSettled(steps);
   await Promise.all(steps);
   await cp(releases.path, cluster.sharedFolder, { recursive: true });
+  await cp(TEST_IMAGES, join(cluster.sharedFolder, 'images.tar'));
   // The test registry stands in for Docker Hub.
   await cluster.script('registry');
   const image = [`docker-archive:${TEST_IMAGES}:shoal-test:1`, 'docker://127.0.0.1:5000/library/web:1'];
@@ -71,6 +72,10 @@ beforeEach(({ onTestFailed }) =>
 
 it('installs from a release, and adds a host with the printed command', async () => {
   const archive = `/mnt/${OLD}/shoal-${OLD}-linux-x64.tar.gz`;
+  await on('h1', 'mkdir -p /home/ann/site; echo mine >/home/ann/site/page; docker load -i /mnt/images.tar');
+  await on('h1', `docker run -d --name old --restart always -p 80:80 -v /home/ann/site:/data shoal-test:3`);
+  await eventually('h1', 'curl -sf localhost').toBe('shoal test image');
+  await on('h1', LOAD);
   // The variable only saves the time to pack the release again.
   const output = await on('h1', `tar -xf ${archive}; cd shoal*; INSTALL_SHOAL_ARCHIVE=${archive} ./install.sh`);
   expect(output).toContain('verified the signature');
@@ -78,6 +83,14 @@ it('installs from a release, and adds a host with the printed command', async ()
   await on('h2', await on('h1', 'shoal host add'));
   await eventually('h2', 'shoal host ls').toMatch(/h1.*healthy.*\n.*h2.*healthy/);
   for (const states of await onAll(`systemctl is-active ${UNITS} | uniq`)) expect(states).toBe('active');
+});
+
+it('has left a container on port 80 alone, and adopts it with its directory in /home', async () => {
+  await on('h1', 'systemctl status load; systemctl stop load');
+  await on('h1', 'shoal adopt old --yes; shoal adopt --remove-old old --yes; shoal backup create old');
+  await on('h1', 'shoal volume move $(shoal volume ls -q) --to h2');
+  await eventually('h1', 'curl -sf localhost; shoal exec old/old -- cat /data/page').toBe('shoal test image\nmine');
+  expect(await on('h1', 'shoal stack rm old --volumes --purge --yes >&2; cat /home/ann/site/page')).toBe('mine');
 });
 
 it('deploys an app that the ingress of each host serves', async () => {
