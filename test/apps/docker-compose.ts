@@ -7,7 +7,7 @@ import { eventually, type Project } from './project.ts';
 const REGISTRY = 'registry.test:5000';
 
 /** Whether Docker Compose 2 or later is installed. Debian 12 has only version 1. */
-export const hasDockerCompose = /^v?[2-9]/.test(String(spawnSync('docker-compose', ['version', '--short']).stdout));
+export const hasDockerCompose = String(spawnSync('docker-compose', ['version']).stdout).startsWith('Docker Compose');
 
 /** Pulls images with the host's own Docker, for which the external registry stands in for Docker Hub. Others exist only there. */
 export async function pullWithoutShoal(cluster: RealCluster, host: RealHost, images: readonly string[]): Promise<void> {

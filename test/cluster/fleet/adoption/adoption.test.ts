@@ -43,12 +43,6 @@ describe.runIf(canRun)('shoal adopt', () => {
     await h1(`echo DB_PASSWORD=${PASSWORD} > shop/.env
       for each in proxy shop blog; do (cd $each && SOCKET=\${DOCKER_HOST#unix://} docker-compose up --detach 2>&1); done
       rm -r blog`);
-    await eventually(
-      'h1',
-      "docker exec shop-db-1 psql -h 127.0.0.1 -U shop -c 'CREATE TABLE t AS SELECT 42'",
-    ).toBeTruthy();
-    await h1("docker exec shop-cache-1 sh -c 'redis-cli set key saved && redis-cli save'");
-    for (const name of ['shop', 'blog']) await serves(name);
   });
   afterAll(() => cluster?.down());
 
@@ -57,6 +51,15 @@ describe.runIf(canRun)('shoal adopt', () => {
     await eventually('h2', 'shoal exec shop/cache -- redis-cli get key').toBe('saved');
     await eventually('h2', 'shoal exec shop/web -- cat /uploads/photo').toBe('a photo');
   }
+
+  it('begins with a server that has data', async () => {
+    await eventually(
+      'h1',
+      "docker exec shop-db-1 psql -h 127.0.0.1 -U shop -c 'CREATE TABLE t AS SELECT 42'",
+    ).toBeTruthy();
+    await h1("docker exec shop-cache-1 sh -c 'redis-cli set key saved && redis-cli save'");
+    for (const name of ['shop', 'blog']) await serves(name);
+  });
 
   it('lists the projects without their secrets, and only for a mesh admin', async () => {
     const before = await running();
