@@ -24,6 +24,8 @@ export interface Source {
   readonly data: readonly Data[];
   readonly loaded: LoadedSource;
   readonly compose: ComposeSource;
+  /** True for the project's own files, without edits. */
+  readonly isOwn?: boolean;
   /** Says where the files come from, and why not from the project's own. */
   readonly description: string;
   /** What keeps it from being deployed, besides the errors of its files. */
@@ -118,8 +120,11 @@ export function chooseSource(host: DockerHost, project: Project, whole: Project,
   const { edited } = options;
   if (edited) {
     const tree = withFiles(diskFiles, posix.dirname(file ?? root), edited);
-    const source = edited['compose.yaml'] || !file ? loadWritten(edited) : loadOwn(project, data, tree, options);
-    const lost = source.loaded.document && findLostMount(project, data, source.loaded);
+    // --out has written the project's own files if they fit. Those need their overrides, env files and profiles.
+    const unedited = chooseSource(host, project, whole, { ...options, edited: undefined });
+    const isOwn = file && (!edited['compose.yaml'] || (unedited.isOwn && edited[posix.basename(file)]));
+    const source = isOwn ? loadOwn(unedited.project, unedited.data, tree, options) : loadWritten(edited);
+    const lost = source.loaded.document && findLostMount(source.project, source.data, source.loaded);
     return {
       ...source,
       description: 'the edited files',
@@ -160,5 +165,5 @@ export function chooseSource(host: DockerHost, project: Project, whole: Project,
       (lacking.length > plain.length ? `they do not give the port of ${lacking[0]?.route.host}` : undefined));
   return difference
     ? fromContainers(`${file} does not fit: ${difference}`)
-    : { ...own, errors: [], description: project.composeFiles.join(', ') };
+    : { ...own, isOwn: true, errors: [], description: project.composeFiles.join(', ') };
 }

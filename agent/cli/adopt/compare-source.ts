@@ -21,6 +21,9 @@ export function containerOf({ apps }: StackDocument, { key }: Pick<Service, 'key
 
 type Found = NonNullable<ReturnType<typeof containerOf>>;
 
+const capabilitiesOf = (names?: readonly string[]) =>
+  names?.map((name) => name.toUpperCase().replace(/^CAP_/, '')).sort();
+
 /** Returns what must be equal in two descriptions of one container, by its key in a Compose file. */
 function essentialsOf({ app, spec, sidecar }: Found, image: Config = {}, isBuilt: boolean) {
   const or = <T>(own: T | undefined, ofImage: T | null | undefined) => own ?? (ofImage || undefined);
@@ -38,11 +41,25 @@ function essentialsOf({ app, spec, sidecar }: Found, image: Config = {}, isBuilt
     environment: without(spec.env ?? {}, variablesOf(image)),
     user: or(spec.user, image.User),
     privileged: spec.privileged,
-    cap_add: spec.capAdd?.map((name) => name.toUpperCase().replace(/^CAP_/, '')).sort(),
+    cap_add: capabilitiesOf(spec.capAdd),
+    cap_drop: capabilitiesOf(spec.capDrop),
+    read_only: spec.readOnly === true,
+    working_dir: or(spec.workdir, image.WorkingDir),
+    extra_hosts: spec.extraHosts?.map((entry) => entry.replace('=', ':')).sort(),
+    dns: spec.dns,
+    group_add: spec.groupAdd,
     mem_limit: spec.memoryBytes,
     ...(sidecar === undefined && {
       labels: Object.fromEntries(labels),
       ports: ports.map(([, target]) => target).sort(),
+      // Without its address, a port of 127.0.0.1 would open on every host.
+      'port address': (app.spec.ports ?? [])
+        .flatMap(({ address = '', container }) =>
+          ['', '0.0.0.0', '::'].includes(address) ? [] : `${address} ${container}`,
+        )
+        .sort(),
+      network_mode: app.spec.networkMode,
+      hostname: app.spec.networkMode === 'host' ? undefined : app.spec.hostname,
       replicas: app.replicas ?? 1,
     }),
     published: ports.flatMap(([published]) => published ?? []),

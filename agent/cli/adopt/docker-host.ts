@@ -56,6 +56,11 @@ export interface Container {
     readonly PortBindings?: PortMap;
     readonly Links?: List;
     readonly Tmpfs?: Labels | null;
+    readonly Mounts?: List<{
+      readonly Target: string;
+      readonly VolumeOptions?: { readonly Subpath?: string };
+      readonly TmpfsOptions?: { readonly SizeBytes?: number; readonly Mode?: number };
+    }>;
     readonly Ulimits?: List<{ readonly Name: string; readonly Soft: number; readonly Hard: number }>;
     readonly Devices?: List<Readonly<Record<'PathOnHost' | 'PathInContainer' | 'CgroupPermissions', string>>>;
     readonly DeviceRequests?: List<{ readonly Count: number; readonly DeviceIDs: List }>;

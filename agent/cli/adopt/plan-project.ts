@@ -97,6 +97,13 @@ export function planProject(
       ...notices.filter((each) => !isMisleading(each) && !each.codedDetail?.code.startsWith('sources.')),
       ...source.errors.flatMap((text) => noticeIf(true, 'error', text)),
       ...stopped.flatMap((service) => serviceNotices(host, whole, service, services.includes(service))),
+      ...services.flatMap((service) =>
+        noticeIf(
+          source.loaded.document && !containerOf(document, service),
+          'warning',
+          `${service.key} is not in the files, so it is stopped and not replaced`,
+        ),
+      ),
       ...networks.notices,
       ...proxyNoticesOf(proxy, whole, source, isBehind),
     ],
@@ -182,6 +189,7 @@ function serviceNotices(host: DockerHost, { kind }: Project, service: Service, i
       ? whyNotSwarm(host, swarm, containers)
       : first.HostConfig.AutoRemove === true &&
         'Docker removes it and its anonymous volumes when it stops. Start it again without that option';
+  const subpath = first.HostConfig.Mounts?.find(({ VolumeOptions }) => VolumeOptions?.Subpath);
   const targets = swarm ? swarmFilesOf(host, swarm, first, diskFiles).map(({ mount }) => mount.target) : [];
   const written = [...new Set(containers.flatMap((container) => writableLayerOf(host, container, targets)))];
   const lost = [
@@ -190,6 +198,11 @@ function serviceNotices(host: DockerHost, { kind }: Project, service: Service, i
   ];
   return [
     ...noticeIf(refusal, 'error', `${key} cannot be adopted: ${refusal}`),
+    ...noticeIf(
+      subpath,
+      'error',
+      `${key} cannot be adopted: ${subpath?.Target} is a subpath of a volume, and Shoal mounts only whole volumes. Move that data to its own volume`,
+    ),
     ...noticeIf(
       written.length > 0,
       'warning',

@@ -82,6 +82,13 @@ export const portsOf = (container: Container): string[] =>
       `${address && `${address}:`}${published && `${published}:`}${target}${protocol === 'tcp' ? '' : `/${protocol}`}`,
   );
 
+/** Writes a tmpfs of `--mount` in the notation of `--tmpfs`. */
+function tmpfsOf({ HostConfig }: Container, path: string): string {
+  const { SizeBytes, Mode } = HostConfig.Mounts?.find(({ Target }) => Target === path)?.TmpfsOptions ?? {};
+  const options = [SizeBytes && `size=${SizeBytes}`, Mode && `mode=${Mode.toString(8)}`].filter(Boolean);
+  return options.length > 0 ? `${path}:${options.join()}` : path;
+}
+
 function healthcheckOf({ Healthcheck: own }: Config, { Healthcheck: ofImage }: Config) {
   if (own === undefined || isDeepStrictEqual(own, ofImage)) return undefined;
   const time = (ns: unknown) =>
@@ -150,7 +157,7 @@ export function definitionOf(container: Container, image: Config = {}): Record<s
     tmpfs: [
       ...Object.entries(host.Tmpfs ?? {}).map(([path, options]) => (options ? `${path}:${options}` : path)),
       ...container.Mounts.flatMap(({ Type, Destination }) =>
-        Type === 'tmpfs' && !host.Tmpfs?.[Destination] ? Destination : [],
+        Type === 'tmpfs' && !host.Tmpfs?.[Destination] ? tmpfsOf(container, Destination) : [],
       ),
     ],
   };
@@ -159,11 +166,12 @@ export function definitionOf(container: Container, image: Config = {}): Record<s
 }
 
 /** Names the options of `docker run` with which a container was started, and that a stack cannot have. */
-export function lostSettingsOf({ HostConfig: host, NetworkSettings }: Container): string[] {
+export function lostSettingsOf({ Config, HostConfig: host, NetworkSettings }: Container): string[] {
   const logDriver = host.LogConfig?.Type ?? 'local';
   return [
     ...Object.entries(LOST_SETTINGS).flatMap(([flag, field]) => (isSet(host[field]) ? flag : [])),
     ...(['local', 'json-file'].includes(logDriver) ? [] : [`log-driver ${logDriver}`]),
+    ...(Config.MacAddress ? [`mac-address ${Config.MacAddress}`] : []),
     ...['pid', 'ipc'].flatMap((flag) =>
       String(host[flag === 'pid' ? 'PidMode' : 'IpcMode']).startsWith('container:') ? `${flag} container` : [],
     ),

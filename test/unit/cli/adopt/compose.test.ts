@@ -47,6 +47,9 @@ describe('a Compose project', () => {
     ['the environment of web', { env: ['DB_PASSWORD=other-secret'] }],
     ['the image of web', { image: 'app:2' }],
     ['the ports of web', { ports: ['9090:80'] }],
+    ['the port address of web', { ports: ['127.0.0.1:8080:80'] }],
+    ['the extra_hosts of web', { hostConfig: { ExtraHosts: ['api:10.0.0.9'] } }],
+    ['the read_only of web', { hostConfig: { ReadonlyRootfs: true } }],
     ['the command of web', { command: ['debug'] }],
     ['the mount /data of web', { mounts: ['other_data:/data'] }],
   ])('is written from its containers if %s has changed', (what, change) => {
@@ -59,6 +62,31 @@ describe('a Compose project', () => {
     const { files = {} } = planShop({}, {}).plan ?? {};
     expect(parse(files['compose.yaml'] ?? '')).toEqual(parse(FILE.replace('{PASSWORD}', '{DB_PASSWORD}')));
     expect(files['.env']).toContain('DB_PASSWORD=');
+  });
+});
+
+describe('the files of --from', () => {
+  const files = {
+    'compose.yaml': 'services: {web: {image: "app:1"}, worker: {image: "app:1", profiles: [jobs]}}',
+    'compose.override.yaml': 'services: {web: {ports: ["8080:80"]}}',
+  };
+  const planWith = (edited: Record<string, string>) => {
+    const folder = folderWith(files);
+    const labelsOf = (service: string) => ({
+      ...composed('shop', service, folder),
+      'com.docker.compose.project.config_files': Object.keys(files).join(),
+    });
+    const web = container('web', { ports: ['8080:80'], labels: labelsOf('web') });
+    return plansOf(hostWith([web, container('worker', { labels: labelsOf('worker') })]), edited).shop;
+  };
+
+  it("keep the project's override files and profiles", () => {
+    expect(planWith(files)?.apps).toMatchObject([{ name: 'web', ports: ['8080:80'] }, { name: 'worker' }]);
+  });
+
+  it('get a warning for a running service that they lack', () => {
+    const { notices } = planWith({ 'compose.yaml': 'services: {web: {image: "app:1"}}' }) ?? {};
+    expect(notices).toContain('warning: worker is not in the files, so it is stopped and not replaced');
   });
 });
 
@@ -94,6 +122,23 @@ describe('a single container', () => {
   it('is refused if stopping it would delete it', () => {
     const { job } = plansOf(hostWith([container('job', { hostConfig: { AutoRemove: true } })]));
     expect(job?.notices).toMatch(/^error: job cannot be adopted: Docker removes it/m);
+  });
+
+  it('is refused if it mounts a subpath, because the whole volume would hide its data', () => {
+    const hostConfig = { Mounts: [{ Target: '/data', VolumeOptions: { Subpath: 'db' } }] };
+    const { db } = plansOf(hostWith([container('db', { mounts: ['all:/data'], hostConfig })]));
+    expect(db?.notices).toMatch(/^error: db cannot be adopted: \/data is a subpath/m);
+  });
+
+  it('keeps the options of a tmpfs, and names its lost MAC address', () => {
+    const hostConfig = { Mounts: [{ Target: '/t', TmpfsOptions: { SizeBytes: 1024, Mode: 0o1770 } }] };
+    const base = container('web', { hostConfig });
+    const Mounts = [{ Type: 'tmpfs', Source: '', Destination: '/t', RW: true }];
+    const { web } = plansOf(
+      hostWith([{ ...base, Mounts, Config: { ...base.Config, MacAddress: '02:00:00:00:00:07' } }]),
+    );
+    expect(parse(web?.files['compose.yaml'] ?? '').services.web).toMatchObject({ tmpfs: ['/t:size=1024,mode=1770'] });
+    expect(web?.notices).toBe('warning: web loses these settings: --mac-address 02:00:00:00:00:07');
   });
 
   it('lists the files in its writable layer, and the settings that it loses', () => {

@@ -20,7 +20,7 @@ export interface ContainerOptions {
   readonly labels?: Labels;
   /** As `SOURCE:TARGET[:ro]`. A source without a slash is a volume. */
   readonly mounts?: readonly string[];
-  /** As `PUBLISHED:TARGET`. */
+  /** As `[ADDRESS:]PUBLISHED:TARGET`. */
   readonly ports?: readonly string[];
   readonly networks?: readonly string[];
   readonly hostConfig?: Container['HostConfig'];
@@ -35,7 +35,7 @@ function mountOf(text: string): Mount {
 /** Describes a running container as `docker inspect` does. */
 export function container(name: string, options: ContainerOptions = {}): Container {
   const { image = 'app:1', env = [], command, labels, mounts = [], ports = [], networks = [] } = options;
-  const bindings = ports.map((port) => port.split(':'));
+  const bindings = ports.map((port) => /^(?:(.+):)?(\d+):(\d+)$/.exec(port) ?? []);
   return {
     Id: Buffer.from(name).toString('hex').padEnd(64, '0'),
     Name: name,
@@ -53,7 +53,7 @@ export function container(name: string, options: ContainerOptions = {}): Contain
     Mounts: mounts.map(mountOf),
     NetworkSettings: {
       Ports: Object.fromEntries(
-        bindings.map(([HostPort = '', target]) => [`${target}/tcp`, [{ HostIp: '', HostPort }]]),
+        bindings.map(([, HostIp = '', HostPort = '', target]) => [`${target}/tcp`, [{ HostIp, HostPort }]]),
       ),
       Networks: Object.fromEntries(networks.map((network) => [network, {}])),
     },
@@ -93,13 +93,13 @@ export function hostWith(containers: readonly Container[], rest: Partial<DockerH
 }
 
 /** Plans every project that `shoal adopt` would list, by the name of its stack. */
-export function plansOf(host: DockerHost) {
+export function plansOf(host: DockerHost, edited?: Readonly<Record<string, string>>) {
   const projects = projectsOf(host, diskFiles);
   const surroundings = { host, projects, adopted: [], routedNames: [] };
   const plans = projects
     .filter((project) => adoptableOf(project).length > 0)
     .map((project) => {
-      const plan = planProject(surroundings, project, { stack: project.stack, routes: [] });
+      const plan = planProject(surroundings, project, { stack: project.stack, routes: [], edited });
       const files = (plan.request.compose.entries ?? []).map(({ path, contentBase64 = '' }) => [
         path,
         atob(contentBase64),
