@@ -110,6 +110,7 @@ describe('a mounted path', () => {
       ['a volume', "a part of its parent's volume"],
     ],
     [['./app:/app', './app/data:/data:ro'], Array(2).fill('stays on this host: it overlaps with another mount')],
+    [['/root/.ssh:/keys'], ['stays on this host: it has keys or programs of the host']],
     [['/var/run/docker.sock:/var/run/docker.sock'], []],
   ])('%j becomes %j', (mounts, expected) => expect(fates(mounts)).toEqual(expected));
 
