@@ -91,6 +91,11 @@ export function proxyNoticesOf(plan: ProxyPlan, project: Project, source: Source
       `${name} keeps ports 80 and 443, and serves this stack${left.length > 0 ? `. It stops with the last of: ${listOf(left)}` : ''}`,
     ),
     ...noticeIf(
+      stays && !readsLabels,
+      'warning',
+      `the new containers can get other addresses, now and in each deploy. If ${name} resolves names only at its start, as nginx does, reload it then`,
+    ),
+    ...noticeIf(
       stays && proxy?.swarm && domains.length > 0,
       'warning',
       `if ${name} reads only the labels of Swarm services, it does not serve ${listOf(domains)} until the last project is adopted`,
