@@ -104,7 +104,7 @@ export function dataOf(host: DockerHost, { services, directory }: Project): Data
       if (volume.Driver !== 'local' || Object.keys(volume.Options ?? {}).length > 0)
         return { ...use, kind: 'remote', name, volume };
       const user = userOf(({ Name, Source }) => Name === name || Source === volume.Mountpoint);
-      const reason = `${user} uses this volume too. Do not prune it`;
+      const reason = `${user} uses this volume too. Do not prune it while the app is stopped`;
       return user ? { ...use, kind: 'stays', path: volume.Mountpoint, reason } : { ...use, kind: 'volume', name };
     }
     if (isSystemPath(path)) return { ...use, kind: 'system', path };

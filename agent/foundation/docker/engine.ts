@@ -211,6 +211,8 @@ export interface CreateContainer {
   readonly files: readonly { readonly source: string; readonly target: string; readonly isWritable?: boolean }[];
   /** Host paths to mount read-only, without the mounts below them. Docker neither creates nor relabels them. */
   readonly grantedPaths?: readonly { readonly source: string; readonly target: string }[];
+  /** Mounts a host path that is the data of a Docker volume by that volume's name, so that no prune deletes it under the container. */
+  readonly isUserOfBoundVolumes?: boolean;
   /** `none` disables the image's own health check. */
   readonly health?: 'none' | EngineHealthcheck;
   /** Overrides the timing of the image's health check, if `health` is absent. */

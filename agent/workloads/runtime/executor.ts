@@ -362,6 +362,7 @@ function createRequest(
       ...(spec.cpuReservationMilli ? { cpuShares: cpuSharesOf(spec.cpuReservationMilli) } : {}),
       ...optionsOf(spec),
     },
+    ...(spec.binds && { isUserOfBoundVolumes: true }),
     logMaxBytes: LOG_MAX_BYTES,
   };
 }

@@ -467,8 +467,11 @@ export class DockerEngine implements Engine {
 
   async create(container: CreateContainer, signal: AbortSignal): Promise<string> {
     const init = container.init ?? !isInit(await this.#programOf(container, signal));
+    const options = { ...container.options };
+    if (container.isUserOfBoundVolumes && options.binds)
+      options.binds = await Promise.all(options.binds.map((bind) => this.#byVolumeName(bind, signal)));
     // Without `_query` and `_body`, dockerode also puts every option into the URL, including secrets in the environment. Docker logs URLs.
-    const { name, ...body } = await createOptionsWithSubpaths({ ...container, init }, (volume) =>
+    const { name, ...body } = await createOptionsWithSubpaths({ ...container, init, options }, (volume) =>
       this.volumePath(volume, signal),
     );
     this.#hasSelinux ??= (await this.#info(signal)).SecurityOptions?.includes('name=selinux') ?? false;
@@ -478,6 +481,14 @@ export class DockerEngine implements Engine {
       this.#docker.createContainer({ ...request, abortSignal }),
     );
     return created.id;
+  }
+
+  /** Replaces the path of a volume's data in a bind with the volume's name. Docker allows no propagation for a volume. */
+  async #byVolumeName(bind: string, signal: AbortSignal): Promise<string> {
+    const [path = '', target, mode = 'rw'] = bind.split(':');
+    const name = /\/volumes\/([^/]+)\/_data$/.exec(path)?.[1];
+    if (name === undefined || /shared|slave|private/.test(mode)) return bind;
+    return (await this.volumePath(name, signal)) === path ? `${name}:${target}:${mode},nocopy` : bind;
   }
 
   /** Returns the program that a container would run first. Docker ignores the image's command if the entrypoint is overridden. */

@@ -27,12 +27,18 @@ const CONTAINER: CreateContainer = {
   resolver: { address: '10.208.0.1', resolvConfPath: '/run/resolv.conf' },
 };
 
+const VOLUME = { Name: 'shared', Driver: 'local', Mountpoint: '/docker/volumes/shared/_data' };
+
 /** Returns the create request that a stub engine with these security options receives. */
-async function requestTo(engineOptions: string[], securityOpt: string[]): Promise<unknown> {
+async function requestTo(
+  engineOptions: string[],
+  securityOpt: string[],
+  change: Partial<CreateContainer> = {},
+): Promise<unknown> {
   let received: unknown;
   const server = createServer(async (request, response) => {
     if (request.method === 'POST') received = await json(request);
-    response.end(JSON.stringify({ Id: 'id', SecurityOptions: engineOptions }));
+    response.end(JSON.stringify({ Id: 'id', SecurityOptions: engineOptions, ...VOLUME }));
   });
   const directory = await mkdtemp(join(tmpdir(), 'shoal-engine-'));
   onTestFinished(async () => {
@@ -42,7 +48,7 @@ async function requestTo(engineOptions: string[], securityOpt: string[]): Promis
   const socket = join(directory, 'engine.sock');
   await once(server.listen(socket), 'listening');
   const options = { binds: ['/home:/home'], securityOpt };
-  await new DockerEngine(socket).create({ ...CONTAINER, options }, new AbortController().signal);
+  await new DockerEngine(socket).create({ ...CONTAINER, options, ...change }, new AbortController().signal);
   return received;
 }
 
@@ -60,4 +66,12 @@ it.each([
   ["for a volume helper, which mounts the host's programs", ['name=selinux'], ['label=disable']],
 ])('labels nothing %s', async (_, engineOptions, securityOpt) => {
   expect(await requestTo(engineOptions, securityOpt)).toMatchObject({ HostConfig: { Binds: ['/home:/home'] } });
+});
+
+it("mounts an app's path of a Docker volume by name, which keeps `docker volume prune` from deleting it", async () => {
+  const options = { binds: [`${VOLUME.Mountpoint}:/s:ro`, '/backup/volumes/shared/_data:/b'] };
+  expect(await requestTo([], [], { options, isUserOfBoundVolumes: true })).toMatchObject({
+    HostConfig: { Binds: ['shared:/s:ro,nocopy', options.binds[1]] },
+  });
+  expect(await requestTo([], [], { options })).toMatchObject({ HostConfig: { Binds: options.binds } });
 });
