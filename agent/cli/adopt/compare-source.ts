@@ -45,8 +45,6 @@ function essentialsOf({ app, spec, sidecar }: Found, image: Config = {}, isBuilt
     cap_drop: capabilitiesOf(spec.capDrop),
     read_only: spec.readOnly === true,
     working_dir: or(spec.workdir, image.WorkingDir),
-    extra_hosts: spec.extraHosts?.map((entry) => entry.replace('=', ':')).sort(),
-    dns: spec.dns,
     group_add: spec.groupAdd,
     mem_limit: spec.memoryBytes,
     ...(sidecar === undefined && {
@@ -58,6 +56,8 @@ function essentialsOf({ app, spec, sidecar }: Found, image: Config = {}, isBuilt
           ['', '0.0.0.0', '::'].includes(address) ? [] : `${address} ${container}`,
         )
         .sort(),
+      extra_hosts: app.spec.extraHosts?.map((entry) => entry.replace('=', ':')).sort(),
+      dns: app.spec.dns,
       network_mode: app.spec.networkMode,
       hostname: app.spec.networkMode === 'host' ? undefined : app.spec.hostname,
       replicas: app.replicas ?? 1,
