@@ -5,8 +5,9 @@ import type { ProjectFiles } from '../../../../protocol/compose/project.ts';
 import { replacesFiles } from '../../../../protocol/compose/source/load-source.ts';
 import { hasFiles } from '../../../../protocol/compose/source/stack-source.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { StackDocument } from '../../../../protocol/schemas/stacks/stack-document.ts';
+import type { StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { SeedItem } from '../../../../protocol/seed-archive.ts';
+import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { declaredDocumentOf, type ForeignOrigin, type StoredSource } from '../core/change-set.ts';
@@ -114,7 +115,11 @@ export async function loadRequest(
   // Other notices could quote a part of the value.
   if (moved.length > 0)
     return { source, notices: noticeOf('error', moved, (names) => msg('sources.restricted-value', { names })) };
-  const notices = [...loaded.notices];
+  // The loader cannot know that a volume is an adopted directory, to which no deploy copies.
+  const isUntrue = ({ codedDetail: detail }: StackNotice) =>
+    detail?.code === 'mapping.seeded' &&
+    currentCopy(deps.records, stack, String(detail.params?.volume))?.directory !== undefined;
+  const notices = loaded.notices.filter((each) => !isUntrue(each));
   const unbuilt = loaded.builds.filter((build) => !source.images.some(({ service }) => service === build.service));
   for (const { service } of request.skipsBuilds ? [] : unbuilt) {
     const isStale = stored.images.some((image) => image.service === service);

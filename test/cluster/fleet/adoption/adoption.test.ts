@@ -70,7 +70,9 @@ describe.runIf(canRun)('shoal adopt', () => {
     expect(await running()).toEqual(before);
     const request = { body: { name: 'ci', meshRole: 'guest' } };
     const { body } = await cluster.host(1).api<CreatedAccessToken>('POST', '/v1/access-tokens', request);
-    await expect(h1(`SHOAL_TOKEN_FILE= SHOAL_TOKEN=${body.token} shoal adopt`)).rejects.toThrow(/not allowed|admin/i);
+    await expect(h1(`(umask 077; echo ${body.token} > token); SHOAL_TOKEN_FILE=token shoal adopt`)).rejects.toThrow(
+      /not allowed|admin/i,
+    );
   });
 
   it('takes over one project on its data, while Traefik serves both', async () => {
@@ -114,17 +116,15 @@ describe.runIf(canRun)('shoal adopt', () => {
   });
 
   it('never runs old and new containers together after a power cut in the middle', async () => {
-    // The lock is taken for as long as a container runs. This one ignores SIGTERM, so that the step takes a while.
-    const script = 'flock -n /data/lock sleep 9999 || echo twice >> /data/log';
+    // It ignores SIGTERM, so that its stop takes a while.
+    const script = 'while sleep 0.05; do hostname >> /data/log; done';
     await h1(`docker run -d --name writer --restart always --stop-timeout 20 -v writer:/data shoal-test:3 sh -c '${script}'
-      docker exec writer touch /data/log
       shoal adopt writer --yes --detach`);
     await eventually('h1', "docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' writer").toBe('no');
     await cluster.script('off', 'h1');
     await cluster.script('on', 'h1');
-    await eventually('h1', "docker exec $(docker ps -qf name=writer) sh -c 'cat /data/log; echo checked'").toBe(
-      'checked',
-    );
+    await eventually('h1', 'shoal op ls -q').toBe('');
+    await eventually('h1', 'shoal exec writer/writer -- uniq /data/log | wc -l').toBe('2');
     expect((await running()).filter((name) => /writer|^shop-.*-1$|traefik/.test(name))).toHaveLength(1);
     await expectShopData();
     for (const name of ['shop', 'blog']) await serves(name);

@@ -139,7 +139,7 @@ describe('a single container', () => {
       hostWith([{ ...base, Mounts, Config: { ...base.Config, MacAddress: '02:00:00:00:00:07' } }]),
     );
     expect(parse(web?.files['compose.yaml'] ?? '').services.web).toMatchObject({ tmpfs: ['/t:size=1024,mode=1770'] });
-    expect(web?.notices).toBe('warning: web loses these settings: --mac-address 02:00:00:00:00:07');
+    expect(web?.notices).toBe('warning: web loses these settings: mac-address 02:00:00:00:00:07');
   });
 
   it('lists the files in its writable layer, and the settings that it loses', () => {
