@@ -45,7 +45,7 @@ export const adoptionActions: Readonly<Record<string, Action>> = {
       };
     },
   ),
-  'undo-adoption': sends('undoAdoption', { ...adoptions, weight: 1.5 }, async (turn) => {
+  'undo-adoption': sends('undoAdoption', { ...adoptions, weight: 4, follows: ['adopt'] }, async (turn) => {
     const stack = await adoptedStack(turn);
     const effects = { stops: [`${stack}/*`], discards: [`${stack}/*`] };
     return stack === undefined
