@@ -47,7 +47,11 @@ export const pinnedImageOf = ({ extraImages = {} }: Pick<Version, 'extraImages'>
   Object.hasOwn(extraImages, name) ? extraImages[name] : undefined;
 
 /** Lists the images of all containers of a version, each with the digest to which it is pinned. */
-export const imagesOf = (version: Pick<Version, 'spec' | 'resolvedImage' | 'extraImages'>) => [
+export const imagesOf = (
+  version: Pick<Version, 'resolvedImage' | 'extraImages'> & {
+    readonly spec: { readonly image: string } & WithExtras<Record<'name' | 'image', string>>;
+  },
+) => [
   { image: version.spec.image, resolvedImage: version.resolvedImage },
   ...extrasOf(version.spec).map(({ name, image }) => ({ image, resolvedImage: pinnedImageOf(version, name) })),
 ];

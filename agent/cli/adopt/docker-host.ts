@@ -72,7 +72,7 @@ export interface Container {
   readonly NetworkSettings: { readonly Ports?: PortMap; readonly Networks: Readonly<Record<string, Endpoint>> };
 }
 
-export interface Image {
+interface Image {
   readonly RepoDigests?: List;
   readonly Config?: Config;
 }

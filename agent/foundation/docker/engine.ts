@@ -133,7 +133,7 @@ export interface EngineEndpoint {
 }
 
 /** A container's place on an {@link EngineNetwork}. Such a container loses NET_RAW, with which it could forge its address. */
-export interface EngineAttachment {
+interface EngineAttachment {
   readonly network: string;
   readonly address: string;
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { endedOf } from '../../../protocol/ended-replicas.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../protocol/messages/message.ts';
@@ -16,7 +17,7 @@ import { isAppStopped } from '../../workloads/apps/core/stopped-stacks.ts';
 import type { VolumesContext } from './context.ts';
 import { unusedVolumeWrites } from './core/cleanup-writes.ts';
 import { hasTakenEffect } from './core/copies.ts';
-import { isContainerOf, usesOfAll } from './core/mounts.ts';
+import { isContainerOf, type Use, usesOfAll } from './core/mounts.ts';
 import type { OnVolumes, VolumeOperation, VolumeOperationType } from './core/operations.ts';
 import { stewardKeyOf } from './records.ts';
 import type { VolumeTask } from './volume-task.ts';
@@ -115,10 +116,17 @@ async function runTask<Input extends OnVolumes>(
 
 /** Lists the uses of an operation's volumes by apps that keep replicas running. */
 export const activeUsesOf = ({ records }: VolumesContext, { stack, input }: VolumeOperation) =>
-  usesOfAll(records, stack, input.volumes).filter(
-    ({ app, replicas }) =>
-      replicas > 0 && !isAsleep(app) && app.state === 'active' && !isAppStopped(records, stack, app.name),
-  );
+  usesOfAll(records, stack, input.volumes)
+    .filter(({ app, replicas }) => replicas > 0 && !isAsleep(app) && app.state === 'active')
+    .filter((use) => !isAppStopped(records, stack, use.app.name) && !hasEnded(use));
+
+/** Checks for replicas that are not started again on any host, such as a migration that has finished. */
+function hasEnded({ app, cluster, version, numbers }: Use): boolean {
+  const deployment = app.deployments.find((each) => each.cluster === cluster);
+  if (deployment === undefined || numbers.length === 0) return false;
+  const { finished, failed } = endedOf(deployment, version.number);
+  return numbers.every((replica) => finished.includes(replica) || failed.includes(replica));
+}
 
 /** Returns why the apps of an operation's volumes will not become healthy on a host. */
 export function failureOn(context: VolumesContext, operation: VolumeOperation, hostId: HostId): Message | undefined {

@@ -78,6 +78,18 @@ it('adopts a Docker volume, keeps it when its app is removed, and deletes it on 
     .not.toContain('legacy');
 });
 
+it('takes over a running container with its volume and its directory, and gives both back', async () => {
+  const [h1, directory] = [cluster.host(1), `${cluster.diskOf(cluster.host(1))}/pages`];
+  const mounts = ['-v', '/notes', '-v', `${directory}:/pages`];
+  await h1.exec('docker', 'run', '-d', '--name', 'wiki', '--restart', 'always', ...mounts, 'shoal-test:2');
+  await h1.exec('docker', 'exec', 'wiki', 'touch', '/notes/old', '/pages/old');
+  expect((await shoal('adopt wiki --yes')).out).toContain('wiki was down for');
+  await shoal('exec wiki/wiki -- mv /notes/old /pages/new');
+  await shoal('adopt --undo wiki --yes');
+  expect(await h1.exec('docker', 'exec', 'wiki', 'find', '/notes', '/pages', '-name', 'new')).toBe('/pages/new\n');
+  await h1.exec('docker', 'rm', '--force', '--volumes', 'wiki');
+});
+
 /** Inserts one row after another, and prints the id of each one that the server has committed. */
 const WRITER = `while sleep 0.05; do
   id=$((id + 1)); timeout 3 psql -h db -qc "insert into rows values ($id)" 2>/dev/null && echo $id

@@ -331,3 +331,14 @@ describe('a drain that moves volumes', () => {
     });
   });
 });
+
+it('moves the volume of a replica that has finished, and does not start it again', () =>
+  onMesh(three, async (mesh) => {
+    const finishes = { command: ['sh', '-c', 'sleep 3'], restartRules: { onlyOnFailure: true } };
+    await deployed(mesh, 1, deployOf('db', 1, { volumes: [data], ...finishes }));
+    const target = otherThan(mesh, onlyReplica(mesh).host);
+    await mesh.advance(10_000);
+    await deployed(mesh, 1, { kind: 'volume.move', ...onData, toHostId: target.id });
+    expect(volumesOf(mesh)).toMatchObject([{ hostName: target.name }]);
+    expect(replicasOf(mesh)).toEqual([]);
+  }));
