@@ -7,13 +7,13 @@ import type { StackDocument, StackNotice } from '../../../protocol/schemas/stack
 import { diskFiles } from '../disk-files.ts';
 import { chooseSource, type Source, type SourceOptions } from './choose-source.ts';
 import { containerOf } from './compare-source.ts';
-import { type DockerHost, labelsOf } from './docker-host.ts';
+import type { DockerHost } from './docker-host.ts';
 import { type Data, writableLayerOf } from './mounts.ts';
 import { listOf, noticeIf } from './notices.ts';
 import { isLabelProxy } from './old-proxy.ts';
 import { neighboursOf, planNetworks, sharedNetworksOf } from './plan-networks.ts';
 import { planProxy, proxyNoticesOf } from './plan-proxy.ts';
-import { isManager, isRunning, type Project, type Service } from './projects.ts';
+import { dependenciesOf, depthsOf, isManager, isRunning, type Project, type Service } from './projects.ts';
 import { lostSettingsOf } from './service-definition.ts';
 import { adoptableOf, type Surroundings } from './surroundings.ts';
 import { swarmFilesOf, whyNotSwarm } from './swarm.ts';
@@ -53,11 +53,10 @@ const hasFinished = ({ containers }: Service) =>
 /** Leaves a project with the services that run, and the finished jobs that those wait for. */
 function runningPartOf(whole: Project): Project {
   const adoptable = adoptableOf(whole);
-  const awaited = adoptable.flatMap(
-    ({ containers }) => labelsOf(containers[0])['com.docker.compose.depends_on']?.split(',') ?? [],
-  );
-  const isAwaited = (service: Service) =>
-    hasFinished(service) && awaited.some((entry) => entry.startsWith(`${service.key}:service_completed`));
+  const awaited = adoptable
+    .flatMap(dependenciesOf)
+    .filter(({ condition }) => condition.startsWith('service_completed'));
+  const isAwaited = (service: Service) => hasFinished(service) && awaited.some(({ key }) => key === service.key);
   return { ...whole, services: whole.services.filter((service) => adoptable.includes(service) || isAwaited(service)) };
 }
 
@@ -84,6 +83,7 @@ export function planProject(
   const stopped = whole.services.filter(
     (service) => !isManager(service) && (services.includes(service) || service !== proxy.service),
   );
+  const depths = depthsOf(stopped);
   const { images, imageIds } = imagesOf(host, source);
   const uses = source.data.flatMap((data) => useOf(document, data) ?? []);
   const lines = uses
@@ -109,7 +109,7 @@ export function planProject(
     ],
     request: {
       project: whole.name,
-      containers: stopped.flatMap(({ old }) => old),
+      containers: stopped.flatMap(({ key, old }) => old.map((each) => ({ ...each, depth: depths.get(key) ?? 0 }))),
       sharedNetworks: networks.shared,
       ...(oldProxy && { proxy: { container: oldProxy, stops: proxy.stops } }),
       compose: source.compose,

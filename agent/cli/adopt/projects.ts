@@ -37,6 +37,24 @@ export interface Project {
 export const isRunning = ({ old }: Service): boolean => old.some((each) => each.isRunning);
 export const isManager = ({ old }: Service): boolean => old.some(({ name }) => MANAGER.test(name));
 
+/** Lists the services that a Compose service waits for, with the conditions of its `depends_on`. */
+export const dependenciesOf = ({ containers: [first] }: Service) =>
+  (labelsOf(first)[`${COMPOSE}depends_on`]?.split(',') ?? []).map((entry) => {
+    const [key, condition = 'service_started'] = entry.split(':');
+    return { key, condition };
+  });
+
+/** Returns the length of the longest chain of `depends_on` from each service. A cycle does not count further than all services. */
+export function depthsOf(services: readonly Service[]): Map<string | undefined, number> {
+  const depths = new Map<string | undefined, number>();
+  for (const _round of services)
+    for (const service of services) {
+      const below = dependenciesOf(service).map(({ key }) => depths.get(key) ?? -1);
+      depths.set(service.key, Math.min(services.length, Math.max(-1, ...below) + 1));
+    }
+  return depths;
+}
+
 /** Lists the published ports of a container. Those of a running one include the ports that Docker has chosen. */
 export function publishedPortsOf({ State, NetworkSettings, HostConfig }: Container) {
   const map = (State.Running ? NetworkSettings.Ports : HostConfig.PortBindings) ?? {};

@@ -5,10 +5,10 @@ import { formatVariable } from '../../../protocol/exported-files.ts';
 import { mayBeSecret } from '../../../protocol/looks-secret.ts';
 import { overlaps } from '../../../protocol/system-paths.ts';
 import { stringify } from '../yaml.ts';
-import { type DockerHost, labelsOf, type Network } from './docker-host.ts';
+import type { DockerHost, Network } from './docker-host.ts';
 import { type Data, isIn } from './mounts.ts';
 import type { Contents } from './project-files.ts';
-import { isAnonymous, type Project, type Service } from './projects.ts';
+import { dependenciesOf, isAnonymous, type Project, type Service } from './projects.ts';
 import { definitionOf, escaped } from './service-definition.ts';
 import { swarmFilesOf } from './swarm.ts';
 
@@ -232,14 +232,8 @@ export class ComposeWriter {
     return { ...(name !== `${this.#stack}_${key}` && { name }), ...(Internal && { internal: true }), ...lan };
   }
 
-  #dependencies({ containers: [first] }: Service): object {
-    const entries = (labelsOf(first)['com.docker.compose.depends_on'] ?? '')
-      .split(',')
-      .map((entry) => entry.split(':'));
-    return Object.fromEntries(
-      entries.flatMap(([key, condition = 'service_started']) =>
-        this.#project.services.some((each) => each.key === key) ? [[key, { condition }]] : [],
-      ),
-    );
+  #dependencies(service: Service): object {
+    const known = dependenciesOf(service).filter(({ key }) => this.#project.services.some((each) => each.key === key));
+    return Object.fromEntries(known.map(({ key, condition }) => [key, { condition }]));
   }
 }

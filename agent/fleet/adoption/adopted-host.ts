@@ -22,6 +22,10 @@ const WAITING_MAX = 64;
 
 const hasWebPort = ({ ports }: OldContainer): boolean => ports.includes('tcp/80') || ports.includes('tcp/443');
 
+/** Groups containers so that each group needs only those before it. */
+const inStartOrder = (containers: readonly OldContainer[]): OldContainer[][] =>
+  [...Map.groupBy(containers, ({ depth = 0 }) => depth)].sort(([a], [b]) => a - b).map(([, group]) => group);
+
 /** Does this host's part of adoptions: it stops the old containers, keeps them stopped, and starts or removes them. */
 export class AdoptedHost {
   readonly #deps: AdoptionDeps;
@@ -77,11 +81,12 @@ export class AdoptedHost {
       }));
       const others =
         proxy?.stops && containers.every(({ name }) => name !== proxy.container.name) ? [proxy.container] : [];
-      // All must have ended before a failure leads to their start.
-      const failures = await Promise.all(
-        [...containers, ...others].map((old) => failureOf(stopOld(this.#deps, old, signal))),
-      );
-      for (const failure of failures) if (failure) throw failure;
+      // A server that loses its database during a request can take its whole grace period to stop.
+      for (const group of inStartOrder([...containers, ...others]).reverse()) {
+        // All must have ended before a failure leads to their start.
+        const failures = await Promise.all(group.map((old) => failureOf(stopOld(this.#deps, old, signal))));
+        for (const failure of failures) if (failure) throw failure;
+      }
       await this.change((state) => ({
         stopped: [...new Set([...state.stopped, id])],
         ...(proxy?.stops && { proxy: { container: proxy.container, isStopped: true } }),
@@ -110,7 +115,7 @@ export class AdoptedHost {
         if (directory) await failureOf(engine.removeVolume(dockerName, signal));
       const missing: string[] = [];
       const errors: ShoalError[] = [];
-      for (const old of new Set([...containers, ...(wanted ? [wanted] : [])])) {
+      for (const old of new Set([...inStartOrder(containers).flat(), ...(wanted ? [wanted] : [])])) {
         const failure = await failureOf(startOld(this.#deps, old, signal));
         if (failure?.code === 'not-found') missing.push(old.name);
         else if (failure) errors.push(failure);

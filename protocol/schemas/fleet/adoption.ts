@@ -30,6 +30,13 @@ export const OldContainer = Type.Object(
     restartPolicy: Type.String({ pattern: '^(no|always|unless-stopped|on-failure(:\\d{1,9})?)$' }),
     stopGraceMs: Type.Integer({ minimum: 0, maximum: 600_000 }),
     ports: list(Type.String({ pattern: '^(tcp|udp)/\\d{1,5}$', description: 'A port of the host, such as tcp/80.' })),
+    depth: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        maximum: ITEMS_MAX,
+        description: 'It stops before those with a lower one, which it may depend on.',
+      }),
+    ),
     service: Type.Optional(
       Type.Object(
         {

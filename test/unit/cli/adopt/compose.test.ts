@@ -90,6 +90,14 @@ describe('the files of --from', () => {
   });
 });
 
+it('stops a service before those that it depends on', () => {
+  const services = Object.entries({ web: 'api:service_started:false', api: 'db:service_healthy:false', db: '' });
+  const containers = services.map(([name, needs]) =>
+    container(name, { labels: { ...composed('shop', name, '/gone'), 'com.docker.compose.depends_on': needs } }),
+  );
+  expect(plansOf(hostWith(containers)).shop?.request.containers.map(({ depth }) => depth)).toEqual([2, 1, 0]);
+});
+
 describe('a mounted path', () => {
   const fates = (mounts: readonly string[], ofOther: readonly string[] = []) => {
     const folder = folderWith({ 'app/data/row': 'x', 'app/app.conf': 'x', 'app.db': 'binary\0' });
