@@ -51,7 +51,6 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
     'deleteSilence',
   ],
   'It is for a mounted directory, which the Compose files of the users do not have': ['uploadSeed', 'deleteSeed'],
-  'It is for a service of a database image, which the Compose files of the users do not have': ['adoptDatabase'],
   'It changes nothing': ['detectBuild', 'probeBackupTarget'],
   'It works inside a container, and simulated containers have no processes or files': [
     'openShell',

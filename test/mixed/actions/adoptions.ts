@@ -1,13 +1,14 @@
 import { isAccepted } from '../client.ts';
-import { filesOf, HEALTHY_DEADLINE_MS, VALUE_MARK } from '../test-app.ts';
+import { DATABASE, filesOf, HEALTHY_DEADLINE_MS, MiB, VALUE_MARK } from '../test-app.ts';
 import { type Action, sends, type Turn } from './action.ts';
 
 const adoptions = { features: ['adoptions'], isForAdmins: true } as const;
+const ofDatabases = { features: ['adoptions', 'databases'] } as const;
 
 const adoptedStack = async ({ client, dice }: Turn) =>
   dice.among('stack', await client.list('listAdoptions'), ({ stack }) => stack)?.stack;
 
-/** Replaces a container outside Shoal with a stack. Its volume is then used like any other. */
+/** Replaces a container outside Shoal with a stack, and an app with a database. Both are then used like any other. */
 export const adoptionActions: Readonly<Record<string, Action>> = {
   adopt: sends(
     'adoptProject',
@@ -55,5 +56,18 @@ export const adoptionActions: Readonly<Record<string, Action>> = {
   'remove-old-containers': sends('removeOldContainers', { ...adoptions, weight: 1 }, async (turn) => {
     const stack = await adoptedStack(turn);
     return stack === undefined ? undefined : { command: `adopt --remove-old ${stack}`, request: { params: { stack } } };
+  }),
+  'deploy-postgres': sends('deploy', { ...ofDatabases, weight: 1, isOpening: true }, async (turn) => {
+    const params = { stack: turn.stackName(), app: DATABASE };
+    if (await turn.client.get('getApp', { params })) return;
+    const volumes = [{ name: `${DATABASE}-old-${turn.release.name}`, target: '/var/lib/postgresql/data' }];
+    const body = { spec: { image: 'postgres:17', memoryBytes: 256 * MiB, volumes }, replicas: 1 };
+    const path = `${params.stack}/${DATABASE}`;
+    return { command: `deploy ${path} --image postgres:17`, request: { params, body }, stops: [path] };
+  }),
+  'adopt-database': sends('adoptDatabase', { ...ofDatabases, weight: 6 }, async (turn) => {
+    const { stack, path } = (await turn.app(({ name }) => name === DATABASE)) ?? {};
+    if (stack === undefined || path === undefined) return;
+    return { command: `db adopt ${path}`, request: { params: { stack, database: DATABASE }, body: {} }, stops: [path] };
   }),
 };
