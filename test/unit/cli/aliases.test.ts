@@ -6,10 +6,10 @@ import { fakeIo, shoal } from './io-fake.ts';
 
 const program = buildProgram(fakeIo(), () => {});
 
-test('help lists every top-level command, and there are at most 49', () => {
+test('help lists every top-level command, and there are at most 50', () => {
   const names = visibleCommands(program).map((command) => command.name());
   expect(Object.values(TASKS).flatMap(Object.keys).sort()).toEqual(names.toSorted());
-  expect(names.length).toBeLessThanOrEqual(49);
+  expect(names.length).toBeLessThanOrEqual(50);
 });
 
 test.each([
