@@ -23,9 +23,3 @@ export const accessActions: readonly AccessAction[] = [...plainActions, ...comma
 /** Returns the command that changes or deletes an item of a kind of resource. */
 export const actionOf = ({ name }: ResourceKind, verb: 'put' | 'delete'): CommandKind =>
   `${name}.${verb}` as CommandKind;
-
-/** The request header that takes permissions away from its sender. `shoal mcp` sends it with every request. */
-export const RESTRICTION_HEADER = 'x-shoal-restriction';
-
-/** `read` allows what a guest may do. `deploy` also allows the deploys of stacks that need no confirmation. */
-export type Restriction = 'read' | 'deploy';

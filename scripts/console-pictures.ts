@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Browser } from 'playwright-core';
-import { readConsoleFiles } from '../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../test/framework/browser.ts';
 import { serveMesh } from '../test/framework/served-mesh.ts';
 import { startCanary } from './demo/company.ts';
@@ -128,7 +128,7 @@ async function takePictures(directory: string, demo: Mesh): Promise<void> {
     const pathOf = (name: string) => join(directory, `${name.replaceAll(/\W+/g, '-')}.${variant}.png`);
     if (first.length > 0) await shoot(browser, demo, variant, first, pathOf);
     if (rest.length === 0) continue;
-    await using empty = await serveMesh({ console: await readConsoleFiles() });
+    await using empty = await serveMesh({ console: await listConsoleFiles() });
     await shoot(browser, { url: empty.url, token: empty.tokens.admin }, variant, rest, pathOf);
   }
 }

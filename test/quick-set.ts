@@ -21,7 +21,12 @@ export const quickSet: Readonly<Record<string, readonly string[]>> = {
     'health/notifications/notifications',
   ],
   mixed: ['coverage'],
-  conformance: ['foundation/{engine,store}/*', 'images/registry/memory-registry', 'fleet/install/data-format'],
+  conformance: [
+    'foundation/{engine,store}/*',
+    'images/registry/memory-registry',
+    'fleet/install/data-format',
+    'daemon/footprint',
+  ],
   system: ['traffic/proxy/routing', 'traffic/network/dns-server'],
   browser: ['stacks/stacks', 'storage/volumes'],
   cluster: ['workloads/cli', 'images/deploy'],

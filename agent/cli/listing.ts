@@ -7,3 +7,6 @@ export interface Listing {
   /** Names of positional arguments that shell completion fills in from this command's output. */
   readonly completes?: readonly string[];
 }
+
+/** Returns the listings of all commands. It has to load them all, so call it only to explain an error. */
+export type LoadListings = () => Promise<readonly Listing[]>;

@@ -1,7 +1,5 @@
 import { exitCodes } from '../../protocol/errors.ts';
-import { runAgentCommand } from './commands/foundation/agent.ts';
 import { type Io, outputStream } from './io.ts';
-import { run } from './run.ts';
 
 /** Calls back on the first Ctrl-C. A second Ctrl-C ends the process immediately, even if the command hangs. */
 function onInterrupt(callback: () => void): () => void {
@@ -17,7 +15,10 @@ const io: Io = {
   env: process.env,
   out: outputStream(process.stdout),
   err: outputStream(process.stderr),
-  in: process.stdin,
+  // Most commands read no input, and opening it takes time.
+  get in() {
+    return process.stdin;
+  },
   onInterrupt,
   onResize: (callback) => {
     process.stdout.on('resize', callback);
@@ -34,4 +35,11 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 const [command, ...args] = process.argv.slice(2);
 // `shoal agent` bypasses commander, which would take its --token-file for the global flag.
 const isAgentCommand = command === 'agent' && args[0] !== undefined && !/^(-h|--help|help|restore)$/.test(args[0]);
-process.exitCode = isAgentCommand ? await runAgentCommand(args, io) : await run(process.argv.slice(2), io);
+const running = isAgentCommand
+  ? import('./commands/foundation/agent.ts').then(({ runAgentCommand }) => runAgentCommand(args, io))
+  : import('./run.ts').then(({ run }) => run(process.argv.slice(2), io));
+// A top-level await would stop the bundler from merging small files.
+process.exitCode = exitCodes.failed;
+void running.then((exitCode) => {
+  process.exitCode = exitCode;
+});

@@ -1,9 +1,9 @@
 import { Command, Option } from 'commander';
 import { closestName } from '../../protocol/closest-name.ts';
 import { exitCodes } from '../../protocol/errors.ts';
-import { VERB_ALIASES } from './aliases.ts';
+import { commandNameOf, VERB_ALIASES } from './aliases.ts';
 import type { Handle } from './command-module.ts';
-import { commandModules } from './commands/index.ts';
+import { loadCommands } from './commands/index.ts';
 import { option } from './flags/option.ts';
 import { refuseRepeatedFlags } from './flags/repeated-flags.ts';
 import { commandList, shortHelp, subcommandTerm, visibleCommands } from './help.ts';
@@ -66,8 +66,16 @@ function addTeamFlags(parent: Command, prefix = ''): void {
   }
 }
 
-/** Builds the command tree. Help, shell completion and `docs/reference/cli.md` are all generated from it. */
-export function buildProgram(io: Pick<Io, 'out' | 'err'>, handle: Handle): Command {
+/**
+ * Builds the command tree. Help, shell completion and `docs/reference/cli.md` are all generated from it.
+ *
+ * @param argv the command line that will run. Only its top-level command is loaded. Without it, all commands are.
+ */
+export async function buildProgram(
+  io: Pick<Io, 'out' | 'err'>,
+  handle: Handle,
+  argv: readonly string[] = [],
+): Promise<Command> {
   const program = new Command('shoal')
     .description('Turns plain Docker hosts into one platform.')
     .exitOverride()
@@ -84,6 +92,7 @@ export function buildProgram(io: Pick<Io, 'out' | 'err'>, handle: Handle): Comma
     .showHelpAfterError('Run the command with --help for usage.')
     .configureHelp({ showGlobalOptions: false, subcommandTerm });
   for (const flag of globalOptions()) program.addOption(flag);
+  const commandModules = await loadCommands(commandNameOf(program, argv));
   for (const { parent, add } of commandModules) if (parent === undefined) add(program, handle);
   for (const { parent, add } of commandModules)
     if (parent !== undefined) add(parent === '' ? program : subcommandOf(program, parent), handle);

@@ -3,7 +3,7 @@ import { exitCodes } from '../../protocol/errors.ts';
 import { expandAliases } from './aliases.ts';
 import { CliError } from './cli-error.ts';
 import type { Handle, Handler } from './command-module.ts';
-import { commandModules } from './commands/index.ts';
+import { loadCommands } from './commands/index.ts';
 import { withFlagNames } from './flags/field-errors.ts';
 import { deferFlagErrors } from './flags/option.ts';
 import type { Io } from './io.ts';
@@ -12,9 +12,10 @@ import { buildProgram } from './program.ts';
 import { type GlobalOptions, Session } from './session.ts';
 import { withSuggestion } from './suggest-name.ts';
 
+const listings = async () => (await loadCommands()).flatMap((module) => module.listings ?? []);
+
 /** Runs one command line, given without the program name, and returns its exit code. Errors are printed, not thrown. */
 export async function run(argv: readonly string[], io: Io): Promise<number> {
-  const listings = commandModules.flatMap((module) => module.listings ?? []);
   let session: Session | undefined;
   const handle: Handle = <Flags>(command: Command, handler: Handler<Flags>) => {
     const checkFlags = deferFlagErrors(command, io.env);
@@ -30,7 +31,7 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
       }
     });
   };
-  const program = buildProgram(io, handle);
+  const program = await buildProgram(io, handle, argv);
   try {
     await program.parseAsync(separateExecCommand(program, expandAliases(program, argv)), { from: 'user' });
     return session?.exitCode ?? exitCodes.ok;

@@ -1,6 +1,6 @@
 import picocolors from 'picocolors';
-import { RESTRICTION_HEADER } from '../../protocol/actions.ts';
 import { exitCodes } from '../../protocol/errors.ts';
+import { RESTRICTION_HEADER } from '../../protocol/restriction.ts';
 import { TEAM_HEADER } from '../../protocol/team-values.ts';
 import { type CliError, usageError } from './cli-error.ts';
 import { Api } from './client/api.ts';
@@ -8,7 +8,7 @@ import { localAgent } from './client/local-agent.ts';
 import { resolveTarget, type Target } from './client/target.ts';
 import { Transport } from './client/transport.ts';
 import type { Io } from './io.ts';
-import type { Listing } from './listing.ts';
+import type { LoadListings } from './listing.ts';
 import { parseName } from './parse/values.ts';
 import { printable, printableJson, printableLine } from './view/format.ts';
 import { type Paint, paintWith } from './view/paint.ts';
@@ -40,7 +40,7 @@ const TIMER_MAX_MS = 2 ** 31 - 1;
 export class Session {
   readonly io: Io;
   readonly options: GlobalOptions;
-  readonly listings: readonly Listing[];
+  readonly listings: LoadListings;
   /** Runs another command line. It is injected, because it imports all commands. */
   readonly run: Run;
   /** Whether stdout is a terminal and colors are not disabled. */
@@ -54,7 +54,7 @@ export class Session {
   #api: Promise<Api> | undefined;
   #deadline: NodeJS.Timeout | undefined;
 
-  constructor(io: Io, options: GlobalOptions, listings: readonly Listing[], run: Run) {
+  constructor(io: Io, options: GlobalOptions, listings: LoadListings, run: Run) {
     this.run = run;
     this.io = io;
     this.listings = listings;

@@ -86,7 +86,7 @@ export class Terminal {
         const end = await link.ended;
         offset = link.offset;
         if (end.type === 'exit') return end.code;
-        if (end.type === 'problem') throw this.#api.transport.errorOf(JSON.parse(end.text) as Problem, first.url);
+        if (end.type === 'problem') throw await this.#api.transport.errorOf(JSON.parse(end.text) as Problem, first.url);
       } catch (error) {
         if (!(error instanceof CliError) || error.exitCode !== exitCodes.unreachable) throw error;
         this.#lastError = error;

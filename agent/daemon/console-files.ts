@@ -6,13 +6,13 @@ import type { ConsoleFiles } from '../foundation/http/console-routes.ts';
 /** The repository root is two folders above both a bundle chunk and this source file. */
 const LEVELS_MAX = 3;
 
-/** Reads the built console (a few hundred kilobytes) into memory. If it was not built, the result is empty and only the API is served. */
-export async function readConsoleFiles(): Promise<ConsoleFiles> {
+/** Lists the files of the built console. If it was not built, the result is empty and only the API is served. */
+export async function listConsoleFiles(): Promise<ConsoleFiles> {
   const folder = findBuild();
   if (folder === undefined) return new Map();
   const entries = await readdir(folder, { recursive: true, withFileTypes: true });
   const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
-  return new Map(await Promise.all(paths.map(async (path) => [relative(folder, path), await readFile(path)] as const)));
+  return new Map(paths.map((path) => [relative(folder, path), () => readFile(path)]));
 }
 
 function findBuild(): string | undefined {

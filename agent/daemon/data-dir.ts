@@ -16,6 +16,7 @@ export const dataFiles = {
   adminToken: (dataDir: string) => join(dataDir, 'admin.token'),
   apiSocket: (dataDir: string) => join(dataDir, 'api.sock'),
   meshKey: (dataDir: string) => join(dataDir, 'mesh.key'),
+  codeCache: (dataDir: string) => join(dataDir, 'code-cache'),
   images: (dataDir: string) => join(dataDir, 'images'),
   /** This path is absolute because Docker bind-mounts files from it. */
   files: (dataDir: string) => resolve(dataDir, 'files'),

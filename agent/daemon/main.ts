@@ -1,8 +1,10 @@
 /** The entry points of `shoal agent init`, `join` and `run`. Each one loads only the modules that it needs. */
+
 import { existsSync } from 'node:fs';
 import { exitCodes, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { ClientBundle } from '../health/diagnostics/client-bundle.ts';
+import { cacheCode } from './cache-code.ts';
 import type { AgentConfig } from './config.ts';
 import { dataFiles, readMeshFile } from './data-dir.ts';
 import type { listOffsite, MeshSource } from './restore.ts';
@@ -50,8 +52,10 @@ export const packSupportBundle = async (bundle: ClientBundle) =>
 
 /** Runs the agent until SIGTERM or SIGINT. A second signal ends the process immediately. */
 export async function runAgent(config: AgentConfig): Promise<void> {
+  const saveCode = await cacheCode(config.dataDir);
   const { startAgent } = await import('./start.ts');
   const agent = await startAgent(config);
+  saveCode();
   await new Promise<void>((resolve) => {
     process.once('SIGTERM', resolve);
     process.once('SIGINT', resolve);

@@ -5,7 +5,7 @@ import type { Platform } from './modules.ts';
 /** Returns the API's OpenAPI 3.1 document. The same routes always produce the same text. */
 export async function openApiText(): Promise<string> {
   const app = await createApi({ platform: noPlatform, log: silentLog });
-  const text = `${JSON.stringify(app.swagger(), null, 2)}\n`;
+  const text = `${JSON.stringify(JSON.parse(await app.openApiText()), null, 2)}\n`;
   await app.close();
   return text;
 }

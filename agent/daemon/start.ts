@@ -61,13 +61,12 @@ import { COPIES, DiskMountFiles } from '../workloads/runtime/disk-mount-files.ts
 import { NetProber } from '../workloads/runtime/net-prober.ts';
 import { createMachine, freeDiskBytes } from '../workloads/runtime/system-machine.ts';
 import { TmpfsSecretFiles } from '../workloads/secrets/tmpfs-secret-files.ts';
-import { createApi } from './api.ts';
 import { apiAddress, serverNames } from './api-address.ts';
 import type { Services } from './assemble.ts';
 import { assemble } from './assemble.ts';
 import type { AgentConfig } from './config.ts';
 import { multiaddrOf } from './config.ts';
-import { readConsoleFiles } from './console-files.ts';
+import { listConsoleFiles } from './console-files.ts';
 import { dataFiles, readMeshFile, readMeshKey, writeAdminToken } from './data-dir.ts';
 import { maintainPeers } from './known-peers.ts';
 import { notifySystemd } from './notify-systemd.ts';
@@ -221,14 +220,18 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     started.defer(() => thread.stopServing());
     const api = isWorker
       ? createWorkerHealth(() => services.platform.readiness())
-      : await createApi({ platform: services.platform, log, console: await readConsoleFiles() });
+      : await (await import('./api.ts')).createApi({
+          platform: services.platform,
+          log,
+          console: await listConsoleFiles(),
+        });
     started.defer(() => api.close());
     started.use(await listenSocket(api.server, dataFiles.apiSocket(config.dataDir), log).catch(socketFailed));
     await listen(api, config.api);
     if (config.https !== undefined && tls !== undefined)
       started.use(await listenHttps(api.server, config.https, tls, log).catch(httpsFailed));
     if (config.ssh !== undefined && !isWorker) started.use(await listenSsh(config.ssh, services.ssh));
-    started.defer(await startWatchdog());
+    started.defer(startWatchdog(log));
     const systemd = started.adopt(notifySystemd(process.env, log), ({ stop }) => stop());
     log.info({ hostId: identity.hostId, meshId, api: config.api, addresses: transport.addresses() }, 'agent started');
     return {

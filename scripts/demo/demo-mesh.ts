@@ -1,5 +1,5 @@
 import { createApi } from '../../agent/daemon/api.ts';
-import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../agent/daemon/console-files.ts';
 import { silentLog } from '../../agent/foundation/lib/log.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import {
@@ -55,7 +55,7 @@ export async function serveDemo({ hasIncidents = true } = {}) {
   pullBuiltImages(mesh, registry);
   for (const [index, image] of images.entries()) publish(mesh, image, (index + 2) * 23_400_000);
   simulateLoad(mesh);
-  const api = await createApi({ platform: mesh.host(1).platform, log: silentLog, console: await readConsoleFiles() });
+  const api = await createApi({ platform: mesh.host(1).platform, log: silentLog, console: await listConsoleFiles() });
   const { token, secretHash } = mesh.host(1).platform.users.newSecret();
   await mesh.run(1, { kind: 'robot.create', name: 'admin', meshRole: 'admin', secretHash });
   const demo: Demo = {

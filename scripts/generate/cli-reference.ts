@@ -6,7 +6,7 @@ import type { Generated } from '../generate.ts';
 /** Generates docs/reference/cli.md, the reference of all commands and flags, from the CLI's command tree. */
 export async function cliReference(): Promise<readonly Generated[]> {
   const silent = { write: () => {}, isTty: false, columns: () => 100, rows: () => 24 };
-  const program = buildProgram({ out: silent, err: silent }, () => {});
+  const program = await buildProgram({ out: silent, err: silent }, () => {});
   const asCode = ([name, description]: readonly [string, string]) => [`\`${name}\``, description] as const;
   const intro = [
     '# CLI reference',

@@ -1,51 +1,111 @@
-import { join, resolve } from 'node:path';
-import { type BuildOptions, build, type Plugin } from 'esbuild';
+import { isAbsolute, join, resolve } from 'node:path';
+import { transform } from 'esbuild';
+import { build, type Plugin } from 'rolldown';
 import { build as buildPage } from 'vite';
+import { english } from '../../protocol/messages/english.ts';
 
 export const ROOT = resolve(import.meta.dirname, '../..');
 
 /** Packages with a native addon. They are not bundled: a release has them next to dist/. */
 export const EXTERNAL = ['level'];
 /** Native addons that ssh2, a dependency of dockerode, tries to load and can do without. They are neither bundled nor installed. */
-const OPTIONAL_ADDONS = ['cpu-features', '*.node'];
+const OPTIONAL_ADDONS = ['cpu-features', /\.node$/];
 
-/** Bundles the CLI, the agent and its services. Returns the source files that contributed code. */
-export async function bundleAgent(outdir: string, overrides: BuildOptions = {}): Promise<string[]> {
-  const { metafile } = await build({
-    entryPoints: {
-      shoal: join(ROOT, 'agent/cli/main.ts'),
-      'shoal-network': join(ROOT, 'agent/traffic/network/service/main.ts'),
-      'image-thread': join(ROOT, 'agent/images/registry/thread/image-thread.ts'),
+/**
+ * Features of libraries that the agent never uses, as the file that requires one and what it requires. The libraries would load them
+ * at every start, so the bundle has a function that throws in their place.
+ */
+const UNUSED = [
+  ['docker-modem/lib/modem.js', './ssh'], // Docker over SSH
+  ['dockerode/lib/docker.js', './session'], // builds, for which the agent has its own client
+  ['dockerode/lib/docker.js', './buildkit'],
+  ['dockerode/lib/util.js', 'tar-fs'],
+  ['fastify/fastify.js', 'light-my-request'], // inject(), for tests
+  ['fastify/lib/schema-controller.js', '@fastify/fast-json-stringify-compiler'],
+] as const;
+
+/** An `import` of a built-in module reads all its exports. For these, that loads fetch, WebSocket and the root certificates. */
+const COSTLY_BUILT_INS = /^node:(http|tls)$/;
+
+/** Bundles a CommonJS stand-in for the modules above. Those of built-in modules read an export only when it is used. */
+const standIns: Plugin = {
+  name: 'stand-ins',
+  resolveId: {
+    filter: { id: [COSTLY_BUILT_INS, ...UNUSED.map(([, path]) => new RegExp(`^${path}$`))] },
+    handler(path, importer, { kind }) {
+      const isUnused = UNUSED.some((each) => importer?.endsWith(each[0]) && path === each[1]);
+      return isUnused || (COSTLY_BUILT_INS.test(path) && kind === 'import-statement') ? `\0stand-in:${path}` : null;
     },
-    outdir,
+  },
+  load: {
+    filter: { id: /^\0stand-in:/ },
+    handler(id) {
+      const path = id.replace(/^.*?:/, '');
+      return COSTLY_BUILT_INS.test(path)
+        ? `module.exports = process.getBuiltinModule('${path}');`
+        : `module.exports = () => { throw new Error('${path} is not in the bundle'); };`;
+    },
+  },
+};
+
+/**
+ * V8 keeps the source text in memory, so a smaller bundle saves memory. Identifiers are not minified, to keep stack traces readable.
+ * Rolldown's own minifier cannot limit the length of lines, and Node.js prints the whole line of an uncaught error.
+ */
+const minify = (target: string): Plugin => ({
+  name: 'minify',
+  renderChunk: async (code) =>
+    (
+      await transform(code, {
+        target,
+        minifySyntax: true,
+        minifyWhitespace: true,
+        lineLimit: 200,
+        legalComments: 'none',
+      })
+    ).code,
+});
+
+/** Every process loads the English messages. V8 reads them five times faster as JSON than as code. */
+const messagesAsJson = replaceFile(
+  'protocol/messages/english.ts',
+  `export const english = JSON.parse(${JSON.stringify(JSON.stringify(english))});`,
+);
+
+interface BundleOptions {
+  /** Source files by the name of their bundle. Default: the CLI with the agent, and its services. */
+  readonly entries?: Record<string, string>;
+  /** Default: `node24`. */
+  readonly target?: string;
+  readonly plugins?: readonly Plugin[];
+}
+
+const ENTRIES = {
+  shoal: 'agent/cli/main.ts',
+  'shoal-network': 'agent/traffic/network/service/main.ts',
+  'image-thread': 'agent/images/registry/thread/image-thread.ts',
+};
+
+/** Bundles the CLI, the agent and its services. Code behind an `import()` gets a file of its own. Returns the source files that contributed code. */
+export async function bundleAgent(dir: string, options: BundleOptions = {}): Promise<string[]> {
+  const { entries = ENTRIES, target = 'node24', plugins = [] } = options;
+  const { output } = await build({
+    input: entries,
     // Paths become part of the bundle, so they must not depend on where the checkout or its node_modules is.
-    absWorkingDir: ROOT,
-    preserveSymlinks: true,
-    bundle: true,
-    splitting: true,
-    chunkNames: 'chunks/[name]-[hash]',
+    cwd: ROOT,
+    resolve: { symlinks: false },
     platform: 'node',
-    target: 'node24',
-    format: 'esm',
-    // V8 keeps the source text in memory, so a smaller bundle saves memory. Identifiers are not minified, to keep stack traces readable.
-    minifySyntax: true,
-    minifyWhitespace: true,
-    lineLimit: 200,
-    legalComments: 'none',
     external: [...EXTERNAL, ...OPTIONAL_ADDONS],
-    // Bundled CommonJS packages need `require` and `__dirname`.
-    banner: {
-      js: "import{createRequire as __createRequire}from'node:module';const require=__createRequire(import.meta.url);const __filename=import.meta.filename,__dirname=import.meta.dirname;",
-    },
-    logLevel: 'warning',
-    ...overrides,
-    metafile: true,
+    plugins: [...plugins, standIns, messagesAsJson, minify(target)],
+    // Bundled CommonJS packages need these.
+    transform: { define: { __dirname: 'import.meta.dirname', __filename: 'import.meta.filename' } },
+    preserveEntrySignatures: false,
+    output: { dir, format: 'esm', chunkFileNames: 'chunks/[name]-[hash].js', minify: false },
   });
-
-  return Object.values(metafile.outputs)
-    .flatMap(({ inputs }) => Object.entries(inputs))
-    .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
-    .map(([path]) => resolve(ROOT, path));
+  return output
+    .flatMap((file) => (file.type === 'chunk' ? Object.entries(file.modules) : []))
+    .filter(([path, { renderedLength }]) => renderedLength > 0 && isAbsolute(path))
+    .map(([path]) => path);
 }
 
 /** Bundles the console. Returns the source files that contributed code. */
@@ -63,6 +123,8 @@ export async function bundlePage(outDir: string): Promise<string[]> {
 
 /** Returns a plugin that bundles other contents in place of a file of the checkout. */
 export function replaceFile(file: string, contents: string): Plugin {
-  const filter = new RegExp(`^${join(ROOT, file).replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')}$`);
-  return { name: file, setup: (bundler) => bundler.onLoad({ filter }, () => ({ contents, loader: 'default' })) };
+  return {
+    name: file,
+    load: { filter: { id: join(ROOT, file) }, handler: () => contents },
+  };
 }

@@ -61,7 +61,7 @@ export async function buildCliBase({ work, version }: ReleaseOptions): Promise<B
   const directory = join(work, 'cli');
   copy(join(ROOT, 'LICENSE'), join(directory, 'LICENSE'));
   const sources = await bundleAgent(join(directory, 'dist'), {
-    entryPoints: { shoal: join(ROOT, 'agent/cli/main.ts') },
+    entries: { shoal: 'agent/cli/main.ts' },
     target: 'node22',
     plugins: [versionPlugin(version), replaceFile('agent/daemon/main.ts', NO_AGENT)],
   });

@@ -52,7 +52,7 @@ function tables({ areas, totals }: Size, budget: Size['totals']): string {
 
 const budget = readBudget();
 // Measuring loads the agent, which --help and a wrong option do not have to wait for.
-const size = (await import('./measure.ts')).measure();
+const size = await (await import('./measure.ts')).measure();
 if (options.json) process.stdout.write(`${JSON.stringify(size, undefined, 2)}\n`);
 else if (!options.check) process.stdout.write(tables(size, budget));
 

@@ -62,10 +62,10 @@ function linesByArea(sources: readonly Source[]) {
 }
 
 /** Counts the commands that have a handler. Aliases, and parents that only hold subcommands, do not count. */
-function countCliCommands(): number {
+async function countCliCommands(): Promise<number> {
   const silent = { write() {}, isTty: false, columns: () => 100, rows: () => 24 };
   let count = 0;
-  buildProgram({ out: silent, err: silent }, () => void count++);
+  await buildProgram({ out: silent, err: silent }, () => void count++);
   return count;
 }
 
@@ -84,7 +84,7 @@ function countBackReferences(): number {
 }
 
 /** Measures the product in this checkout. */
-export function measure() {
+export async function measure() {
   const sources = readSources();
   return {
     areas: linesByArea(sources),
@@ -92,11 +92,11 @@ export function measure() {
       lines: sumLines(sources),
       files: sources.length,
       apiOperations: Object.keys(routes).length,
-      cliCommands: countCliCommands(),
+      cliCommands: await countCliCommands(),
       recordKinds: recordKinds.length,
       backReferences: countBackReferences(),
     },
   };
 }
 
-export type Size = ReturnType<typeof measure>;
+export type Size = Awaited<ReturnType<typeof measure>>;

@@ -5,7 +5,7 @@ qemu_options() { # ACCELERATOR, sets QEMU
   # Newer vector instructions are slower to emulate than the code that they replace.
   local cpu=Nehalem
   [[ $1 != kvm ]] || cpu=host
-  QEMU=(qemu-system-x86_64 -accel "$1" -cpu "$cpu" -m 2048 -nodefaults -display none -no-reboot -serial stdio
+  QEMU=(qemu-system-x86_64 -accel "$1" -cpu "$cpu" -m "${SHOAL_VM_MEMORY:-2048}" -nodefaults -display none -no-reboot -serial stdio
     -kernel "$DATA/image/kernel" -initrd "$DATA/image/initrd")
 }
 

@@ -5,7 +5,7 @@ import { english } from '../../protocol/messages/english.ts';
 import { problemKinds } from '../../protocol/problem-kinds.ts';
 import { readCli } from './cli-texts.ts';
 
-const { program, commands, texts } = readCli();
+const { program, commands, texts } = await readCli();
 
 /** The commands that can show the messages of a table. Any command may show the others: in an error, an operation or an event. */
 const SHOWN_BY: Readonly<Record<string, RegExp>> = {

@@ -55,7 +55,7 @@ function scan(file: string) {
 }
 
 /** Returns the command tree, and every string of the CLI with the commands whose code refers to it, directly or not. */
-export function readCli() {
+export async function readCli() {
   const files = sourcesIn('agent/cli').map(scan);
   const definitions = files.flatMap((each) => each.definitions);
   const byName = new Map([
@@ -65,7 +65,7 @@ export function readCli() {
   const commands: Command[] = [];
   const shownBy = new Map<Found, Command[]>();
   const silent = { write() {}, isTty: false, columns: () => 100, rows: () => 24 };
-  const program = buildProgram({ out: silent, err: silent }, (command) => {
+  const program = await buildProgram({ out: silent, err: silent }, (command) => {
     const caller = /agent\/cli\/[\w/-]+\.ts:\d+/.exec(new Error().stack ?? '')?.[0];
     const parts = new Set(files.flatMap(({ handlers }) => handlers).filter((at) => `${at.file}:${at.line}` === caller));
     if (parts.size === 0) throw new Error(`there is no call of handle at ${caller}`);

@@ -17,7 +17,7 @@ const allowed = {
     storage/volumes/workers/step-client`,
   'a host task that waits for a service outside the agent': 'fleet/releases/host-upgrader',
   'housekeeping in the image thread': 'images/blobs/blob-store/last-use-times images/blobs/blob-store/uploads',
-  'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/registry/thread/start-image-thread',
+  'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/registry/thread/run-thread',
 };
 
 it('no module has a private loop', () => {

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { measure } from '../../scripts/size.d/measure.ts';
 import { root } from './import-graph.ts';
 
-const size = measure();
+const size = await measure();
 
 it('finds every total, and gives each line to one area', () => {
   expect(Object.values(size.totals)).not.toContain(0);

@@ -3,7 +3,7 @@ import { buildProgram } from '../../agent/cli/program.ts';
 
 const silent = { write() {}, isTty: false, columns: () => 100, rows: () => 24 };
 const runnable = new Set<Command>();
-const program = buildProgram({ out: silent, err: silent }, (command) => void runnable.add(command));
+const program = await buildProgram({ out: silent, err: silent }, (command) => void runnable.add(command));
 
 const namesOf = (command: Command): string[] => [command.name(), ...command.aliases()];
 

@@ -1,5 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
-import { readConsoleFiles } from '../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../agent/daemon/console-files.ts';
 import { databaseImages, watchContainers } from './linked-containers.ts';
 import { serveMesh } from './served-mesh.ts';
 
@@ -8,7 +8,7 @@ const REPOSITORY_URL = 'https://git.test/team/shop.git';
 /** Serves a simulated host without a domain. Its repository has a Compose file with no route and no published port. */
 export async function serveFlows() {
   const localImages = [...databaseImages, 'wordpress:6', 'mariadb:11.4', 'nginx:alpine'];
-  const served = await serveMesh({ console: await readConsoleFiles(), localImages, hasPublicAddresses: true });
+  const served = await serveMesh({ console: await listConsoleFiles(), localImages, hasPublicAddresses: true });
   const containers = watchContainers(served.mesh);
   // The simulated engine cannot run the template's health check.
   const { engine } = served.mesh.host(1);

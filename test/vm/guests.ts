@@ -50,9 +50,9 @@ export function startClient(...command: string[]) {
 }
 
 /** Boots new guests. With `SHOAL_VM_KEEP=1`, it uses those that exist. */
-export async function startGuests(count: 1 | 2 = 2): Promise<void> {
+export async function startGuests(count: 1 | 2 = 2, memoryMib = 2048): Promise<void> {
   await removeGuests();
-  const env = { ...process.env, SHOAL_VM_GUESTS: String(count) };
+  const env = { ...process.env, SHOAL_VM_GUESTS: String(count), SHOAL_VM_MEMORY: String(memoryMib) };
   const [exitCode] = await once(spawn(VM, ['up'], { env, stdio: ['ignore', 'inherit', 'inherit'] }), 'exit');
   if (exitCode !== 0) throw new Error(`scripts/vm up exited with ${exitCode}`);
   await Promise.all(GUESTS.slice(0, count).map((guest) => on(guest, 'ufw allow 22/tcp; ufw --force enable')));

@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import {
@@ -168,7 +167,7 @@ export class Api {
     const headers = {
       accept,
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-      ...(hasIdempotencyKey ? { 'idempotency-key': randomUUID() } : {}),
+      ...(hasIdempotencyKey ? { 'idempotency-key': crypto.randomUUID() } : {}),
       ...(ifMatch === undefined ? {} : { 'if-match': ifMatch }),
       ...(lastEventId === undefined ? {} : { 'last-event-id': lastEventId }),
     };

@@ -8,7 +8,7 @@ import { verbatim } from '../../../protocol/messages/message.ts';
 import { problemOf } from '../../../protocol/problem.ts';
 import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import { ApiError, CliError } from '../cli-error.ts';
-import type { Listing } from '../listing.ts';
+import type { LoadListings } from '../listing.ts';
 import type { LocalAgent } from './local-agent.ts';
 import { readProblem } from './read-problem.ts';
 import type { Upload } from './send-request.ts';
@@ -31,7 +31,7 @@ export interface TransportOptions extends Pick<LocalAgent, 'socketPathOf'> {
   /** Aborts all requests in flight. */
   readonly signal: AbortSignal;
   /** The commands that errors may suggest. */
-  readonly listings: readonly Listing[];
+  readonly listings: LoadListings;
 }
 
 interface Request {
@@ -54,7 +54,7 @@ const ADVICE: Partial<Record<string, string>> = {
  * Suggests the command that lists the resources an error is about. It prefers the kind that a field error points at,
  * then the last collection in the request path.
  */
-function listHint(problem: Problem, path: string, listings: readonly Listing[]): string | undefined {
+async function listHint(problem: Problem, path: string, loadListings: LoadListings): Promise<string | undefined> {
   const advice = ADVICE[problem.code];
   if (advice === undefined) return undefined;
   // The pointer '/cluster' refers to the collection 'clusters'.
@@ -64,6 +64,7 @@ function listHint(problem: Problem, path: string, listings: readonly Listing[]):
   // The field '/host' of a route is a DNS name, not a host of the mesh.
   const isHostAName = inPath.includes('routes');
   const candidates = [...(isHostAName ? [] : inFields), ...inPath.reverse()];
+  const listings = await loadListings();
   const [listing] = candidates.flatMap((name) => listings.filter(({ collections }) => collections?.includes(name)));
   return listing && `shoal ${listing.command}${advice}`;
 }
@@ -103,7 +104,7 @@ export class Transport {
         for (const { detail } of decodeWarnings(response.headers[WARNINGS_HEADER]?.toString()))
           this.#options.warn(detail);
         if ((response.statusCode ?? 0) < 400) return response;
-        const error = this.errorOf(await readProblem(response, BODY_MAX_BYTES), request.path);
+        const error = await this.errorOf(await readProblem(response, BODY_MAX_BYTES), request.path);
         const { code } = error.problem;
         if (code === 'not-ready') notReady = error;
         else if (code === 'not-replicated' && isSafeToRetry && isRepeatable(request)) unconfirmed = error;
@@ -122,8 +123,8 @@ export class Transport {
   }
 
   /** Converts the problem that a request to `path` returned into an error with a next step. */
-  errorOf(problem: Problem, path: string): ApiError {
-    return new ApiError(problem, listHint(problem, path, this.#options.listings));
+  async errorOf(problem: Problem, path: string): Promise<ApiError> {
+    return new ApiError(problem, await listHint(problem, path, this.#options.listings));
   }
 
   /** Returns the address of the member that responded last. */

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Restriction } from '../../../protocol/actions.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
+import type { Restriction } from '../../../protocol/restriction.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import type { Io } from '../io.ts';
 import { Session } from '../session.ts';

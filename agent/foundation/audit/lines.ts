@@ -1,10 +1,9 @@
 import { hash as digest } from 'node:crypto';
-import { Compile } from 'typebox/compile';
 import { AuditEntry } from '../../../protocol/schemas/foundation/audit.ts';
 import type { Inspection } from '../../../protocol/schemas/foundation/audit-calls.ts';
 import { tryJson } from '../lib/core/try-json.ts';
+import { validatorOf } from '../lib/validator-of.ts';
 
-const entrySchema = Compile(AuditEntry);
 const suffixOf = (hash: string): string => `,"hash":"${hash}"}`;
 
 /** Formats an entry as a line of JSON. The last field, `hash`, is the SHA-256 of the line without that field. */
@@ -17,7 +16,7 @@ export function toLine(entry: object): { readonly line: Buffer; readonly hash: s
 /** Parses a line. Returns undefined if it is not an entry or does not match its hash. */
 export function parseLine(line: string): AuditEntry | undefined {
   const entry = tryJson(line);
-  if (!entrySchema.Check(entry)) return undefined;
+  if (!validatorOf(AuditEntry).Check(entry)) return undefined;
   return digest('sha256', `${line.slice(0, -suffixOf(entry.hash).length)}}`) === entry.hash ? entry : undefined;
 }
 

@@ -1,21 +1,11 @@
 import { createHash } from 'node:crypto';
-import type { TSchema } from 'typebox';
-import { Compile, type Validator } from 'typebox/compile';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
+import { validatorOf } from '../lib/validator-of.ts';
 import { parseHistoryKey } from '../mesh/core/records/keys.ts';
 import { type AnyRecordKind, mostSpecificFirst } from './core/record-kind.ts';
 
 const sha256OfBase64 = (base64: string): string =>
   createHash('sha256').update(Buffer.from(base64, 'base64')).digest('hex');
-
-const validators = new WeakMap<TSchema, Validator>();
-
-/** Compiles a schema on first use, because most meshes have no records of many kinds. */
-function validatorOf(schema: TSchema): Validator {
-  const validator = validators.get(schema) ?? Compile(schema);
-  validators.set(schema, validator);
-  return validator;
-}
 
 /** Returns why a value cannot be stored under a key, or undefined when it is valid. */
 export type RecordValidator = (key: string, value: unknown) => Message | undefined;

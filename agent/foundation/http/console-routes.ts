@@ -5,8 +5,8 @@ import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { publicRoute } from './permission.ts';
 import type { Api } from './typed.ts';
 
-/** The files of the built console, by relative path, such as `index.html` or `assets/main-3fa9.js`. */
-export type ConsoleFiles = ReadonlyMap<string, Buffer>;
+/** Functions that read the files of the built console, by relative path, such as `index.html` or `assets/main-3fa9.js`. */
+export type ConsoleFiles = ReadonlyMap<string, () => Promise<Buffer>>;
 
 const types: Readonly<Record<string, string>> = {
   html: 'text/html; charset=utf-8',
@@ -30,20 +30,22 @@ const policy = [
 const YEAR_S = 365 * 86_400;
 
 /**
- * Serves the console at `/` without authentication: it contains only code, and prompts for a token itself. Files come from a map
- * in memory, so path traversal is impossible. Each file is compressed once, on its first request.
+ * Serves the console at `/` without authentication: it contains only code, and prompts for a token itself. Only the files in
+ * the map are read, so path traversal is impossible. Each file is compressed once, on its first request.
  */
 export function consoleRoutes(app: Api, files: ConsoleFiles): void {
   const compressed = new Map<string, Buffer>();
-  const gzipped = (name: string, content: Buffer): Buffer => {
-    const known = compressed.get(name) ?? gzipSync(content, { level: 9 });
+  const gzipped = async (name: string, read: () => Promise<Buffer>): Promise<Buffer> => {
+    const known = compressed.get(name) ?? gzipSync(await read(), { level: 9 });
     compressed.set(name, known);
     return known;
   };
 
-  const send = (request: FastifyRequest, reply: FastifyReply, name: string): FastifyReply => {
-    const content = files.get(name);
-    if (content === undefined) throw new ShoalError('not-found', missing(name, files.size));
+  const send = async (request: FastifyRequest, reply: FastifyReply, name: string): Promise<Buffer> => {
+    const read = files.get(name);
+    if (read === undefined) throw new ShoalError('not-found', missing(name, files.size));
+    const wantsGzip = /\bgzip\b/.test(String(request.headers['accept-encoding'] ?? ''));
+    const content = await (wantsGzip ? gzipped(name, read) : read());
     const isHashed = name.startsWith('assets/');
     reply
       .type(types[name.slice(name.lastIndexOf('.') + 1)] ?? 'application/octet-stream')
@@ -54,14 +56,18 @@ export function consoleRoutes(app: Api, files: ConsoleFiles): void {
       .header('referrer-policy', 'no-referrer')
       .header('cross-origin-opener-policy', 'same-origin')
       .header('vary', 'accept-encoding');
-    if (!/\bgzip\b/.test(String(request.headers['accept-encoding'] ?? ''))) return reply.send(content);
-    return reply.header('content-encoding', 'gzip').send(gzipped(name, content));
+    if (wantsGzip) reply.header('content-encoding', 'gzip');
+    return content;
   };
 
   const open = { config: publicRoute, schema: { hide: true } } as const;
   app.get('/', open, (request, reply) => send(request, reply, 'index.html'));
+  app.get<{ Params: { '*': string } }>('/assets/*', open, (request, reply) =>
+    send(request, reply, `assets/${request.params['*']}`),
+  );
   for (const name of files.keys()) {
-    if (name !== 'index.html') app.get(`/${name}`, open, (request, reply) => send(request, reply, name));
+    if (name !== 'index.html' && !name.startsWith('assets/'))
+      app.get(`/${name}`, open, (request, reply) => send(request, reply, name));
   }
 }
 

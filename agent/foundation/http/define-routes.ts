@@ -91,7 +91,8 @@ function adderOf(app: Api, tag: string): RouteAdder {
           ...(isPublic && { security: [] }),
           ...(filters && { querystring: query(filters) }),
           ...(body && { body: referenced(body) }),
-          response: responsesOf(returns),
+          // Only the OpenAPI document uses these.
+          ...(app.hasDecorator('swagger') && { response: responsesOf(returns) }),
         },
         async handler(request, reply) {
           // The schemas above have validated the request.

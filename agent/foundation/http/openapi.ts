@@ -1,8 +1,21 @@
-import type { FastifyDynamicSwaggerOptions } from '@fastify/swagger';
-import type { RouteOptions } from 'fastify';
+import swagger, { type FastifyDynamicSwaggerOptions } from '@fastify/swagger';
+import Fastify, { type RouteOptions } from 'fastify';
+import { namedSchemas } from './schemas.ts';
+import type { Api, SchemaTypes } from './typed.ts';
+
+/** Returns the OpenAPI document of some routes, as JSON. It adds them to a server of its own, which never listens. */
+export async function describeApi(addRoutes: (app: Api) => void): Promise<string> {
+  await using app = Fastify().withTypeProvider<SchemaTypes>();
+  app.setValidatorCompiler(() => () => true).setSerializerCompiler(() => JSON.stringify);
+  await app.register(swagger, openApiOptions);
+  addRoutes(app);
+  for (const schema of Object.values(namedSchemas())) app.addSchema(schema);
+  await app.ready();
+  return JSON.stringify(app.swagger());
+}
 
 /** Options for generating the OpenAPI document from the routes. Schemas keep their names instead of `def-0`. */
-export const openApiOptions: FastifyDynamicSwaggerOptions = {
+const openApiOptions: FastifyDynamicSwaggerOptions = {
   openapi: {
     openapi: '3.1.0',
     info: {

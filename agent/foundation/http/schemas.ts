@@ -2,19 +2,25 @@ import { STATUS_CODES } from 'node:http';
 import Type, { type Static, type TSchema } from 'typebox';
 import { limits } from '../../../protocol/limits.ts';
 import { Problem } from '../../../protocol/schemas/foundation/common.ts';
+import { compareText } from '../lib/core/order.ts';
 
 /** Every schema that a route has referred to, directly or through another schema, by `$id`. */
 const named = new Map<string, object>();
 
-/** Returns the schemas that the OpenAPI document names, sorted by name. Call it after all routes are registered. */
-export const namedSchemas = (): readonly object[] => [...named.keys()].sort().flatMap((id) => named.get(id) ?? []);
+/** Returns the schemas that routes refer to, by name and sorted. Call it after all routes are registered. */
+export function namedSchemas(): Record<string, object> {
+  const copies = new Map<string, object>();
+  // The loop also visits the nested schemas that it adds.
+  for (const [id, schema] of named) copies.set(id, withReferences(schema, schema));
+  return Object.fromEntries([...copies].sort(([a], [b]) => compareText(a, b)));
+}
 
 /** Returns a reference to a schema with an `$id`, keeping its static type. The schema becomes a component of the OpenAPI document. */
 export const ref = <T extends TSchema>(schema: T) => Type.Unsafe<Static<T>>(referenceTo(schema));
 
 function referenceTo(schema: object): { $ref: string } {
   const id = idOf(schema);
-  if (!named.has(id)) named.set(id, withReferences(schema, schema));
+  if (!named.has(id)) named.set(id, schema);
   return { $ref: `${id}#` };
 }
 

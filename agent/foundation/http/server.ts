@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import swagger from '@fastify/swagger';
 import websocket from '@fastify/websocket';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import Fastify from 'fastify';
@@ -17,7 +16,6 @@ import type { ConsoleFiles } from './console-routes.ts';
 import { consoleRoutes } from './console-routes.ts';
 import { EventStreams } from './event-stream.ts';
 import { limitConnections } from './limit-connections.ts';
-import { openApiOptions } from './openapi.ts';
 import type { AccessPolicy } from './permission.ts';
 import { registerPermissions } from './permission.ts';
 import { errorHandler, sendProblem } from './problems.ts';
@@ -34,6 +32,13 @@ const REQUEST_TIMEOUT_MS = 30_000;
 const TIMEOUT_CHECK_MS = 5_000;
 /** The largest WebSocket message that a client may send. */
 const WEBSOCKET_MESSAGE_BYTES_MAX = 64 * 1024;
+
+declare module 'fastify' {
+  interface FastifyInstance {
+    /** Returns the OpenAPI 3.1 document as JSON. The same routes always produce the same text. */
+    openApiText(): Promise<string>;
+  }
+}
 
 const SURROGATE_ESCAPE = /\\ud[89a-f]/i;
 
@@ -80,9 +85,15 @@ export async function createServer<P extends ServerPlatform>(options: ServerOpti
   limitConnections(app);
   attributeCalls(app);
   app.addHook('preValidation', async (request) => normalizeInput(request));
-  await app.register(swagger, openApiOptions);
-  for (const register of [changeRoutes, ...routes]) register(app, { platform, streams });
-  for (const schema of namedSchemas()) app.addSchema(schema);
+  const addRoutes = (to: Api) => {
+    for (const register of [changeRoutes, ...routes]) register(to, { platform, streams });
+  };
+  addRoutes(app);
+  let document: Promise<string> | undefined;
+  app.decorate('openApiText', () => {
+    document ??= import('./openapi.ts').then(({ describeApi }) => describeApi(addRoutes));
+    return document;
+  });
   consoleRoutes(app, console);
   app.setNotFoundHandler((request, reply) =>
     sendProblem(reply, new ShoalError('not-found', msg('http.route-not-found', { method: request.method }))),
@@ -100,14 +111,18 @@ function newServer(log: Log): Api {
     clientErrorHandler: onClientError,
     genReqId: () => `req_${randomUUID()}`,
     routerOptions: { maxParamLength: 256 },
+    schemaController: {
+      compilersFactory: {
+        // Response schemas are only documentation. Fields that a newer member added are passed on, not dropped.
+        buildSerializer: () => () => (body: unknown) => JSON.stringify(body),
+      },
+    },
     frameworkErrors: (error, request, reply) => {
       errorHandler(log)(error, request, reply);
     },
   }).withTypeProvider<SchemaTypes>();
   app.setErrorHandler(errorHandler(log));
-  app.setValidatorCompiler(lazyValidation(() => app.getSchemas()));
-  // Response schemas are only documentation. Fields that a newer member added are passed on, not dropped.
-  app.setSerializerCompiler(() => (body) => JSON.stringify(body));
+  app.setValidatorCompiler(lazyValidation(namedSchemas));
   acceptOnlyJson(app);
   acceptUploads(app);
   app.addHook('onResponse', async (request, reply) => {

@@ -1,6 +1,6 @@
 import { pipeline, Readable, type Writable } from 'node:stream';
 import { pipeline as transfer } from 'node:stream/promises';
-import { extract, type Header, pack } from 'tar-stream';
+import type { Header } from 'tar-stream';
 
 type Stream<T> = AsyncIterable<T> | Iterable<T>;
 
@@ -12,7 +12,7 @@ export interface TarItem {
 
 /** Streams a tar archive. An error of `items` is passed on. */
 export async function* packTar(items: Stream<TarItem>): AsyncGenerator<Uint8Array> {
-  const archive = pack();
+  const archive = (await import('tar-stream')).default.pack();
   const write = async () => {
     for await (const { header, body } of items) await transfer(body, archive.entry(header) as unknown as Writable);
     archive.finalize();
@@ -23,7 +23,7 @@ export async function* packTar(items: Stream<TarItem>): AsyncGenerator<Uint8Arra
 
 /** Yields the entries of a tar archive, without checking their names. */
 export async function* unpackTar(archive: Stream<Uint8Array>): AsyncGenerator<TarItem> {
-  const items = extract();
+  const items = (await import('tar-stream')).default.extract();
   // An error also destroys `items`, whose reader reports it.
   pipeline(Readable.from(archive, { objectMode: false }), items as unknown as Writable, () => {});
   for await (const item of items) {

@@ -5,10 +5,11 @@ import type { HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Clock } from '../lib/clock.ts';
 import { Emitter } from '../lib/emitter.ts';
+import { validatorOf } from '../lib/validator-of.ts';
 import type { BodyCodec } from './codec/body.ts';
 import type { CallDefinition, Method, StreamDefinition } from './define-call.ts';
 import type { CallOptions, Transport } from './transport.ts';
-import { type Admitted, admit, admitBody, admitError, refusedMessage, validatorOf } from './worker/input-gate.ts';
+import { type Admitted, admit, admitBody, admitError, refusedMessage } from './worker/input-gate.ts';
 
 /** Handles a valid request. The signal aborts when the caller stops waiting. A thrown ShoalError reaches the caller. */
 type Handler<Request, Response> = (

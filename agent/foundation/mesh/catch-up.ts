@@ -167,16 +167,25 @@ export class CatchUp {
     }
     const gap = this.#gap;
     if (gap === undefined || gap.peers?.has(peer) === false) return undefined;
-    if (gap.contacts.size === 0) gap.deadlineMs = this.#nowMs + CATCH_UP_MS;
+    if (gap.contacts.size === 0) {
+      gap.deadlineMs = this.#nowMs + CATCH_UP_MS;
+      // This is the first moment at which a reply can end the gap.
+      this.#deps.clock.after(FRESH_MS, () => this.#gap === gap && this.#sendSummary(peer));
+    }
     if (isNew || !gap.contacts.has(peer)) gap.contacts.set(peer, { freshAtMs: this.#nowMs + FRESH_MS });
     return gap.contacts.get(peer);
   }
 
-  /** Starts a round of anti-entropy with the next peer. No summary has an empty hash, so the peer replies even if nothing differs. */
+  /** Starts a round of anti-entropy with the next peer. */
   #ask({ contacts }: Gap): void {
     const peer = [...contacts.keys()][this.#asked.count % contacts.size];
     if (peer === undefined || this.#nowMs - this.#asked.atMs < ASK_EVERY_MS) return;
     this.#asked = { count: this.#asked.count + 1, atMs: this.#nowMs };
+    this.#sendSummary(peer);
+  }
+
+  /** No summary has an empty hash, so the peer replies even if nothing differs. */
+  #sendSummary(peer: HostId): void {
     this.#deps.send(peer, { ...summaryOf(this.#deps.state.view, false), liveness: '' });
   }
 

@@ -1,8 +1,8 @@
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { HostRecord } from '../../../protocol/schemas/foundation/host.ts';
 import type { Clock } from '../lib/clock.ts';
 import type { Log } from '../lib/log.ts';
+import { validatorOf } from '../lib/validator-of.ts';
 import { BatchWriter } from './batch-writer.ts';
 import { START_STEP } from './core/membership/liveness.ts';
 import type { CatalogState } from './core/records/catalog.ts';
@@ -19,8 +19,6 @@ import type { Store, StoreOp } from './store.ts';
 
 const CATALOG = 'catalog/';
 const INCARNATION = 'mesh/incarnation';
-
-const hostRecord = Compile(HostRecord);
 
 /** The state loaded from disk, and the functions that persist changes to it. */
 export interface LoadedMesh {
@@ -139,8 +137,8 @@ function unlessFull(error: unknown): void {
 export const decodeHostRecord: DecodeHostRecord = (payload) => {
   try {
     const value: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(payload));
-    if (hostRecord.Check(value)) return { ok: true, value };
-    const [first] = hostRecord.Errors(value);
+    if (validatorOf(HostRecord).Check(value)) return { ok: true, value };
+    const [first] = validatorOf(HostRecord).Errors(value);
     return {
       ok: false,
       reason: `${first?.instancePath ?? ''} ${first?.message ?? 'is not a host record'}`.slice(0, 256),

@@ -1,4 +1,4 @@
-import { Counter, Gauge, Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
 import type { ContainerId, HostId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
@@ -116,7 +116,8 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
     trafficHistory: createMeshTraffic({ ...deps, store, inTurn }),
     recentTraffic: createRecentTraffic({ ...deps, store, inTurn }),
     ...createAppEndpoints({ ...deps, records }),
-    metrics() {
+    async metrics() {
+      const { createRegistry } = await import('./create-registry.ts');
       registry ??= createRegistry([...definitions, ...deps.extensions.all(laterMetric)]);
       return registry.metrics();
     },
@@ -130,28 +131,6 @@ export function createMetricsModule(deps: MetricsModuleDeps) {
     init: () => store.flush(),
     stop: () => recorder.takePaths().then(() => store.flush()),
   };
-}
-
-/** Creates a Prometheus registry that reads the given metrics whenever it is scraped. */
-function createRegistry(definitions: readonly MetricDefinition[]): Registry {
-  const registry = new Registry();
-  for (const { name, help, type, labels, read } of definitions) {
-    const options = {
-      name,
-      help,
-      labelNames: labels,
-      registers: [registry],
-      async collect() {
-        const samples = await read();
-        metric.reset();
-        if (typeof samples === 'number') metric.inc({}, samples);
-        else for (const [labelValues, value] of samples) metric.inc(labelValues, value);
-      },
-    };
-    const metric: Pick<Counter, 'reset'> & { inc(labels: Record<string, string>, value: number): void } =
-      type === 'counter' ? new Counter(options) : new Gauge(options);
-  }
-  return registry;
 }
 
 const usageHelp: Record<(typeof usageFields)[number], string> = {

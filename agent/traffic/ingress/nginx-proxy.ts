@@ -5,11 +5,13 @@ import { Agent, type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { buffer, text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Static, TSchema } from 'typebox';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import { readIfPresent, writePrivateFile } from '../../foundation/lib/local-files.ts';
 import { readStartError } from '../../foundation/lib/start-error.ts';
+import { validatorOf } from '../../foundation/lib/validator-of.ts';
 import { encodeState, replacedRoutes } from './core/encode-state.ts';
 import {
   canBind,
@@ -230,17 +232,18 @@ export class NginxProxy implements HttpProxy {
   }
 
   /** By default, sends a GET, or a PUT if there is a body. */
-  async #call<T>(
+  async #call<S extends TSchema>(
     path: string,
-    schema: { Check(value: unknown): value is T },
+    schema: S,
     signal: AbortSignal,
     body?: string,
     method = body === undefined ? 'GET' : 'PUT',
-  ): Promise<T> {
+  ): Promise<Static<S>> {
     const response = await this.#send(method, path, signal, body);
     const text = await readText(response);
     const value: unknown = response.statusCode === 200 ? JSON.parse(text) : undefined;
-    if (!schema.Check(value)) throw new Error(`unexpected response to ${path} (status ${response.statusCode})`);
+    if (!validatorOf(schema).Check(value))
+      throw new Error(`unexpected response to ${path} (status ${response.statusCode})`);
     return value;
   }
 

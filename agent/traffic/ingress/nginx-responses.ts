@@ -1,5 +1,4 @@
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import type { AccessLogChunk, PathCounts } from './core/proxy-state.ts';
 
 const Count = Type.Integer({ minimum: 0 });
@@ -20,38 +19,34 @@ export const PathCountsSchema = Type.Unsafe<PathCounts>(
 export const UnitActivitySchema = Type.Object({ idleMs: Type.Optional(Count), isHeld: Type.Optional(Type.Boolean()) });
 /** The responses of nginx/control.lua. */
 export const responses = {
-  status: Compile(
-    Type.Object({
-      digest: Type.String(),
-      listeners: Type.String(),
-      stream: Type.String(),
-      isReloading: Type.Optional(Type.Boolean()),
-    }),
-  ),
-  state: Compile(Type.Object({})),
-  stats: Compile(
-    Type.Object({
-      bootId: Type.String(),
-      version: Type.String(),
-      routes: Type.Array(RouteStats),
-      breakers: Type.Array(Type.Object(Breaker)),
-      transitions: Type.Array(Type.Object({ sequence: Count, ...Breaker })),
-      skipped: Type.Optional(
-        Type.Array(
-          Type.Object({
-            kind: Type.Enum(['route', 'endpoint', 'certificate']),
-            id: Type.String(),
-            address: Type.Optional(Type.String()),
-            reason: Type.String(),
-          }),
-        ),
+  status: Type.Object({
+    digest: Type.String(),
+    listeners: Type.String(),
+    stream: Type.String(),
+    isReloading: Type.Optional(Type.Boolean()),
+  }),
+  state: Type.Object({}),
+  stats: Type.Object({
+    bootId: Type.String(),
+    version: Type.String(),
+    routes: Type.Array(RouteStats),
+    breakers: Type.Array(Type.Object(Breaker)),
+    transitions: Type.Array(Type.Object({ sequence: Count, ...Breaker })),
+    skipped: Type.Optional(
+      Type.Array(
+        Type.Object({
+          kind: Type.Enum(['route', 'endpoint', 'certificate']),
+          id: Type.String(),
+          address: Type.Optional(Type.String()),
+          reason: Type.String(),
+        }),
       ),
-    }),
-  ),
-  paths: Compile(Type.Array(Type.Object({ routeId: Type.String(), atMs: Count, paths: Type.Array(PathCountsSchema) }))),
-  activity: Compile(UnitActivitySchema),
-  wanted: Compile(Type.Array(Type.String())),
-  inFlight: Compile(Type.Record(Type.String(), Count)),
+    ),
+  }),
+  paths: Type.Array(Type.Object({ routeId: Type.String(), atMs: Count, paths: Type.Array(PathCountsSchema) })),
+  activity: UnitActivitySchema,
+  wanted: Type.Array(Type.String()),
+  inFlight: Type.Record(Type.String(), Count),
 };
 
 /** Parses what `take` in nginx/access-log.lua returns. */

@@ -1,8 +1,8 @@
 import { Type } from 'typebox';
-import { Compile } from 'typebox/compile';
 import type { ContainerId } from '../../../protocol/ids.ts';
 import { ContainerState, type HostRecord } from '../../../protocol/schemas/foundation/host.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
+import { validatorOf } from '../../foundation/lib/validator-of.ts';
 import type { Store } from '../../foundation/mesh/store.ts';
 import { wasShutDown } from './core/shutdown.ts';
 
@@ -10,7 +10,7 @@ const KEY = 'host/containers';
 /** Changes within this interval share one write. */
 const WRITE_EVERY_MS = 5_000;
 
-const states = Compile(Type.Array(ContainerState));
+const States = Type.Array(ContainerState);
 
 /** Returns the facts that must survive a crash. Without them a container would lose its traffic until its next check, or run too often. */
 const urgentFacts = (containers: readonly ContainerState[]): string =>
@@ -47,7 +47,7 @@ export class LastContainers {
     if (bytes === undefined) return [];
     this.#written = new TextDecoder().decode(bytes);
     const read: unknown = JSON.parse(this.#written);
-    if (!states.Check(read)) return [];
+    if (!validatorOf(States).Check(read)) return [];
     this.#atLoad = new Map(read.map((container) => [container.id, container]));
     return read.map((container) => ({ ...container, ready: false }));
   }

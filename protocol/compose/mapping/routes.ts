@@ -3,16 +3,13 @@ import { describeRemovedRules } from '../../route-policies.ts';
 import { readRoute, readRouteEntry } from '../../route-settings.ts';
 import { formatRoute } from '../../route-syntax.ts';
 import { routeLimits } from '../../schemas/traffic/route.ts';
+import { addressOf } from './address-of.ts';
 import { uniqueBy } from './compact.ts';
 import type { Context } from './context.ts';
 import type { Field, Notices } from './field.ts';
 import { appNameOf } from './names.ts';
 import { impliedHttpRoutesOf, proxyFinderOf, suggestPassThrough, withImpliedTls } from './own-proxy.ts';
 import { mapTraefikLabels, type Route } from './traefik.ts';
-
-/** Identifies the requests that a route gets. */
-export const addressOf = ({ protocol = 'http', host, path, port, targetPort, internal }: Route): string =>
-  [protocol, host?.toLowerCase() ?? port ?? targetPort, path, internal].join(' ');
 
 /** Checks whether `APP=NAME:PORT` names a service, by its key in the file or by the name of its app. */
 export const isRouteOf = (text: string, key: string): boolean =>

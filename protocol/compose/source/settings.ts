@@ -7,7 +7,7 @@ import { LoadContext } from '../loader/load-context.ts';
 import { LoadError } from '../loader/load-error.ts';
 import { readEnvFiles, withoutEntries } from '../loader/read-env-files.ts';
 import { textOf } from '../loader/tree.ts';
-import { addressOf } from '../mapping/routes.ts';
+import { addressOf } from '../mapping/address-of.ts';
 import { DEFAULT_ROOT, memoryFiles } from '../memory-files.ts';
 import type { StackSource, StoredFile } from './stack-source.ts';
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, chooseAction, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { fillRows } from '../../framework/rows.ts';
 import { type ServedMesh, serveMesh } from '../../framework/served-mesh.ts';
@@ -22,7 +22,7 @@ const shop = () =>
     .find(({ name }) => name === 'shop');
 
 beforeAll(async () => {
-  served = await serveMesh({ console: await readConsoleFiles() });
+  served = await serveMesh({ console: await listConsoleFiles() });
   const { platform } = served.mesh.host(1);
   const files = {
     'compose.yaml': 'services: { web: { image: "test:1", volumes: ["data:/data"] } }\nvolumes: { data: {} }',

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { answerRoutine } from '../../framework/database-execs.ts';
 import { databaseImages, watchContainers } from '../../framework/linked-containers.ts';
@@ -20,7 +20,7 @@ const commands: string[] = [];
 let loaded = '';
 
 beforeAll(async () => {
-  served = cleanup.use(await serveMesh({ console: await readConsoleFiles(), localImages: databaseImages }));
+  served = cleanup.use(await serveMesh({ console: await listConsoleFiles(), localImages: databaseImages }));
   containers = watchContainers(served.mesh);
   const { engine } = served.mesh.host(1);
   const exec = engine.exec.bind(engine);

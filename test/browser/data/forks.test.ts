@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
 import { context } from '../../sim/stacks/deploys/stack-scenario.ts';
@@ -7,7 +7,7 @@ import { context } from '../../sim/stacks/deploys/stack-scenario.ts';
 import '../../../agent/data/forks/plan-fork.ts';
 
 it('forks a stack after showing its plan, lifts a limit, and removes the fork', async () => {
-  await using served = await serveMesh({ console: await readConsoleFiles() });
+  await using served = await serveMesh({ console: await listConsoleFiles() });
   await using browser = await openBrowser();
   const { platform } = served.mesh.host(1);
   const files = {

@@ -1,14 +1,14 @@
 /** @module-tag long */
 
 import { expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { poolsIn } from '../../../agent/fleet/machine-pools/core/pools.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { fillRows } from '../../framework/rows.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
 
 it("creates, edits and deletes a pool, shows its problem, and sets a host's price", async () => {
-  await using served = await serveMesh({ console: await readConsoleFiles(), hosts: 1 });
+  await using served = await serveMesh({ console: await listConsoleFiles(), hosts: 1 });
   await using browser = await openBrowser();
   const { page } = await openPage(browser);
   const { platform, id } = served.mesh.host(1);

@@ -1,12 +1,12 @@
 /** @module-tag long */
 import { expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
 import { deployOf } from '../../sim/framework/agent-scenario.ts';
 
 it('sets the weekly window, and starts a rolling reboot after it has shown the outages', async () => {
-  await using served = await serveMesh({ console: await readConsoleFiles(), hosts: 2 });
+  await using served = await serveMesh({ console: await listConsoleFiles(), hosts: 2 });
   await using browser = await openBrowser();
   const { page, errors } = await openPage(browser);
   const { platform } = served.mesh.host(1);

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
 import { deployOf } from '../../sim/framework/agent-scenario.ts';
 
 it('shows what stands in the way of losing a host on the overview, and before a drain', async () => {
-  await using served = await serveMesh({ console: await readConsoleFiles(), hosts: 3 });
+  await using served = await serveMesh({ console: await listConsoleFiles(), hosts: 3 });
   await using browser = await openBrowser();
   const { page, errors } = await openPage(browser);
   const { mesh } = served;

@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createApi } from '../../../agent/daemon/api.ts';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import type { Api } from '../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
@@ -82,7 +82,7 @@ beforeAll(async () => {
   mesh = new SyntheticMesh({ hosts: 5, containersPerHost: 4, apps: 4 });
   addSampleData(mesh);
   addSampleTeam(mesh.world);
-  api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
+  api = await createApi({ platform: mesh, log: silentLog, console: await listConsoleFiles() });
   url = await api.listen({ host: '127.0.0.1', port: 0 });
   browser = await openBrowser();
 });
@@ -320,7 +320,7 @@ it('supports the keyboard for navigation, search and menus, and restores the foc
 
 it('zooms and pans the topology, and adds a container without leaving it', async ({ onTestFinished }) => {
   const own = new SyntheticMesh({ hosts: 5, containersPerHost: 4, apps: 4 });
-  const ownApi = await createApi({ platform: own, log: silentLog, console: await readConsoleFiles() });
+  const ownApi = await createApi({ platform: own, log: silentLog, console: await listConsoleFiles() });
   onTestFinished(() => ownApi.close());
   const ownUrl = await ownApi.listen({ host: '127.0.0.1', port: 0 });
   const { page, errors } = await openPage(browser, { height: 700 });
@@ -388,7 +388,7 @@ it('opens the deploy form from an image', async () => {
 
 it('offers five ways to start on a new mesh, and shows a checklist until it is done or dismissed', async () => {
   const empty = new SyntheticMesh({ hosts: 1, containersPerHost: 0, apps: 0 });
-  const emptyApi = await createApi({ platform: empty, log: silentLog, console: await readConsoleFiles() });
+  const emptyApi = await createApi({ platform: empty, log: silentLog, console: await listConsoleFiles() });
   const { page } = await openPage(browser);
   try {
     await signIn(page, await emptyApi.listen({ host: '127.0.0.1', port: 0 }), ADMIN_TOKEN);
@@ -997,7 +997,7 @@ it('returns to the sign-in form with a reason when the token is no longer valid'
 
 it('shows 300 hosts with 3,000 containers on the map, and updates when one changes', async () => {
   const large = new SyntheticMesh({ hosts: 300, containersPerHost: 10, apps: 60 });
-  const largeApi = await createApi({ platform: large, log: silentLog, console: await readConsoleFiles() });
+  const largeApi = await createApi({ platform: large, log: silentLog, console: await listConsoleFiles() });
   const largeUrl = await largeApi.listen({ host: '127.0.0.1', port: 0 });
   try {
     const { page } = await openPage(browser, { width: 1_920 });

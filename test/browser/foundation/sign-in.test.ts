@@ -7,7 +7,7 @@ import type { Page } from 'playwright-core';
 import ssh2 from 'ssh2';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createApi } from '../../../agent/daemon/api.ts';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { routeRecords } from '../../../agent/traffic/ingress/records.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
@@ -62,7 +62,7 @@ beforeAll(async () => {
   cleanup.defer(() => mesh.stop());
   const ticks = setInterval(() => void mesh.clock.advance(20), 20);
   cleanup.defer(() => clearInterval(ticks));
-  const api = await createApi({ platform: mesh.host(1).platform, log: silentLog, console: await readConsoleFiles() });
+  const api = await createApi({ platform: mesh.host(1).platform, log: silentLog, console: await listConsoleFiles() });
   cleanup.defer(() => api.close());
   url = await api.listen({ port: 0, host: '127.0.0.1' });
   await startProvider();

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
 
 it('sets up and tests channels, the SMTP server and the heartbeat, and shows a link whose e-mail failed', async () => {
-  await using served = await serveMesh({ console: await readConsoleFiles() });
+  await using served = await serveMesh({ console: await listConsoleFiles() });
   await using browser = await openBrowser();
   const { page } = await openPage(browser);
   const sent: string[] = [];

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
 
 it('silences the alerts of a host, and ends the silence', async () => {
-  await using served = await serveMesh({ console: await readConsoleFiles() });
+  await using served = await serveMesh({ console: await listConsoleFiles() });
   await using browser = await openBrowser();
   const { page } = await openPage(browser);
   await signIn(page, served.url, served.tokens.admin);

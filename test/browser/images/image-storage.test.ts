@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
 import { pushing, testImage } from '../../sim/images/registry/image-scenario.ts';
 
 it('sets and turns off the bucket, and replicates a repository', async () => {
-  await using served = await serveMesh({ console: await readConsoleFiles() });
+  await using served = await serveMesh({ console: await listConsoleFiles() });
   await using browser = await openBrowser();
   const { page } = await openPage(browser);
   await pushing(served.mesh.host(1), testImage('web', 1_000), 'shop/web', '1');

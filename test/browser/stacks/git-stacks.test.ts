@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { strFromU8, unzipSync } from 'fflate';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, editorText, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { fillRows } from '../../framework/rows.ts';
 import { type ServedMesh, serveMesh } from '../../framework/served-mesh.ts';
@@ -27,7 +27,7 @@ let page: Page;
 let errors: string[];
 
 beforeAll(async () => {
-  served = cleanup.use(await serveMesh({ console: await readConsoleFiles() }));
+  served = cleanup.use(await serveMesh({ console: await listConsoleFiles() }));
   browser = cleanup.use(await openBrowser());
   ({ page, errors } = await openPage(browser));
   await signIn(page, served.url, served.tokens.admin);

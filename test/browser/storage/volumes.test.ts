@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { createApi } from '../../../agent/daemon/api.ts';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import type { Api } from '../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import type { OperationId } from '../../../protocol/ids.ts';
@@ -57,7 +57,7 @@ function reportProgress(bytes: number): void {
 beforeAll(async () => {
   addSampleVolumes(mesh);
   reportProgress(0);
-  api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
+  api = await createApi({ platform: mesh, log: silentLog, console: await listConsoleFiles() });
   url = await api.listen({ host: '127.0.0.1', port: 0 });
   browser = await openBrowser();
   ({ page, errors } = await openPage(browser));

@@ -1,7 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createApi } from '../../../agent/daemon/api.ts';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import type { Api } from '../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { openBrowser, openPage, signIn } from '../../framework/browser.ts';
@@ -23,7 +23,7 @@ beforeAll(async () => {
   mesh = new SyntheticMesh({ hosts: 5, containersPerHost: 4, apps: 4 });
   addSampleData(mesh);
   rollOut(mesh, 'media', 'web');
-  api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
+  api = await createApi({ platform: mesh, log: silentLog, console: await listConsoleFiles() });
   url = await api.listen({ host: '127.0.0.1', port: 0 });
   browser = await openBrowser();
   for (const token of [GUEST_TOKEN, ADMIN_TOKEN]) {

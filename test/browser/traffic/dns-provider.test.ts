@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
 
 it('connects a zone by RFC 2136, and removes it with its records', async () => {
-  await using served = await serveMesh({ hasPublicAddresses: true, console: await readConsoleFiles() });
+  await using served = await serveMesh({ hasPublicAddresses: true, console: await listConsoleFiles() });
   await using browser = await openBrowser();
   const { page } = await openPage(browser);
   await signIn(page, served.url, served.tokens.admin);

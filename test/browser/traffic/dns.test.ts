@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { brokenRules, openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
 import { context } from '../../sim/stacks/deploys/stack-scenario.ts';
 
 it('adds a domain with its DNS record and a policy, and serves, checks, changes and removes a DNS zone', async () => {
-  await using served = await serveMesh({ console: await readConsoleFiles(), hosts: 3, hasPublicAddresses: true });
+  await using served = await serveMesh({ console: await listConsoleFiles(), hosts: 3, hasPublicAddresses: true });
   await using browser = await openBrowser();
   const { page, errors } = await openPage(browser);
   await signIn(page, served.url, served.tokens.admin);

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createApi } from '../../../agent/daemon/api.ts';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import type { Api } from '../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { x509Signer } from '../../../agent/traffic/certificates/x509-signer.ts';
@@ -28,7 +28,7 @@ let errors: string[];
 beforeAll(async () => {
   mesh = new SyntheticMesh({ hosts: 5, containersPerHost: 4, apps: 4 });
   addSampleData(mesh);
-  api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
+  api = await createApi({ platform: mesh, log: silentLog, console: await listConsoleFiles() });
   url = await api.listen({ host: '127.0.0.1', port: 0 });
   browser = await openBrowser();
   ({ page, errors } = await openPage(browser));

@@ -1,12 +1,12 @@
 /** @module-tag long */
 import { expect, it } from 'vitest';
-import { readConsoleFiles } from '../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { openBrowser, openPage, signIn } from '../../framework/browser.ts';
 import { serveMesh } from '../../framework/served-mesh.ts';
 import { deployOf } from '../../sim/framework/agent-scenario.ts';
 
 it('sets and removes a priority, a CPU reservation, an idle time and an overcommit ratio', async () => {
-  await using served = await serveMesh({ console: await readConsoleFiles(), hosts: 1 });
+  await using served = await serveMesh({ console: await listConsoleFiles(), hosts: 1 });
   await using browser = await openBrowser();
   const { page, errors } = await openPage(browser);
   const { platform } = served.mesh.host(1);

@@ -5,7 +5,8 @@ import { connect as connectTls } from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
 import { listenHttps } from '../../../agent/foundation/http/https-listener.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
-import { openListener } from '../../../agent/images/registry/server/listener.ts';
+import { createHttpServer } from '../../../agent/images/registry/server/http-server.ts';
+import { listen } from '../../../agent/images/registry/thread/listen.ts';
 import { TLS_OPTIONS } from '../../../agent/storage/volumes/rsync/ticket.ts';
 import { TransferServer } from '../../../agent/storage/volumes/rsync/transfer-server.ts';
 import { x509Signer } from '../../../agent/traffic/certificates/x509-signer.ts';
@@ -42,8 +43,14 @@ it('idle connections neither block the registry nor interrupt a download', async
     responses.push(response);
     response.write('first ');
   };
-  const listener = await openListener({ address, port: 0, tls: undefined }, begin, silentLog);
-  onTestFinished(() => listener.close());
+  const server = createHttpServer(undefined, begin, silentLog);
+  using listener = await listen(
+    'registry',
+    { address, port: 0 },
+    (socket) => server.accept(socket.resume()),
+    silentLog,
+  );
+  onTestFinished(server.close);
   const url = `http://${address}:${listener.at.port}/v2/`;
   const before = await fetch(url);
   using _idle = await flood(listener.at.port, 512);

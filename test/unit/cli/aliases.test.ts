@@ -4,7 +4,7 @@ import { TASKS, visibleCommands } from '../../../agent/cli/help.ts';
 import { buildProgram } from '../../../agent/cli/program.ts';
 import { fakeIo, shoal } from './io-fake.ts';
 
-const program = buildProgram(fakeIo(), () => {});
+const program = await buildProgram(fakeIo(), () => {});
 
 test('help lists every top-level command, and there are at most 50', () => {
   const names = visibleCommands(program).map((command) => command.name());

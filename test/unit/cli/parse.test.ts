@@ -17,8 +17,8 @@ import { fakeIo } from './io-fake.ts';
 
 const MiB = 1024 * 1024;
 
-describe('the command of shoal exec', () => {
-  const program = buildProgram(fakeIo(), () => {});
+describe('the command of shoal exec', async () => {
+  const program = await buildProgram(fakeIo(), () => {});
   test.each([
     ['exec -it shop/web sh -c ls', 'exec -it shop/web -- sh -c ls'],
     ['exec -u root shop/web ls -t', 'exec -u root shop/web -- ls -t'],

@@ -8,8 +8,8 @@ import { fakeIo, shoal } from './io-fake.ts';
 const newProgram = () => buildProgram(fakeIo(), (command) => command.action(() => {}));
 const allOf = (command: Command): Command[] => [command, ...command.commands.flatMap(allOf)];
 
-test('every flag of every command keeps both values or refuses the second', () => {
-  for (const command of allOf(newProgram())) {
+test('every flag of every command keeps both values or refuses the second', async () => {
+  for (const command of allOf(await newProgram())) {
     for (const flag of command.options.filter(({ required, optional }) => required || optional)) {
       const { long = '', short = long, description } = flag;
       const parse = () => command.parseOptions([`${long}=one`, short, 'two']);
@@ -25,8 +25,8 @@ test('every flag of every command keeps both values or refuses the second', () =
   }
 });
 
-test('no flag is undone by its --no- form', () => {
-  const pairs = allOf(newProgram()).flatMap((command) =>
+test('no flag is undone by its --no- form', async () => {
+  const pairs = allOf(await newProgram()).flatMap((command) =>
     command.options
       .filter((flag) => command.options.some(({ long }) => long === `--no-${flag.name()}`))
       .map((flag) => ({ command, flag: flag.argParser(String) })),
@@ -59,12 +59,14 @@ test.for([
   'deploy a/b -i nginx -- grep -i a -i b',
   'up --route web=a.test:80 --route web=b.test:80',
   'route add a/b 80 --no-allow --allow 10.0.0.0/8',
-])('accepts %s, which loses nothing', (line) => {
-  expect(() => newProgram().parse(line.split(' '), { from: 'user' })).not.toThrow();
+])('accepts %s, which loses nothing', async (line) => {
+  const program = await newProgram();
+  expect(() => program.parse(line.split(' '), { from: 'user' })).not.toThrow();
 });
 
-test("refuses a repeated flag inside a sidecar's text", () => {
-  const flags = () => newProgram().commands.find((command) => command.name() === 'deploy')?.options ?? [];
+test("refuses a repeated flag inside a sidecar's text", async () => {
+  const program = await newProgram();
+  const flags = () => program.commands.find((command) => command.name() === 'deploy')?.options ?? [];
   const sources = { env: {}, readFile: () => new Uint8Array() };
   expect(() => withExtras({}, { sidecar: ['logs -m 8m -m 16m busybox'] }, flags, sources)).toThrow('given twice');
 });

@@ -41,7 +41,12 @@ afterEach(() => {
 async function terminal(flags: { readonly interactive?: boolean; readonly canDetach?: boolean }, isTty = true) {
   const io = fakeIo({ isTty });
   const input = Object.assign(io.in, { isTTY: true });
-  const session = new Session(io, { color: false }, [], async () => 0);
+  const session = new Session(
+    io,
+    { color: false },
+    async () => [],
+    async () => 0,
+  );
   const api = {
     call: () => new Promise(() => {}),
     transport: { webSockets: async () => () => new Socket() },

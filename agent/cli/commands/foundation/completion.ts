@@ -20,6 +20,6 @@ function addCompletion(program: Command, handle: Handle): void {
   completion.addArgument(new Argument('<shell>').choices(Object.keys(SCRIPTS)));
   handle(completion, async (session, _flags, args) => {
     const script = Object.entries(SCRIPTS).find(([shell]) => shell === positionals(args)[0])?.[1];
-    if (script !== undefined) session.print(script(program, session.listings));
+    if (script !== undefined) session.print(script(program, await session.listings()));
   });
 }

@@ -99,7 +99,8 @@ async function openTunnel(transport: Transport, path: string): Promise<Duplex> {
     socket.once('open', () => resolve(websocketDuplex(socket)));
     socket.once('unexpected-response', (request, response) => {
       void readProblem(response, BODY_MAX_BYTES)
-        .then((problem) => reject(transport.errorOf(problem, path)), reject)
+        .then((problem) => transport.errorOf(problem, path))
+        .then(reject, reject)
         .finally(() => request.destroy());
     });
   });

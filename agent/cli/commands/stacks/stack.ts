@@ -17,6 +17,7 @@ import type { Session } from '../../session.ts';
 import type { ShortHelp } from '../../short-help.ts';
 import { withShortHelp } from '../../short-help.ts';
 import { applyRequest } from '../../stack/apply-request.ts';
+import { deployGit } from '../../stack/deploy-git.ts';
 import { fetchLinks } from '../../stack/fetch-links.ts';
 import { chooseTemplate, hasUpdate, installedTemplateOf } from '../../stack/fetch-template.ts';
 import { offerUndelete } from '../../stack/offer-undelete.ts';
@@ -68,7 +69,7 @@ const deployNamed: Handler<GitDeployFlags & { readonly template?: string }> = as
   if (git === undefined && GIT_FLAGS.every((flag) => flags[flag] === undefined))
     return deployFiles(session, flags, args);
   await offerUndelete(session, flags, params.stack);
-  return (await import('../../stack/deploy-git.ts')).deployGit(session, flags, params.stack, git);
+  return deployGit(session, flags, params.stack, git);
 };
 
 /** Runs `shoal stack deploy --template`. It sends no file or variable of this machine that a flag does not name. */

@@ -2,13 +2,14 @@ import { type Command, Option } from 'commander';
 import { appNamesOf } from '../../../../protocol/app-names.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { localShareOf } from '../../../../protocol/local-share.ts';
-import type { AppAddress, Macvlan, Network, NetworkAttachment } from '../../../../protocol/schemas/traffic/network.ts';
+import type { AppAddress, Macvlan, Network } from '../../../../protocol/schemas/traffic/network.ts';
 import { DEFAULT_NETWORK } from '../../../../protocol/schemas/traffic/network.ts';
 import { CliError, usageError } from '../../cli-error.ts';
 import { type CommandModule, type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { parseName } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
+import { formatAttachments } from '../../view/format-attachments.ts';
 import { fieldLines } from '../../view/table.ts';
 import { addEgress, addExempt, formatAllowList, formatExceptions } from './egress.ts';
 import { addFloating } from './floating.ts';
@@ -69,12 +70,6 @@ function parseNetwork(text: string): { readonly network: string; readonly stack?
   const network = parseName(text.slice(at + 1), 'network');
   return at < 0 ? { network } : { network, stack: parseName(text.slice(0, at), 'stack') };
 }
-
-/** Formats the networks of an app or a container, with their aliases. */
-export const formatAttachments = (attachments: readonly NetworkAttachment[]): string =>
-  attachments
-    .map(({ name, aliases = [] }) => (aliases.length === 0 ? name : `${name} (as ${aliases.join(', ')})`))
-    .join(', ');
 
 function endpointText(endpoint: AppAddress['endpoints'][number], { endpoints, endpointMode }: AppAddress): string {
   const share = endpointMode === 'dnsrr' ? undefined : localShareOf(endpoint, endpoints);

@@ -14,13 +14,13 @@ import { shortImage } from '../../parse/image.ts';
 import { parseApp } from '../../parse/values.ts';
 import type { Session } from '../../session.ts';
 import { formatAge, formatCpu, formatMemory, printable } from '../../view/format.ts';
+import { formatAttachments } from '../../view/format-attachments.ts';
 import { hostStatusText } from '../../view/host-status.ts';
 import { amount, sources } from '../../view/progress.ts';
 import { type Column, fieldLines } from '../../view/table.ts';
 import { volumeProblems } from '../../view/volumes.ts';
 import { relatedVolumes } from '../../volume-notes.ts';
 import { addCommit } from '../inspection/container-commit.ts';
-import { formatAttachments } from '../traffic/network.ts';
 
 interface FilterFlags {
   readonly stack?: string;

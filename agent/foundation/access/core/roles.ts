@@ -1,5 +1,6 @@
-import type { AccessAction, Restriction } from '../../../../protocol/actions.ts';
+import type { AccessAction } from '../../../../protocol/actions.ts';
 import { actionOf } from '../../../../protocol/actions.ts';
+import type { Restriction } from '../../../../protocol/restriction.ts';
 import { teamResourceKinds } from '../../../../protocol/schemas/resource-kinds.ts';
 import type { TeamRole } from '../../../../protocol/schemas/tenancy/team.ts';
 

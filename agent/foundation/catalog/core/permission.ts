@@ -1,4 +1,5 @@
-import type { AccessAction, Restriction } from '../../../../protocol/actions.ts';
+import type { AccessAction } from '../../../../protocol/actions.ts';
+import type { Restriction } from '../../../../protocol/restriction.ts';
 import type { Role } from '../../../../protocol/schemas/foundation/credential.ts';
 import type { RoleInTeam } from '../../../../protocol/schemas/tenancy/team.ts';
 

@@ -57,6 +57,6 @@ export const meshRoutes = defineRoutes<HostsPlatform>('mesh', (api, { platform }
     needs: ['read', 'self'],
     summary: 'Get the OpenAPI document',
     returns: { 200: {} },
-    handle: () => api.app.swagger(),
+    handle: async (_request, reply) => reply.type('application/json').send(await api.app.openApiText()),
   });
 });

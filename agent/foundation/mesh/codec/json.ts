@@ -1,7 +1,7 @@
 import type Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { validatorOf } from '../../lib/validator-of.ts';
 import type { BodyCodec } from './body.ts';
 
 export const encodeJson = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
@@ -25,10 +25,6 @@ export function decodeJson<T>(body: Uint8Array, check: (value: unknown) => boole
 
 /** Creates the codec of a JSON body. The schema is compiled when the first body arrives. */
 export function jsonCodec(schema: Type.TSchema, what: string): BodyCodec<unknown> {
-  let validator: { Check(value: unknown): boolean } | undefined;
-  const check = (value: unknown) => {
-    validator ??= Compile(schema);
-    return validator.Check(value);
-  };
+  const check = (value: unknown) => validatorOf(schema).Check(value);
   return { schema, encode: encodeJson, decode: (bytes) => decodeJson(bytes, check, what) };
 }

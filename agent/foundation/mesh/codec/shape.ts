@@ -1,6 +1,6 @@
 import type Type from 'typebox';
 import { Refine, Unsafe } from 'typebox';
-import { Compile } from 'typebox/compile';
+import { validatorOf } from '../../lib/validator-of.ts';
 
 /** Returns the schema for a byte array of at most `maxBytes`. */
 export const bytes = (maxBytes: number) =>
@@ -13,10 +13,9 @@ export const bytes = (maxBytes: number) =>
  * in memory.
  */
 export function shape<S extends Type.TSchema>(schema: S): (message: unknown) => Type.Static<S> | undefined {
-  const compiled = Compile(schema);
   return (message) => {
     const value = take(schema, message);
-    return compiled.Check(value) ? value : undefined;
+    return validatorOf(schema).Check(value) ? value : undefined;
   };
 }
 

@@ -1,10 +1,10 @@
 import type Type from 'typebox';
-import { Compile, type Validator } from 'typebox/compile';
 import { type ErrorCode, isErrorCode, ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import { tryJson } from '../../lib/core/try-json.ts';
+import { validatorOf } from '../../lib/validator-of.ts';
 import type { BodyCodec } from '../codec/body.ts';
 import { encodeJson } from '../codec/json.ts';
 import { type KnownFields, Misfit, rebuild, type Shape } from './rebuild.ts';
@@ -30,15 +30,6 @@ const WORKER_CODES =
   rate-limited host-unreachable engine-unavailable not-ready not-replicated not-stored unplaceable image-not-found blob-unknown
   quota-exceeded catalog-full upstream-denied upstream-unavailable git-unavailable container-exited container-interrupted
   container-unhealthy create-failed disk-full cancelled superseded reservation-expired unsupported-format`.split(/\s+/);
-
-const validators = new WeakMap<Type.TSchema, Validator>();
-
-/** Compiles a schema on first use. */
-export function validatorOf(schema: Type.TSchema): Validator {
-  const validator = validators.get(schema) ?? Compile(schema);
-  validators.set(schema, validator);
-  return validator;
-}
 
 /** Rebuilds a value and validates it. @param known replaces what the worker says about itself */
 export function admit<S extends Type.TSchema>(

@@ -19,6 +19,12 @@ export interface DiskSpaceDeps {
   readonly uploads: () => { readonly usedBytes: number; abortStalled(): Promise<boolean> };
 }
 
+/** Returns the free space of the disk that holds a directory. */
+export async function diskFreeBytes(directory: string): Promise<number> {
+  const { bavail, bsize } = await statfs(directory);
+  return bavail * bsize;
+}
+
 /** Reserves space for writes, within both the quota and the free space of a shared disk. Evicts blobs if necessary. */
 export class DiskSpace {
   readonly #deps: DiskSpaceDeps;
@@ -43,9 +49,8 @@ export class DiskSpace {
     return this.#deps.manager.index.totalBytes + this.#deps.uploads().usedBytes;
   }
 
-  async diskFreeBytes(): Promise<number> {
-    const { bavail, bsize } = await statfs(this.#deps.directory);
-    return bavail * bsize;
+  diskFreeBytes(): Promise<number> {
+    return diskFreeBytes(this.#deps.directory);
   }
 
   /**

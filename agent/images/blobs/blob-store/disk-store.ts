@@ -19,12 +19,15 @@ import { Layout } from './layout.ts';
 import { loadBlobs } from './load-blobs.ts';
 import { Uploads } from './uploads.ts';
 
+/** Opening a store reads the metadata of every blob. This many take about as long as the image thread takes to start. */
+const REOPEN_BLOBS_MAX = 1_000;
+
 export interface DiskStoreOptions {
   /** The store's directory, created if missing. No other store or process may use it. */
   readonly directory: string;
   readonly quotaBytes: number;
   /** Disk space to leave free. Default: 5 % of the disk, at least 512 MiB and at most 8 GiB. */
-  readonly minFreeBytes?: number;
+  readonly minFreeBytes?: number | undefined;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -67,6 +70,12 @@ export class DiskStore implements BlobStore {
       await store.#space.trim();
       return store;
     });
+  }
+
+  /** Whether the store can be closed and opened again unnoticed: nothing is half written, and opening it is quick. */
+  get canReopen(): boolean {
+    const { index } = this.#manager;
+    return this.#uploads.count === 0 && index.size <= REOPEN_BLOBS_MAX && [...index].every((blob) => blob.isComplete);
   }
 
   list(): readonly StoredBlob[] {

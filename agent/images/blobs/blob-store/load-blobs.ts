@@ -17,8 +17,9 @@ import { PartialFile } from './partial-file.ts';
  */
 export async function loadBlobs(layout: Layout, nowMs: number, log: Log): Promise<DiskBlob[]> {
   await makePrivateDirectory(layout.partial);
-  await rm(layout.uploads, { recursive: true, force: true });
+  // The directory itself is kept, because a full disk may not allow a new one.
   await makePrivateDirectory(layout.uploads);
+  for (const name of await readdir(layout.uploads)) await rm(join(layout.uploads, name), { recursive: true });
   const blobs = new Map<Digest, DiskBlob>();
   for (const algorithm of ALGORITHMS) {
     const root = join(layout.blobs, algorithm);

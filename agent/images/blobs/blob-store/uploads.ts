@@ -48,6 +48,10 @@ export class Uploads {
     });
   }
 
+  get count(): number {
+    return this.#uploads.size;
+  }
+
   get usedBytes(): number {
     let bytes = 0;
     for (const { offsetBytes } of this.#uploads.values()) bytes += offsetBytes;

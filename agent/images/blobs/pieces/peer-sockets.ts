@@ -5,6 +5,7 @@ import { hostOfCertificate } from './certificate.ts';
 
 /** A peer downloads only a few pieces at a time. */
 const SOCKETS_PER_PEER = 16;
+const SOCKETS = 512;
 /**
  * Limits on pending TLS handshakes, in total and per address. Above a limit the oldest is dropped: a member finishes its
  * handshake quickly, so an old one probably belongs to an attacker.
@@ -56,7 +57,9 @@ export class PeerSockets {
     const certificate = socket.getPeerX509Certificate();
     const host = certificate && hostOfCertificate(certificate.raw, nowMs);
     const ofPeer = (host && this.#sockets.get(host)) ?? new Set<TLSSocket>();
-    if (host === undefined || !this.#members.has(host) || ofPeer.size >= SOCKETS_PER_PEER) {
+    const isFull =
+      ofPeer.size >= SOCKETS_PER_PEER || this.#sockets.values().reduce((sum, { size }) => sum + size, 0) >= SOCKETS;
+    if (host === undefined || !this.#members.has(host) || isFull) {
       socket.destroy();
       return false;
     }

@@ -1,5 +1,4 @@
 import { constants } from 'node:crypto';
-import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import { Socket } from 'node:net';
@@ -8,6 +7,7 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
+import { takeConnections } from '../../../foundation/lib/take-connections.ts';
 import type { TokenBucket } from '../../../foundation/lib/token-bucket.ts';
 import { writeOut } from '../../../foundation/lib/write-out.ts';
 import type { BlobStore } from '../blob-store/blob-store.ts';
@@ -29,7 +29,6 @@ const WRITE_BYTES = 128 * 1_024;
 const DRAIN_MS = 30_000;
 const HANDSHAKE_MS = 5_000;
 const REQUEST_MS = 5_000;
-const CONNECTIONS = 512;
 const HEADER_BYTES = 2_048;
 const PATH = new RegExp(
   `^/blobs/([a-z0-9]+:[0-9a-f]{64,128})/pieces/(0|[1-9][0-9]{0,${String(limits.pieces).length - 1}})$`,
@@ -38,8 +37,6 @@ const PATH = new RegExp(
 export interface PieceServerOptions {
   readonly store: Pick<BlobStore, 'stat' | 'readPiece'>;
   readonly certificate: HostCertificate;
-  /** Port 0 selects a free port. */
-  readonly listen: { readonly address: string; readonly port: number };
   /** The bandwidth limit shared by all uploads. */
   readonly upload: TokenBucket;
   readonly buffers: BufferPool;
@@ -59,7 +56,10 @@ export class PieceServer {
   #uploadedBytes = 0;
   #uploadsOpen = 0;
 
-  private constructor(options: PieceServerOptions) {
+  /** Serves a connection that a listener has accepted. */
+  readonly accept: (socket: Socket) => void;
+
+  constructor(options: PieceServerOptions) {
     this.#options = options;
     this.#server = createServer(
       {
@@ -80,7 +80,6 @@ export class PieceServer {
       },
       (request, response) => void this.#handle(request, response),
     );
-    this.#server.maxConnections = CONNECTIONS;
     this.#server.maxHeadersCount = 32;
     this.#server.on('connection', (socket) => {
       if (socket instanceof Socket) this.#peers.track(socket);
@@ -92,22 +91,7 @@ export class PieceServer {
     });
     this.#server.on('tlsClientError', (_error, socket) => socket.destroy());
     this.#server.on('clientError', (_error, socket) => socket.destroy());
-  }
-
-  /** Starts the server. @throws Error with a system `code` if it cannot listen on the address */
-  static async listen(options: PieceServerOptions): Promise<PieceServer> {
-    const server = new PieceServer(options);
-    server.#server.listen(options.listen.port, options.listen.address);
-    await once(server.#server, 'listening');
-    server.#server.on('error', (error) =>
-      options.log.warn({ error }, 'The piece server could not accept a connection'),
-    );
-    return server;
-  }
-
-  get port(): number {
-    const address = this.#server.address();
-    return typeof address === 'object' && address !== null ? address.port : 0;
+    this.accept = takeConnections(this.#server);
   }
 
   get stats(): { readonly uploadedBytes: number; readonly uploadsOpen: number } {
@@ -119,12 +103,10 @@ export class PieceServer {
     this.#peers.setMembers(members);
   }
 
-  async close(): Promise<void> {
-    const closed = once(this.#server, 'close');
+  close(): void {
     this.#server.close();
     this.#peers.closeAll();
     this.#server.closeAllConnections();
-    await closed;
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -6,12 +6,12 @@ import type { Clock } from '../../../foundation/lib/clock.ts';
 import { assertNever } from '../../../foundation/lib/core/context.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
+import type { TlsSource } from '../../../foundation/lib/tls-source.ts';
 import type { BlobStore } from '../../blobs/blob-store/blob-store.ts';
 import type { RegistryAction, RegistryBackend, RegistryClient } from '../registry-backend.ts';
 import { serveBlob } from './blobs.ts';
 import type { HandlerDeps } from './handler-deps.ts';
-import type { Binding, ListenAddress, Listener } from './listener.ts';
-import { CONNECTIONS_MAX, openListener } from './listener.ts';
+import { CONNECTIONS_MAX, createHttpServer, type HttpServer } from './http-server.ts';
 import { challenge, checkOrigin, isTls, serveToken, tokenOf } from './login.ts';
 import { serveManifest } from './manifests.ts';
 import { linkTo, pageOf } from './pages.ts';
@@ -35,21 +35,12 @@ export interface RegistryOptions {
   readonly log: Log;
 }
 
-export interface ListenOptions {
-  readonly address: string;
-  /** Port 0 selects a free port. */
-  readonly port: number;
-  readonly role: Role;
-  readonly tls?: Binding['tls'];
-}
-
 /** The OCI distribution API of one member. */
 export interface Registry {
-  /** Opens a listener. @throws ShoalError conflict if the port is in use, invalid-request */
-  listen(options: ListenOptions): Promise<ListenAddress>;
-  addresses(): readonly ListenAddress[];
-  /** Closes all listeners and connections, and aborts the requests in progress. */
-  close(): Promise<void>;
+  /** Adds a server for the connections of one listener, and returns the function that takes them. */
+  addServer(role: Role, tls?: TlsSource): HttpServer['accept'];
+  /** Closes all connections, and aborts the requests in progress. */
+  close(): void;
 }
 
 /** Creates a registry that serves the mesh's images on any number of listeners, following the OCI distribution spec 1.1. */
@@ -62,7 +53,7 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
     sent: new SentBlobs(store, clock),
     clock,
   };
-  const listeners: Listener[] = [];
+  const servers: HttpServer[] = [];
   let inFlight = 0;
 
   const handle = async (context: RequestContext, role: Role): Promise<void> => {
@@ -85,16 +76,15 @@ export function createRegistry({ backend, store, clock, log }: RegistryOptions):
   };
 
   return {
-    async listen({ address, port, role, tls }) {
+    addServer(role, tls) {
       const onRequest = (request: IncomingMessage, response: ServerResponse): void =>
         void handle(new RequestContext(request, response, clock), role);
-      const listener = await openListener({ address, port, tls }, onRequest, log);
-      listeners.push(listener);
-      return listener.at;
+      const server = createHttpServer(tls, onRequest, log);
+      servers.push(server);
+      return server.accept;
     },
-    addresses: () => listeners.map((listener) => listener.at),
-    async close() {
-      await Promise.all(listeners.splice(0).map((listener) => listener.close()));
+    close() {
+      for (const server of servers.splice(0)) server.close();
     },
   };
 }

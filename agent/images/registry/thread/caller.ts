@@ -1,4 +1,5 @@
-import type { MessagePort } from 'node:worker_threads';
+import { Socket } from 'node:net';
+import type { MessagePort, Transferable } from 'node:worker_threads';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { packAs, type Reply, type Request, unpack } from './messages.ts';
@@ -32,7 +33,7 @@ interface OpenCall {
 type Callback = (...args: readonly unknown[]) => void;
 
 /**
- * Returns a proxy for the object that `serve` exposes at the other end of the port. Arguments and results are copied. An
+ * Returns a proxy for the object that `serve` exposes at the other end of the port. Arguments and results are copied, and a socket is moved. An
  * abort signal is forwarded, and the target decides how to react. Callback arguments work until the call returns, and their
  * return values are ignored.
  *
@@ -77,7 +78,9 @@ class Caller {
     const signal = args.find((arg) => arg instanceof AbortSignal);
     const callbacks = new Map([...args.entries()].filter(isCallback));
     const isLasting = this.#lasting.has(method);
-    this.#port.postMessage(requestOf(id, method, args, isLasting));
+    // The types of Node.js do not yet list a socket as transferable.
+    const sockets: readonly unknown[] = args.filter((arg) => arg instanceof Socket);
+    this.#port.postMessage(requestOf(id, method, args, isLasting), sockets as Transferable[]);
     const result = Promise.withResolvers<unknown>();
     const call: OpenCall = {
       result,

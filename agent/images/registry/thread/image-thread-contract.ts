@@ -1,4 +1,7 @@
+import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
+import type { StoredBlob, StoreUsage } from '../../blobs/blob-store/blob-store.ts';
+import type { TransferStats } from '../../blobs/blobs.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
 import type { MethodOf } from './caller.ts';
 
@@ -18,33 +21,32 @@ export interface ImageThreadSettings {
   readonly minFreeBytes: number | undefined;
   /** `HostIdentity.privateKey`. */
   readonly privateKey: Uint8Array;
-  /** The address of the piece server. */
-  readonly pieces: ListenAt;
-  /** The address of the local registry. Undefined disables it. */
-  readonly registry: ListenAt | undefined;
-  /** The address of the TLS registry for other machines, which requires a login. Undefined disables it. */
-  readonly secure: ListenAt | undefined;
-  /** The address of the Docker Hub mirror for Docker's `registry-mirrors`. Undefined disables it. */
-  readonly mirror: ListenAt | undefined;
   /** Proxy settings for upstream registries: HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
   readonly proxies: Readonly<Record<string, string>>;
   readonly logLevel: string;
 }
 
-/** The addresses and ports that the thread actually listens on. */
-export interface ImageThreadAddresses {
-  readonly piecePort: number;
-  readonly registry: ListenAt | undefined;
-  readonly mirror: ListenAt | undefined;
+/** The piece server, the local registry, the Docker Hub mirror, and the TLS registry for other machines. */
+export type ListenerName = 'pieces' | 'registry' | 'mirror' | 'secure';
+
+/** What the main thread remembers, so that it can answer routine questions while the image thread is not running. */
+export interface ImageSummary {
+  readonly blobs: readonly StoredBlob[];
+  readonly usage: StoreUsage;
+  readonly stats: TransferStats;
 }
 
 /** Controls the life cycle of the image thread. */
 export interface ImageThreadControl {
-  /** Starts the thread's services. @throws ShoalError conflict or invalid-request (naming the setting), not-stored */
-  start(): Promise<ImageThreadAddresses>;
+  /** Starts the thread's services. @throws ShoalError not-stored */
+  start(): Promise<void>;
+  /** Moves a connection to the thread, and resolves when it has closed. */
+  accept(listener: ListenerName, socket: Socket): Promise<void>;
+  /** Returns undefined if the store should stay open (`DiskStore.canReopen`). */
+  summary(): Promise<ImageSummary | undefined>;
   /** Resolves if the thread is responsive. */
   ping(): Promise<void>;
-  /** Closes the registry's listeners and aborts its requests. */
+  /** Closes the registry's connections and aborts its requests. */
   stopServing(): Promise<void>;
   /** Stops all services and closes the store. */
   stop(): Promise<void>;
@@ -68,6 +70,8 @@ export interface ImageThreadData {
 
 export const threadMethods = [
   'start',
+  'accept',
+  'summary',
   'ping',
   'stopServing',
   'stop',

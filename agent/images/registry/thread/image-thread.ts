@@ -1,7 +1,6 @@
+import type { Socket } from 'node:net';
 import { getPriority, setPriority } from 'node:os';
 import { workerData } from 'node:worker_threads';
-import { ShoalError } from '../../../../protocol/errors.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { systemClock } from '../../../foundation/lib/system-clock.ts';
 import type { TlsSource } from '../../../foundation/lib/tls-source.ts';
@@ -20,28 +19,35 @@ import { UpstreamClient } from '../upstream/upstream-client.ts';
 import { blobMethods, outboundMethods, upstreamMethods } from './blob-calls.ts';
 import { callerOf } from './caller.ts';
 import type {
-  ImageThreadAddresses,
+  ImageSummary,
   ImageThreadControl,
   ImageThreadData,
   ImageThreadSettings,
-  ListenAt,
+  ListenerName,
 } from './image-thread-contract.ts';
 import { backendMethods, lastingBackendMethods, threadMethods } from './image-thread-contract.ts';
 import { LocalBlobs } from './local-blobs.ts';
 import { serve } from './serve.ts';
 import { sendLog } from './thread-log.ts';
 
-// The entry point of the worker thread that handles all blob data. start-image-thread.ts starts it.
+// The entry point of the worker thread that handles all blob data. run-thread.ts starts it.
 // Everything imported here is loaded a second time in the process, so do not import libraries.
 
 /** Under CPU pressure, transfers yield to gossip, because a member that responds late is declared dead. */
 const NICENESS = 10;
 
+interface Running {
+  readonly store: DiskStore;
+  readonly blobs: LocalBlobs;
+  readonly registry: Registry;
+  readonly servers: Readonly<Record<ListenerName, (socket: Socket) => void>>;
+}
+
 class ImageThread implements ImageThreadControl {
   readonly #data: ImageThreadData;
   readonly #log: Log;
   readonly #started = new AsyncDisposableStack();
-  #registry: Registry | undefined;
+  #running: Running | undefined;
 
   constructor(data: ImageThreadData, log: Log) {
     this.#data = data;
@@ -49,22 +55,20 @@ class ImageThread implements ImageThreadControl {
   }
 
   /** If startup fails, the services that already started are stopped. */
-  async start(): Promise<ImageThreadAddresses> {
+  async start(): Promise<void> {
     try {
-      return await this.#start(this.#data.settings);
+      this.#running = await this.#start(this.#data.settings);
     } catch (error) {
       await this.stop();
       throw error;
     }
   }
 
-  async #start(settings: ImageThreadSettings): Promise<ImageThreadAddresses> {
+  async #start(settings: ImageThreadSettings): Promise<Running> {
     const { ports } = this.#data;
     const clock = systemClock;
     const log = this.#log;
-    const { directory, quotaBytes, minFreeBytes } = settings;
-    const minFree = minFreeBytes === undefined ? {} : { minFreeBytes };
-    const opened = await DiskStore.open({ directory, quotaBytes, ...minFree, clock, log });
+    const opened = await DiskStore.open({ ...settings, clock, log });
     const store = this.#started.adopt(opened, (disk) => disk.close());
 
     const caps = {
@@ -75,9 +79,7 @@ class ImageThread implements ImageThreadControl {
     const buffers = this.#started.adopt(new BufferPool(clock), (pool) => pool.close());
     const certificate = makeCertificate(settings.privateKey, clock.nowMs());
     const server = this.#started.adopt(
-      await listeningAs('SHOAL_PIECES_LISTEN', settings.pieces, (listen) =>
-        PieceServer.listen({ store, certificate, listen, upload: caps.upload, buffers, clock, log }),
-      ),
+      new PieceServer({ store, certificate, upload: caps.upload, buffers, clock, log }),
       (pieces) => pieces.close(),
     );
     const client = new PieceClient({ store, certificate, download: caps.download, buffers, clock });
@@ -89,27 +91,16 @@ class ImageThread implements ImageThreadControl {
 
     const methods = { lasting: lastingBackendMethods };
     const backend = callerOf<RegistryBackend>(ports.backend, backendMethods, methods);
-    const registry = createRegistry({ backend, store, clock, log });
-    this.#registry = registry;
-    this.#started.defer(() => this.stopServing());
-    const registryAt =
-      settings.registry &&
-      (await listeningAs('SHOAL_REGISTRY_LISTEN', settings.registry, (at) =>
-        registry.listen({ ...at, role: 'registry' }),
-      ));
-    const mirrorAt =
-      settings.mirror &&
-      (await listeningAs('SHOAL_MIRROR_LISTEN', settings.mirror, (at) =>
-        registry.listen({ ...at, role: 'hub-mirror' }),
-      ));
+    const registry = this.#started.adopt(createRegistry({ backend, store, clock, log }), (each) => each.close());
+    const servers = {
+      pieces: server.accept,
+      registry: registry.addServer('registry'),
+      mirror: registry.addServer('hub-mirror'),
+      secure: registry.addServer('registry', callerOf<TlsSource>(ports.tls, ['certificates'])),
+    };
 
-    const { secure } = settings;
-    if (secure !== undefined) {
-      const tls = callerOf<TlsSource>(ports.tls, ['certificates']);
-      await listeningAs('SHOAL_REGISTRY_TLS_LISTEN', secure, (at) => registry.listen({ ...at, role: 'registry', tls }));
-    }
-
-    serve(ports.blobs, new LocalBlobs({ store, server, client, origin, caps }), blobMethods, log);
+    const blobs = new LocalBlobs({ store, server, client, origin, caps });
+    serve(ports.blobs, blobs, blobMethods, log);
     serve(ports.upstream, upstream, upstreamMethods, log);
     const outbound = new OutboundClient({ store, clock, proxies: settings.proxies });
     serve(
@@ -118,40 +109,30 @@ class ImageThread implements ImageThreadControl {
       outboundMethods,
       log,
     );
-    return { piecePort: server.port, registry: registryAt, mirror: mirrorAt };
+    return { store, blobs, registry, servers };
+  }
+
+  accept(listener: ListenerName, socket: Socket): Promise<void> {
+    const closed = new Promise<void>((resolve) => socket.once('close', () => resolve()));
+    this.#running?.servers[listener](socket);
+    return closed;
+  }
+
+  async summary(): Promise<ImageSummary | undefined> {
+    if (this.#running?.store.canReopen !== true) return undefined;
+    const { blobs } = this.#running;
+    return { blobs: await blobs.list(), usage: await blobs.usage(), stats: await blobs.stats() };
   }
 
   async ping(): Promise<void> {}
 
   async stopServing(): Promise<void> {
-    await this.#registry?.close();
-    this.#registry = undefined;
+    this.#running?.registry.close();
   }
 
   /** Stops in reverse start order: the registry, then transfers, then the store. */
   stop(): Promise<void> {
     return this.#started.disposeAsync();
-  }
-}
-
-/**
- * Calls `listen`, and adds the name of the setting to any error.
- *
- * @throws ShoalError conflict if the address is in use, invalid-request if it cannot be used
- */
-async function listeningAs<T>(setting: string, at: ListenAt, listen: (at: ListenAt) => Promise<T>): Promise<T> {
-  try {
-    return await listen(at);
-  } catch (cause) {
-    const isSystemError = cause instanceof Error && 'syscall' in cause && 'code' in cause;
-    if (!(cause instanceof ShoalError) && !isSystemError) throw cause;
-    const isTaken = cause instanceof ShoalError ? cause.code === 'conflict' : cause.code === 'EADDRINUSE';
-    const problem =
-      cause instanceof ShoalError
-        ? cause.codedMessage
-        : msg('registry.listen-failed', { address: at.address, port: at.port, reason: cause.message });
-    const message = msg('registry.check-listen-setting', { problem, setting });
-    throw new ShoalError(isTaken ? 'conflict' : 'invalid-request', message, { cause });
   }
 }
 

@@ -1,51 +1,34 @@
-import { existsSync } from 'node:fs';
-import type { MessagePort } from 'node:worker_threads';
-import { MessageChannel, Worker } from 'node:worker_threads';
-import { ShoalError } from '../../../../protocol/errors.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
-import type { Log } from '../../../foundation/lib/log.ts';
+import type { Socket } from 'node:net';
+import type { HostId } from '../../../../protocol/ids.ts';
+import { systemClock } from '../../../foundation/lib/system-clock.ts';
 import type { TlsSource } from '../../../foundation/lib/tls-source.ts';
 import type { BlobStoreEvent } from '../../blobs/blob-store/blob-store.ts';
-import type { Blobs } from '../../blobs/blobs.ts';
+import { diskFreeBytes } from '../../blobs/blob-store/disk-space.ts';
+import { DiskStore } from '../../blobs/blob-store/disk-store.ts';
+import type { Blobs, TransferCaps, TransferStats } from '../../blobs/blobs.ts';
 import type { Outbound } from '../outbound/outbound.ts';
 import type { RegistryBackend } from '../registry-backend.ts';
 import type { Upstream } from '../upstream/upstream.ts';
-import type { BlobCalls } from './blob-calls.ts';
 import { blobMethods, outboundMethods, upstreamMethods } from './blob-calls.ts';
-import { callerOf } from './caller.ts';
-import type {
-  ImageThreadAddresses,
-  ImageThreadControl,
-  ImageThreadData,
-  ImageThreadPorts,
-  ImageThreadSettings,
-} from './image-thread-contract.ts';
-import { backendMethods, threadMethods } from './image-thread-contract.ts';
-import { serve } from './serve.ts';
-import { receiveLog } from './thread-log.ts';
+import type { ImageSummary, ImageThreadSettings, ListenAt, ListenerName } from './image-thread-contract.ts';
+import { listen } from './listen.ts';
+import { OnDemand } from './on-demand.ts';
+import { type RunningThread, type RunOptions, runThread } from './run-thread.ts';
 
-/** The time limit for a graceful stop. After it, the thread is terminated. */
-const STOP_MS = 10_000;
-const CRASHED = 1;
-/** Six missed pings take 30 s, the same timeout as the main thread's watchdog. */
-const PING_MS = 5_000;
-const MISSED_PINGS_MAX = 6;
+/** Longer than the pauses within a push, a pull or a rollout. */
+const IDLE_MS = 60_000;
 
-/** The entry point is TypeScript in a checkout. In the bundle, this code is either next to it or in a chunk directory. */
-const ENTRY_PATHS = ['./image-thread.ts', './image-thread.js', '../image-thread.js'];
-
-/**
- * Piece buffers are allocated outside this heap. The young generation is small because few objects outlive a request, and an
- * idle agent should use little memory.
- */
-const HEAP = { maxOldGenerationSizeMb: 128, maxYoungGenerationSizeMb: 3 };
-
-export interface ImageThreadOptions extends ImageThreadSettings {
-  readonly log: Log;
-  /** Called if the thread exits unexpectedly. By default the process exits, and its service manager restarts it. */
-  readonly onCrash?: (error: Error) => void;
-  /** An alternative entry point, for tests. */
-  readonly entry?: URL;
+export interface ImageThreadOptions extends ImageThreadSettings, Pick<RunOptions, 'log' | 'onCrash' | 'entry'> {
+  /** The address of the piece server. */
+  readonly pieces: ListenAt;
+  /** The address of the local registry. Undefined disables it. */
+  readonly registry: ListenAt | undefined;
+  /** The address of the TLS registry for other machines, which requires a login. Undefined disables it. */
+  readonly secure: ListenAt | undefined;
+  /** The address of the Docker Hub mirror for Docker's `registry-mirrors`. Undefined disables it. */
+  readonly mirror: ListenAt | undefined;
+  /** How long the thread keeps running after its last use. Default: one minute. */
+  readonly idleMs?: number;
 }
 
 export interface ImageThread {
@@ -53,7 +36,7 @@ export interface ImageThread {
   readonly upstream: Upstream;
   readonly outbound: Outbound;
   readonly piecePort: number;
-  readonly registryAddress: ImageThreadAddresses['registry'];
+  readonly registryAddress: ListenAt | undefined;
   /** Connects the registry to its backend. Registry requests wait until then. Call it only once. */
   serveBackend(backend: RegistryBackend): void;
   /** Supplies the certificates of the TLS listener. Handshakes wait until then. Call it only once. */
@@ -64,169 +47,150 @@ export interface ImageThread {
   stop(): Promise<void>;
 }
 
+/** What outlives each run of the thread. */
+interface Kept {
+  summary: ImageSummary;
+  members: readonly HostId[];
+  caps: TransferCaps | undefined;
+  readonly handlers: Set<(event: BlobStoreEvent) => void>;
+}
+
 /**
- * Starts the worker thread that handles all blob data.
+ * Opens the listeners of the worker thread that handles all blob data. The thread itself starts with the first connection or call
+ * that needs it, and ends when it has been idle for a minute, which gives its memory back.
  *
  * @throws ShoalError conflict or invalid-request (naming the setting) if it cannot listen, not-stored if the directory cannot
  * be used
  */
 export async function startImageThread(options: ImageThreadOptions): Promise<ImageThread> {
-  const { log, onCrash, entry = ownEntry(), ...settings } = options;
-  const { here, there } = makePorts();
-  const worker = startWorker(entry, { settings, ports: there });
-  const ended = Promise.withResolvers<never>();
-  let crashed: (error: Error) => void = ended.reject;
-  let cause: unknown;
-  worker.once('error', (error) => {
-    cause = error;
-  });
-  worker.once('exit', (code) => crashed(new Error(`the image thread exited with code ${code}`, { cause })));
-  const finishLog = receiveLog(here.log, log);
-  const control = callerOf<ImageThreadControl>(here.control, threadMethods);
-  let stopWatching = () => {};
-  const end = async () => {
-    stopWatching();
-    crashed = () => {};
-    finishLog();
-    for (const port of Object.values(here)) port.close();
-    await worker.terminate();
-  };
-  let stopping: Promise<void> | undefined;
-  let addresses: ImageThreadAddresses;
-  try {
-    // A thread's ports close shortly before its exit event, which has the real cause.
-    const start = control.start().catch((error) => (isClosed(error) ? ended.promise : Promise.reject(error)));
-    addresses = await Promise.race([start, ended.promise]);
-  } catch (error) {
-    await end();
-    throw error;
+  const { log, onCrash, entry, idleMs = IDLE_MS, ...settings } = options;
+  const kept: Kept = { summary: await readSummary(options), members: [], caps: undefined, handlers: new Set() };
+  const backend = Promise.withResolvers<RegistryBackend>();
+  const tls = Promise.withResolvers<TlsSource>();
+  const run = { settings, log, onCrash, entry, backend: backend.promise, tls: tls.promise };
+  const thread = onDemand(run, kept, idleMs);
+
+  using opening = new DisposableStack();
+  const registries = opening.use(new DisposableStack());
+  const accept = (name: ListenerName) => (socket: Socket) =>
+    thread.use((running) => running.accept(name, socket)).catch(() => socket.destroy());
+  const pieces = opening.use(await listen('pieces', settings.pieces, accept('pieces'), log));
+  const addresses = new Map<ListenerName, ListenAt>();
+  for (const name of ['registry', 'mirror', 'secure'] as const) {
+    const at = settings[name];
+    if (at !== undefined) addresses.set(name, registries.use(await listen(name, at, accept(name), log)).at);
   }
-  crashed = onCrash ?? ((error) => endProcess(error, log));
-  stopWatching = watch(control, () => crashed(new Error('the image thread is not responding')));
+  const listeners = opening.move();
+  let stopping: Promise<void> | undefined;
   return {
-    blobs: remoteBlobs({ ...here, piecePort: addresses.piecePort }),
-    upstream: callerOf<Upstream>(here.upstream, upstreamMethods),
-    outbound: callerOf<Outbound>(here.outbound, outboundMethods),
-    piecePort: addresses.piecePort,
-    registryAddress: addresses.registry,
-    serveBackend: (backend) => serve(here.backend, backend, backendMethods, log),
-    serveTls: (source) => serve(here.tls, source, ['certificates'], log),
-    stopServing: () => control.stopServing(),
-    stop: () => {
-      stopping ??= within(STOP_MS, control.stop())
-        .catch((error) => log.warn({ error }, 'The image thread did not stop cleanly'))
-        .then(end);
+    blobs: blobsOf(thread, kept, settings.directory, pieces.at.port),
+    upstream: forward(thread, 'upstream', upstreamMethods),
+    outbound: forward(thread, 'outbound', outboundMethods),
+    piecePort: pieces.at.port,
+    registryAddress: addresses.get('registry'),
+    serveBackend: backend.resolve,
+    serveTls: tls.resolve,
+    async stopServing() {
+      registries.dispose();
+      await thread.peek((running) => running?.stopServing());
+    },
+    stop() {
+      listeners.dispose();
+      stopping ??= thread.close().then((running) => running?.stop());
       return stopping;
     },
   };
 }
 
-/** Implements `Blobs` in the main thread by calling the image thread over these ports. */
-function remoteBlobs(ports: { readonly blobs: MessagePort; readonly piecePort: number }): Blobs {
-  const { watch, ...calls } = callerOf<BlobCalls>(ports.blobs, blobMethods);
-  const handlers = new Set<(event: BlobStoreEvent) => void>();
-  const never = new AbortController().signal;
+/** Opens the store once in this thread, which also cleans up after a crash. */
+async function readSummary(options: ImageThreadOptions): Promise<ImageSummary> {
+  const store = await DiskStore.open({ ...options, clock: systemClock });
+  const stats = { uploadedBytes: 0, downloadedBytes: 0, originBytes: 0, wastedBytes: 0, uploadsOpen: 0 };
+  try {
+    return { blobs: store.list(), usage: await store.usage(), stats };
+  } finally {
+    await store.close();
+  }
+}
+
+function onDemand(run: Omit<RunOptions, 'onEvent'>, kept: Kept, idleMs: number): OnDemand<RunningThread> {
   const onEvent = (event: BlobStoreEvent) => {
-    for (const handler of handlers) handler(event);
+    for (const handler of kept.handlers) handler(event);
   };
-  // The watch fails only when the thread exits. Later calls report that.
-  watch(onEvent, never).catch(() => undefined);
-  return {
-    ...calls,
-    piecePort: ports.piecePort,
-    onEvent(handler) {
-      handlers.add(handler);
-      return () => handlers.delete(handler);
+  return new OnDemand({
+    idleMs,
+    async start() {
+      const running = await runThread({ ...run, onEvent }).catch((error: unknown) => {
+        run.log.error({ error }, 'The image thread did not start');
+        throw error;
+      });
+      await running.blobs.setMembers(kept.members);
+      if (kept.caps !== undefined) await running.blobs.setCaps(kept.caps);
+      return running;
     },
-  };
-}
-
-function makePorts(): { readonly here: ImageThreadPorts; readonly there: ImageThreadPorts } {
-  const channel = () => new MessageChannel();
-  const pairs = {
-    control: channel(),
-    blobs: channel(),
-    upstream: channel(),
-    outbound: channel(),
-    backend: channel(),
-    tls: channel(),
-    log: channel(),
-  };
-  const { control, blobs, upstream, outbound, backend, tls, log } = pairs;
-  return {
-    here: {
-      control: control.port1,
-      blobs: blobs.port1,
-      upstream: upstream.port1,
-      outbound: outbound.port1,
-      backend: backend.port1,
-      tls: tls.port1,
-      log: log.port1,
+    async stopIfIdle(running) {
+      const summary = await running.summary();
+      if (summary === undefined) return false;
+      kept.summary = { ...summary, stats: sumOf(kept.summary.stats, summary.stats) };
+      await running.stop();
+      return true;
     },
-    there: {
-      control: control.port2,
-      blobs: blobs.port2,
-      upstream: upstream.port2,
-      outbound: outbound.port2,
-      backend: backend.port2,
-      tls: tls.port2,
-      log: log.port2,
-    },
-  };
-}
-
-function ownEntry(): URL {
-  const entry = ENTRY_PATHS.map((path) => new URL(path, import.meta.url)).find((path) => existsSync(path));
-  if (entry === undefined) throw new Error('the entry point of the image thread is missing');
-  return entry;
-}
-
-function startWorker(entry: URL, data: ImageThreadData): Worker {
-  return new Worker(entry, {
-    name: 'images',
-    // Do not inherit the process's flags, because some are invalid for a worker.
-    execArgv: [],
-    workerData: data,
-    transferList: Object.values(data.ports),
-    resourceLimits: HEAP,
   });
 }
 
-/** Counts missed pings instead of time, so that a host that was suspended does not mistake the pause for a hang. */
-function watch(control: Pick<ImageThreadControl, 'ping'>, onHang: () => void): () => void {
-  let missedPings = 0;
-  const timer = setInterval(() => {
-    if (missedPings >= MISSED_PINGS_MAX) return onHang();
-    missedPings += 1;
-    control.ping().then(
-      () => {
-        missedPings = 0;
-      },
-      // A ping fails only when the thread exits, which is handled separately.
-      () => {},
-    );
-  }, PING_MS);
-  timer.unref();
-  return () => clearInterval(timer);
-}
-
-const isClosed = (error: unknown): boolean => error instanceof ShoalError && error.code === 'not-ready';
-
-/** The agent cannot work without the thread, so it exits. Running containers are not affected. */
-function endProcess(error: Error, log: Log): void {
-  log.error({ error }, 'The image thread crashed, so the agent is exiting');
-  process.exit(CRASHED);
-}
-
-async function within(timeoutMs: number, promise: Promise<void>): Promise<void> {
-  const late = Promise.withResolvers<never>();
-  const timer = setTimeout(
-    () => late.reject(new ShoalError('timeout', msg('registry.thread-timeout', { timeoutMs }))),
-    timeoutMs,
+/** Implements `Blobs`. The calls that an idle agent makes do not start the thread. */
+function blobsOf(thread: OnDemand<RunningThread>, kept: Kept, directory: string, piecePort: number): Blobs {
+  const calls = forward(
+    thread,
+    'blobs',
+    blobMethods.filter((method) => method !== 'watch'),
   );
-  try {
-    await Promise.race([promise, late.promise]);
-  } finally {
-    clearTimeout(timer);
-  }
+  const usage = async () => ({ ...kept.summary.usage, diskFreeBytes: await diskFreeBytes(directory) });
+  return {
+    ...calls,
+    piecePort,
+    list: () => thread.peek((running) => running?.blobs.list() ?? kept.summary.blobs),
+    usage: () => thread.peek((running) => running?.blobs.usage() ?? usage()),
+    stats: () =>
+      thread.peek(async (running) =>
+        running === undefined ? kept.summary.stats : sumOf(kept.summary.stats, await running.blobs.stats()),
+      ),
+    touch: async (digests) => (digests.length === 0 ? undefined : calls.touch(digests)),
+    setMembers(members) {
+      kept.members = members;
+      return thread.peek((running) => running?.blobs.setMembers(members));
+    },
+    setCaps(caps) {
+      kept.caps = caps;
+      return thread.peek((running) => running?.blobs.setCaps(caps));
+    },
+    onEvent(handler) {
+      kept.handlers.add(handler);
+      return () => kept.handlers.delete(handler);
+    },
+  };
 }
+
+type Method = (...args: readonly unknown[]) => Promise<unknown>;
+
+/** Returns one of the thread's services, as methods that start the thread. */
+function forward<K extends 'blobs' | 'upstream' | 'outbound'>(
+  thread: OnDemand<RunningThread>,
+  service: K,
+  methods: readonly (keyof RunningThread[K] & string)[],
+): RunningThread[K] {
+  const call =
+    (method: string) =>
+    (...args: readonly unknown[]) =>
+      thread.use((running) => (Reflect.get(running[service], method) as Method)(...args));
+  return Object.fromEntries(methods.map((method) => [method, call(method)])) as unknown as RunningThread[K];
+}
+
+/** Adds the counters of the current run to those of the earlier runs. */
+const sumOf = (earlier: TransferStats, current: TransferStats): TransferStats => ({
+  uploadedBytes: earlier.uploadedBytes + current.uploadedBytes,
+  downloadedBytes: earlier.downloadedBytes + current.downloadedBytes,
+  originBytes: earlier.originBytes + current.originBytes,
+  wastedBytes: earlier.wastedBytes + current.wastedBytes,
+  uploadsOpen: current.uploadsOpen,
+});

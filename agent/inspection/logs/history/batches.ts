@@ -1,9 +1,9 @@
 import { crc32 } from 'node:zlib';
 import Type from 'typebox';
-import { Compile } from 'typebox/compile';
 import { ContainerIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
 import type { LogRecord } from '../../../../protocol/schemas/inspection/logs.ts';
 import { tryJson } from '../../../foundation/lib/core/try-json.ts';
+import { validatorOf } from '../../../foundation/lib/validator-of.ts';
 import type { Line } from '../core/line-joiner.ts';
 
 /**
@@ -46,7 +46,6 @@ const Header = Type.Object({
   positions: Type.Optional(Type.Record(Type.String(), Type.Record(Type.String(), Type.String()))),
 });
 export type BatchHeader = Type.Static<typeof Header>;
-const header = Compile(Header);
 
 /** A batch in a file, from its header to its end. The header is parsed only on demand. */
 export interface Batch {
@@ -96,7 +95,7 @@ export function splitBatches(bytes: Buffer): { readonly batches: readonly Batch[
 
 export function headerOf(bytes: Buffer, { start, linesStart }: Batch): BatchHeader {
   const value = tryJson(bytes.toString('utf8', start, linesStart));
-  return header.Check(value) ? value : {};
+  return validatorOf(Header).Check(value) ? value : {};
 }
 
 export const isGap = (bytes: Buffer, { start }: Batch): boolean =>

@@ -1,4 +1,3 @@
-import { Compile } from 'typebox/compile';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { containerKey, MAIN } from '../../../../protocol/extra-containers.ts';
 import { limits } from '../../../../protocol/limits.ts';
@@ -16,6 +15,7 @@ import { dropOldest } from '../../../foundation/lib/core/drop-oldest.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { tryJson } from '../../../foundation/lib/core/try-json.ts';
 import { SharedLimit } from '../../../foundation/lib/shared-limit.ts';
+import { validatorOf } from '../../../foundation/lib/validator-of.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { defineStream } from '../../../foundation/mesh/define-call.ts';
 import { isKind, keyPrefixOf, later } from '../core/log-keys.ts';
@@ -44,7 +44,6 @@ export const historyStream = defineStream('logs.history', {
 
 /** How many removed containers are listed, and remembered for the reads that follow. */
 export const REMOVED_MAX = 1_000;
-const lastOutput = Compile(LastOutput);
 const never = new AbortController().signal;
 
 export interface HistorySourceDeps extends HistorySearchDeps {
@@ -147,7 +146,7 @@ export class HistorySource {
       never,
     )) {
       for (const value of entries.map((entry) => tryJson(entry.type === 'line' ? entry.text : ''))) {
-        if (!lastOutput.Check(value)) continue;
+        if (!validatorOf(LastOutput).Check(value)) continue;
         for (const map of [found, this.#listed]) {
           map.set(containerKey(value.containerId, value.extra), value);
           dropOldest(map, REMOVED_MAX);

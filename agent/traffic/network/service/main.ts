@@ -24,8 +24,7 @@ function createLog(context: object = {}): Log {
   };
 }
 
-const log = createLog();
-try {
+async function start(log: Log): Promise<void> {
   const directory = resolve(process.env.SHOAL_NETWORK_DIR || DEFAULT_NETWORK_DIR);
   process.umask(0o007);
   await mkdir(directory, { recursive: true, mode: 0o750 });
@@ -38,7 +37,11 @@ try {
     });
   }
   log.info({ directory }, 'network service started');
-} catch (error) {
+}
+
+const log = createLog();
+// A top-level await would stop the bundler from merging small files.
+start(log).catch((error: unknown) => {
   log.error({ error }, 'the network service cannot start');
   process.exit(1);
-}
+});

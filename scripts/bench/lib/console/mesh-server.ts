@@ -1,5 +1,5 @@
 import { createApi } from '../../../../agent/daemon/api.ts';
-import { readConsoleFiles } from '../../../../agent/daemon/console-files.ts';
+import { listConsoleFiles } from '../../../../agent/daemon/console-files.ts';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { SyntheticMesh } from '../../../../test/framework/synthetic-mesh.ts';
 
@@ -7,7 +7,7 @@ import { SyntheticMesh } from '../../../../test/framework/synthetic-mesh.ts';
 // It sends its URL to the parent once, and changes N containers when it receives `{flip: N}`.
 
 const mesh = new SyntheticMesh({ hosts: 300, containersPerHost: 10, apps: 60 });
-const api = await createApi({ platform: mesh, log: silentLog, console: await readConsoleFiles() });
+const api = await createApi({ platform: mesh, log: silentLog, console: await listConsoleFiles() });
 const url = await api.listen({ host: '127.0.0.1', port: 0 });
 /** A step size that visits every container, each time on a different host. */
 const STRIDE = 577;

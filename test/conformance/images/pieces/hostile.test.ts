@@ -49,7 +49,7 @@ describe('the piece server', () => {
     const blob = randomBlob(1_000);
     const { sender } = await senderOf(blob);
     const outsider = await world.host();
-    expect(await talk(sender.server.port, get(blob), outsider)).toBe('');
+    expect(await talk(sender.port, get(blob), outsider)).toBe('');
     outsider.client.setMembers([sender.identity.hostId]);
     outsider.store.open(blob.digest, blob.bytes.length);
     expect(await outsider.client.fetchPiece(ask(sender, blob, 0), never)).toEqual({ ok: false, reason: 'unreachable' });
@@ -59,13 +59,13 @@ describe('the piece server', () => {
   it('sends nothing to a client without a certificate', async () => {
     const blob = randomBlob(1_000);
     const { sender } = await senderOf(blob);
-    expect(await talk(sender.server.port, get(blob))).toBe('');
+    expect(await talk(sender.port, get(blob))).toBe('');
   });
 
   it('sends nothing useful to a client that does not use TLS', async () => {
     const blob = randomBlob(1_000);
     const { sender, receiver } = await senderOf(blob);
-    const socket = tcpConnect(sender.server.port, '127.0.0.1');
+    const socket = tcpConnect(sender.port, '127.0.0.1');
     socket.on('error', () => {});
     socket.end(get(blob));
     await new Promise((resolve) => socket.once('close', resolve));
@@ -75,7 +75,7 @@ describe('the piece server', () => {
   it('still accepts members while non-members hold connections open', async () => {
     const blob = randomBlob(1_000);
     const { sender, receiver } = await senderOf(blob);
-    const { port } = sender.server;
+    const { port } = sender;
     const idle = Array.from({ length: 100 }, (_, index) =>
       tcpConnect({ port, host: '127.0.0.1', localAddress: `127.0.0.${1 + (index % 4)}` }),
     );
@@ -116,15 +116,15 @@ describe('the piece server', () => {
   ])('returns $status for a request with $name', async ({ sends, status }) => {
     const blob = randomBlob(1_000);
     const { sender, receiver } = await senderOf(blob);
-    const heard = await talk(sender.server.port, sends(blob), receiver);
+    const heard = await talk(sender.port, sends(blob), receiver);
     expect(heard.split('\r\n')[0]).toContain(` ${status} `);
   });
 
   it('disconnects a member that sends garbage or endless headers', async () => {
     const blob = randomBlob(1_000);
     const { sender, receiver } = await senderOf(blob);
-    expect(await talk(sender.server.port, '\0\0\0\0garbage\r\n\r\n', receiver)).toBe('');
-    expect(await talk(sender.server.port, get(blob, 0, `X: ${'y'.repeat(100_000)}\r\n`), receiver)).toBe('');
+    expect(await talk(sender.port, '\0\0\0\0garbage\r\n\r\n', receiver)).toBe('');
+    expect(await talk(sender.port, get(blob, 0, `X: ${'y'.repeat(100_000)}\r\n`), receiver)).toBe('');
     expect(await receiver.client.fetchPiece(ask(sender, blob, 0), never)).toMatchObject({ ok: true });
   });
 
@@ -133,7 +133,7 @@ describe('the piece server', () => {
     const { sender, receiver } = await senderOf(blob);
     const responses = Array.from({ length: 30 }, () => {
       const { cert, key } = receiver.certificate;
-      const socket = connect({ host: '127.0.0.1', port: sender.server.port, rejectUnauthorized: false, cert, key });
+      const socket = connect({ host: '127.0.0.1', port: sender.port, rejectUnauthorized: false, cert, key });
       socket.on('error', () => {});
       socket.write(get(blob));
       return new Promise<boolean>((resolve) => {
@@ -267,7 +267,7 @@ describe('the piece client', () => {
     const impostor = await world.host();
     impostor.store.fill(blob.digest, blob.bytes);
     introduce(sender, receiver, impostor);
-    const got = await receiver.client.fetchPiece(ask(sender, blob, 0, impostor.server.port), never);
+    const got = await receiver.client.fetchPiece(ask(sender, blob, 0, impostor.port), never);
     expect(got).toEqual({ ok: false, reason: 'unreachable' });
     expect(impostor.server.stats.uploadedBytes).toBe(0);
   });

@@ -10,6 +10,7 @@ import { BufferPool } from '../../../../agent/images/blobs/pieces/buffer-pool.ts
 import { type HostCertificate, makeCertificate } from '../../../../agent/images/blobs/pieces/certificate.ts';
 import { PieceClient } from '../../../../agent/images/blobs/pieces/piece-client.ts';
 import { PieceServer } from '../../../../agent/images/blobs/pieces/piece-server.ts';
+import { listen } from '../../../../agent/images/registry/thread/listen.ts';
 import { type Digest, isDigest } from '../../../../protocol/digest.ts';
 import { FakePieceStore } from '../../../framework/piece-store-fake.ts';
 
@@ -43,6 +44,7 @@ export interface Host {
   readonly certificate: HostCertificate;
   readonly store: FakePieceStore;
   readonly server: PieceServer;
+  readonly port: number;
   readonly client: PieceClient;
   readonly caps: { readonly upload: TokenBucket; readonly download: TokenBucket };
 }
@@ -50,25 +52,27 @@ export interface Host {
 /** Creates hosts with piece servers on loopback. Call `close` when done. */
 export class World {
   readonly #hosts: Host[] = [];
+  readonly #listeners = new DisposableStack();
 
   async host(clock: Clock = systemClock): Promise<Host> {
     const identity = await newIdentity();
     const certificate = makeCertificate(identity.privateKey, clock.nowMs());
     const store = new FakePieceStore();
     const caps = { upload: new TokenBucket(clock, undefined), download: new TokenBucket(clock, undefined) };
-    const listen = { address: '127.0.0.1', port: 0 };
     const buffers = new BufferPool(clock);
-    const server = await PieceServer.listen({
+    const server = new PieceServer({
       store,
       certificate,
-      listen,
       upload: caps.upload,
       buffers,
       clock,
       log: silentLog,
     });
     const client = new PieceClient({ store, certificate, download: caps.download, buffers, clock });
-    const host: Host = { identity, certificate, store, server, client, caps };
+    const { at } = this.#listeners.use(
+      await listen('pieces', { address: '127.0.0.1', port: 0 }, server.accept, silentLog),
+    );
+    const host: Host = { identity, certificate, store, server, port: at.port, client, caps };
     this.#hosts.push(host);
     return host;
   }
@@ -82,7 +86,8 @@ export class World {
 
   async close(): Promise<void> {
     for (const { client } of this.#hosts) client.close();
-    await Promise.all(this.#hosts.map(({ server }) => server.close()));
+    this.#listeners.dispose();
+    for (const { server } of this.#hosts) server.close();
   }
 }
 
@@ -95,7 +100,7 @@ export function introduce(...hosts: readonly Host[]): void {
 }
 
 /** Builds a request for one piece of a blob from `sender`. */
-export function ask(sender: Host, blob: Blob, piece: number, port = sender.server.port): FetchPiece {
+export function ask(sender: Host, blob: Blob, piece: number, port = sender.port): FetchPiece {
   return {
     digest: blob.digest,
     sizeBytes: blob.bytes.length,

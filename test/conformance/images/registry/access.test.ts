@@ -95,7 +95,7 @@ it("an upstream name leads to the client's own cache", async () => {
   expect(await read(as(), 'docker.io/a/b')).toBe(401);
   expect(await read(as(), 'a/b', '?ns=docker.io')).toBe('anonymous.shoal/');
   expect(await read(as(), 'docker.io/a/b', '?ns=red.team.shoal')).toBe(401);
-  const { port } = await world.registry.listen({ address: '127.0.0.1', port: 0, role: 'hub-mirror' });
+  const port = await world.listen({ role: 'hub-mirror' });
   const mirror = new RegistryClient(`http://127.0.0.1:${port}`, { Authorization: 'Bearer mesh-admin' });
   expect(await read(mirror, 'a/b')).toBe('anonymous.shoal/');
 });

@@ -254,10 +254,8 @@ describe('close', () => {
     const { digest, put } = await arriving(700_000);
     await put(0);
     const got = await begun(pathOf(digest));
-    const before = world.registry.addresses().length;
-    await world.registry.close();
+    await world.dispose();
     await waitFor('the cut', () => got.isCut && world.backend.wanted === 0);
-    expect([before, world.registry.addresses().length]).toEqual([1, 0]);
     await expect(world.client.ask('GET', '/v2/')).rejects.toMatchObject({ code: 'ECONNREFUSED' });
   });
 });

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
 import { makeCertificate } from '../../../../agent/images/blobs/pieces/certificate.ts';
-import { errorCode, jsonOf, locationOf, newImage, OCI_MANIFEST, RegistryClient, randomBlob } from './client.ts';
+import { errorCode, jsonOf, locationOf, newImage, OCI_MANIFEST, randomBlob } from './client.ts';
 import { type MemoryWorld, memoryWorld } from './world.ts';
 
 let world: MemoryWorld;
@@ -96,22 +96,5 @@ describe('a listener with TLS', () => {
     expect((await world.client.ask('GET', locationOf(put))).body.equals(image.bytes)).toBe(true);
     expect((await world.client.raw('GET /v2/ HTTP/1.1\r\nHost: localhost\r\n\r\n')).text).not.toContain('200');
     expect((await world.client.ask('GET', '/v2/')).status).toBe(200);
-  });
-
-  it('fails to open with an invalid certificate', async () => {
-    world = await memoryWorld();
-    const options = { address: '127.0.0.1', port: 0, role: 'registry', tls: { cert: 'x', key: 'y' } } as const;
-    await expect(world.registry.listen(options)).rejects.toMatchObject({ code: 'invalid-request' });
-  });
-});
-
-describe('a registry', () => {
-  it('listens on several addresses and reports one that is in use', async () => {
-    world = await memoryWorld();
-    const second = await world.registry.listen({ address: '127.0.0.1', port: 0, role: 'hub-mirror' });
-    expect(world.registry.addresses()).toHaveLength(2);
-    await expect(world.registry.listen({ ...second, role: 'registry' })).rejects.toMatchObject({ code: 'conflict' });
-    expect(world.registry.addresses()).toHaveLength(2);
-    expect((await new RegistryClient(`http://127.0.0.1:${second.port}`).ask('GET', '/v2/')).status).toBe(200);
   });
 });

@@ -1,11 +1,13 @@
 // The image thread listens on the configured addresses or names the wrong setting, serves the registry from the main
 // thread's backend, and reports its own crash.
 
+import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
+import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { newIdentity } from '../../../../agent/foundation/mesh/libp2p/identity.ts';
@@ -93,13 +95,61 @@ async function nicenesses(): Promise<readonly number[]> {
   return stats.map((stat) => Number(stat.slice(stat.lastIndexOf(')')).split(' ')[17]));
 }
 
+/** Counts the image threads by their lower CPU priority. */
+const threadCount = async () => (await nicenesses()).filter((niceness) => niceness === 10).length;
+const hasEnded = () => waitFor('the end of the thread', async () => (await threadCount()) === 0);
+
 describe('the image thread', () => {
-  it('runs at a lower CPU priority than the other threads', async () => {
-    const before = await nicenesses();
-    await started();
-    const after = await nicenesses();
-    const nice = (all: readonly number[]) => all.filter((niceness) => niceness === 10).length;
-    expect(nice(after) - nice(before)).toBe(1);
+  it('does not start for the calls of an idle agent, and then runs at a lower CPU priority', async () => {
+    const { blobs } = await started();
+    await Promise.all([blobs.list(), blobs.usage(), blobs.stats(), blobs.setMembers([]), blobs.touch([])]);
+    expect(await threadCount()).toBe(0);
+    await blobs.write(Buffer.from('a layer'));
+    expect(await threadCount()).toBe(1);
+  });
+
+  it('ends when it is idle, and a connection starts it again', async () => {
+    const thread = await started({ idleMs: 1 });
+    const bytes = Buffer.from('a layer');
+    const digest = await thread.blobs.write(bytes);
+    thread.serveBackend(backendOf({ wantBlob: async () => bytes.length }));
+    for (let round = 0; round < 2; round++) {
+      await hasEnded();
+      expect(await thread.blobs.list()).toMatchObject([{ digest }]);
+      expect(await thread.blobs.usage()).toMatchObject({ usedBytes: bytes.length });
+      const [response] = await once(get(`${urlOf(thread)}/team/app/blobs/${digest}`, { agent: false }), 'response');
+      expect(await buffer(response)).toEqual(bytes);
+    }
+  });
+
+  it('keeps its members and counters from one run to the next', async () => {
+    const [giverId, takerId] = [await newIdentity(), await newIdentity()];
+    const giver = await started({ idleMs: 1, privateKey: giverId.privateKey });
+    const taker = await started({ idleMs: 1, privateKey: takerId.privateKey, directory: join(directory, 'taker') });
+    for (const { blobs } of [giver, taker]) await blobs.setMembers([giverId.hostId, takerId.hostId]);
+    const bytes = Buffer.from('a layer');
+    const digest = await giver.blobs.write(bytes);
+    await hasEnded();
+    await taker.blobs.open(digest, bytes.length);
+    const from = { hostId: giverId.hostId, addresses: ['127.0.0.1'], port: giver.piecePort };
+    const piece = { digest, sizeBytes: bytes.length, piece: 0, sha256: digest.slice('sha256:'.length), from };
+    expect(await taker.blobs.fetchPiece(piece, new AbortController().signal)).toMatchObject({ ok: true });
+    await taker.blobs.complete(digest);
+    await hasEnded();
+    await giver.blobs.touch([digest]);
+    expect(await giver.blobs.stats()).toMatchObject({ uploadedBytes: bytes.length });
+    expect(await taker.blobs.stats()).toMatchObject({ downloadedBytes: bytes.length });
+  });
+
+  it('keeps running while an upload is open', async () => {
+    const { blobs } = await started({ idleMs: 1 });
+    const { id } = await blobs.beginUpload();
+    const other = await started({ idleMs: 1, directory: join(directory, 'other') });
+    await other.blobs.write(Buffer.from('other'));
+    await waitFor('the end of the other thread', async () => (await threadCount()) <= 1);
+    await blobs.append(id, Buffer.from('late'));
+    await blobs.finishUpload(id, digestOf(Buffer.from('late')));
+    await hasEnded();
   });
 
   it('serves a blob that the main thread resolves, and aborts the call when the client disconnects', async () => {
@@ -169,21 +219,24 @@ describe('the image thread', () => {
   });
 
   it('reports the cause when startup fails', async () => {
-    await expect(started({ privateKey: new Uint8Array(3) })).rejects.toMatchObject({ code: 'internal' });
+    const { blobs } = await started({ privateKey: new Uint8Array(3) });
+    await expect(blobs.beginUpload()).rejects.toMatchObject({ code: 'internal' });
+    expect(await blobs.list()).toEqual([]);
   });
 
   it('forwards errors to the log of the main thread', async () => {
     const lines: [string, object][] = [];
     const log = { ...silentLog, error: (fields: object, message: string) => lines.push([message, fields]) };
-    await started({ privateKey: new Uint8Array(3), log }).catch(() => undefined);
-    expect(lines).toMatchObject([['A call from the other thread failed', { error: { type: 'Error' } }]]);
+    const { blobs } = await started({ privateKey: new Uint8Array(3), log });
+    await blobs.beginUpload().catch(() => undefined);
+    expect(lines[0]).toMatchObject(['A call from the other thread failed', { error: { type: 'Error' } }]);
   });
 
   it('reports its own crash', async () => {
     const crashes: Error[] = [];
     const entry = new URL('crashing-thread.ts', import.meta.url);
     const thread = await started({ entry, onCrash: (error) => crashes.push(error) });
-    expect(await thread.blobs.list()).toEqual([]);
+    await thread.blobs.beginUpload();
     await writeFile(join(directory, 'images.crash'), '');
     await waitFor('the report', () => crashes.length === 1);
     expect(crashes[0]?.cause).toMatchObject({ message: 'a bug' });
@@ -192,6 +245,6 @@ describe('the image thread', () => {
 
   it('immediately reports a crash during startup', async () => {
     const entry = new URL('no-such-thread.ts', import.meta.url);
-    await expect(started({ entry })).rejects.toThrow('the image thread exited');
+    await expect((await started({ entry })).blobs.beginUpload()).rejects.toThrow('the image thread exited');
   });
 });

@@ -13,7 +13,7 @@ afterEach(async () => {
 async function openConsole(
   files: Record<string, string> = { 'index.html': '<!doctype html>', 'assets/main-1a2b3c4d.js': 'let a;' },
 ) {
-  const table = new Map(Object.entries(files).map(([name, text]) => [name, Buffer.from(text)]));
+  const table = new Map(Object.entries(files).map(([name, text]) => [name, async () => Buffer.from(text)]));
   const app = await createApi({ platform: new FakePlatform(), log: silentLog, console: table });
   opened.push(app);
   return app;
@@ -48,13 +48,17 @@ it('serves hashed files as immutable, with gzip if the client accepts it', async
   expect(gunzipSync(response.rawPayload).toString()).toBe('let a;');
 });
 
-it.each(['/assets/none.js', '/assets/../package.json', '/assets/%2e%2e/package.json', '/index.htm', '/v1/hosts'])(
+it.each(['/assets/../package.json', '/assets/%2e%2e/package.json', '/index.htm', '/v1/hosts'])(
   '%s is not a console file, so it requires a token',
   async (url) => {
     const app = await openConsole();
     expect((await app.inject({ url })).statusCode).toBe(401);
   },
 );
+
+it.each(['/assets/none.js', '/assets/..%2findex.html'])('%s is not found', async (url) => {
+  expect((await (await openConsole()).inject({ url })).statusCode).toBe(404);
+});
 
 it('an agent that was built without the console says so', async () => {
   const app = await openConsole({});

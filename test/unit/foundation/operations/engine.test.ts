@@ -2,7 +2,7 @@ import Type from 'typebox';
 import { describe, expect, it, vi } from 'vitest';
 import { Encrypted } from '../../../../agent/foundation/catalog/secret-cipher.ts';
 import { pause } from '../../../../agent/foundation/lib/pause.ts';
-import { validatorOf } from '../../../../agent/foundation/mesh/worker/input-gate.ts';
+import { validatorOf } from '../../../../agent/foundation/lib/validator-of.ts';
 import { lockHolderOf } from '../../../../agent/foundation/operations/core/locks.ts';
 import { mayRun, type Quorum } from '../../../../agent/foundation/operations/core/may-run.ts';
 import { defineHostTask, type TaskContext } from '../../../../agent/foundation/operations/host-tasks.ts';

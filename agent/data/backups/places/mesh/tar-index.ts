@@ -1,5 +1,5 @@
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import { extract, type Header } from 'tar-stream';
+import type { Header } from 'tar-stream';
 import type { Archive } from '../../../../foundation/lib/archive-file.ts';
 import { ByteReader } from '../../../../foundation/lib/byte-reader.ts';
 import { frameOf } from '../../archive.ts';
@@ -60,7 +60,7 @@ export class TarIndexer {
 
   /** Passes the archive on unchanged. */
   async *scan(tar: Archive): Archive {
-    const parser = extract();
+    const parser = (await import('tar-stream')).default.extract();
     let wake = () => {};
     let isClosed = false;
     parser.on('entry', (header, body, next) => {

@@ -1,12 +1,10 @@
-import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { Socket } from 'node:net';
-import { ShoalError } from '../../../../protocol/errors.ts';
-import { msg } from '../../../../protocol/messages/message.ts';
 import { ConnectionLimit } from '../../../foundation/lib/connection-limit.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
-import { type TlsKeyPair, type TlsSource, withTlsSource } from '../../../foundation/lib/tls-source.ts';
+import { takeConnections } from '../../../foundation/lib/take-connections.ts';
+import { type TlsSource, withTlsSource } from '../../../foundation/lib/tls-source.ts';
 import { RegistryError } from './registry-error.ts';
 
 /** Each connection can buffer a blob chunk of up to 1 MiB for a slow client. */
@@ -14,36 +12,25 @@ export const CONNECTIONS_MAX = 512;
 const HEADER_BYTES_MAX = 16 * 1024;
 const HEADERS_MS = 15_000;
 const KEEP_ALIVE_MS = 30_000;
-const HANDSHAKE_MS = 10_000;
 /** How often the server checks for clients that have timed out. */
 const CHECK_INTERVAL_MS = 5_000;
 
-/** The address and port of a listener. */
-export interface ListenAddress {
-  readonly address: string;
-  readonly port: number;
-}
-
-export interface Listener {
-  readonly at: ListenAddress;
-  /** Stops listening and closes all connections. */
-  close(): Promise<void>;
-}
-
-export interface Binding extends ListenAddress {
-  /** Without it the listener uses plain HTTP, which Docker accepts only on loopback addresses. */
-  readonly tls: TlsKeyPair | TlsSource | undefined;
+export interface HttpServer {
+  /** Serves a connection that a listener has accepted. */
+  accept(socket: Socket): void;
+  /** Closes all connections. */
+  close(): void;
 }
 
 export type Handle = (request: IncomingMessage, response: ServerResponse) => void;
 
 /**
- * Starts an HTTP server with limits on connections and headers. There is no limit on a request's total time, because one
+ * Creates an HTTP server with limits on connections and headers. There is no limit on a request's total time, because one
  * request can upload a layer of many gigabytes. The code that reads a body applies an idle timeout instead.
  *
- * @throws ShoalError conflict if the port is in use, invalid-request for an unusable address or certificate
+ * @param tls without it the server uses plain HTTP, which Docker accepts only on loopback addresses
  */
-export async function openListener({ address, port, tls }: Binding, handle: Handle, log: Log): Promise<Listener> {
+export function createHttpServer(tls: TlsSource | undefined, handle: Handle, log: Log): HttpServer {
   const server = newServer(tls, log);
   const current = new WeakMap<Socket, ServerResponse>();
   const connections = new ConnectionLimit(server, CONNECTIONS_MAX);
@@ -64,23 +51,13 @@ export async function openListener({ address, port, tls }: Binding, handle: Hand
     socket.write(rawResponse(error.code));
     socket.destroySoon();
   });
-  try {
-    // bin/shoal-ports holds the addresses of the plain listeners.
-    server.listen({ host: address, port, reusePort: tls === undefined && port !== 0 });
-    await once(server, 'listening');
-  } catch (error) {
-    throw listenError(error, address, port);
-  }
-  // For example, the process ran out of file descriptors. The listener keeps running.
-  server.on('error', (error) => log.warn({ error }, 'The registry could not accept a connection'));
-  const bound = server.address();
   return {
-    at: { address, port: typeof bound === 'object' && bound !== null ? bound.port : port },
-    close: () => closeServer(server),
+    accept: takeConnections(server),
+    close: () => server.close().closeAllConnections(),
   };
 }
 
-function newServer(tls: Binding['tls'], log: Log): Server {
+function newServer(tls: TlsSource | undefined, log: Log): Server {
   const options = {
     maxHeaderSize: HEADER_BYTES_MAX,
     headersTimeout: HEADERS_MS,
@@ -89,18 +66,7 @@ function newServer(tls: Binding['tls'], log: Log): Server {
     connectionsCheckingInterval: CHECK_INTERVAL_MS,
   };
   if (tls === undefined) return createServer(options);
-  if ('certificates' in tls) return withTlsSource((more) => createTlsServer({ ...options, ...more }), tls, log);
-  try {
-    return createTlsServer({ ...options, ...tls, handshakeTimeout: HANDSHAKE_MS });
-  } catch (cause) {
-    throw new ShoalError('invalid-request', msg('registry.invalid-certificate'), { cause });
-  }
-}
-
-async function closeServer(server: Server): Promise<void> {
-  const closed = new Promise<void>((resolve) => server.close(() => resolve()));
-  server.closeAllConnections();
-  await closed;
+  return withTlsSource((more) => createTlsServer({ ...options, ...more }), tls, log);
 }
 
 /** Builds a raw HTTP response for a malformed request, which has no `ServerResponse`. */
@@ -125,15 +91,4 @@ function badRequest(code: string | undefined): RegistryError {
     default:
       return new RegistryError(400, 'UNSUPPORTED', 'Malformed HTTP request.');
   }
-}
-
-function listenError(cause: unknown, address: string, port: number): unknown {
-  const code = cause instanceof Error && 'code' in cause ? cause.code : undefined;
-  if (code === 'EADDRINUSE') {
-    return new ShoalError('conflict', msg('registry.address-in-use', { address, port }), { cause });
-  }
-  if (code === 'EADDRNOTAVAIL' || code === 'EACCES' || code === 'ENOTFOUND' || code === 'EINVAL') {
-    return new ShoalError('invalid-request', msg('registry.listen-failed', { address, port, reason: code }), { cause });
-  }
-  return cause;
 }
