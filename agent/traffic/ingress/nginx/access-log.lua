@@ -2,8 +2,8 @@
 -- stopped agent costs lines, which are counted, and never requests. `accessLogFields` in core/proxy-state.ts describes a line.
 local buffer = require("string.buffer")
 local client = require("client")
+local read = require("read")
 
-local var = ngx.var
 local queue, counters = ngx.shared.access_log, ngx.shared.counters
 local FLUSH_DELAY_S, BATCH_BYTES, CHUNK_BYTES = 0.25, 30 * 1024, 2 * 1024 * 1024
 --- Once the queue is half full, each route may have this much in it.
@@ -48,19 +48,19 @@ end
 local access_log = {}
 
 function access_log.write(ctx, status)
-  local route, headers, now = ctx.route, ctx.headers, ngx.now()
+  local route, headers, now = ctx.route, ctx.headers, read.time()
   local batch = batches[route.id]
   if not batch then
     batch = { text = buffer.new(), lines = 0 }
     batches[route.id] = batch
   end
-  local target, referer = var.request_uri, client.header(headers, "referer")
+  local target, referer = read.variable("request_uri"), client.header(headers, "referer")
   if route.accessLog ~= "with-query" then target, referer = without_query(target), without_query(referer) end
   local text = batch.text
   text:putf("%d\t%s\t%s\t%s\t", now * 1000 + 0.5, ctx.request_id, ctx.client, ctx.scheme)
   text:put(field(ctx.host, 253), "\t", field(ngx.req.get_method(), 32), "\t", field(target, 2048), "\t")
-  text:putf("%s\t%d\t%s\t", VERSIONS[var.server_protocol] or "1.1", status, var.body_bytes_sent)
-  text:putf("%d\t%s\t%s\t", (now - ngx.req.start_time()) * 1000 + 0.5, ctx.container or "", ctx.failure or "")
+  text:putf("%s\t%d\t%s\t", VERSIONS[read.variable("server_protocol")] or "1.1", status, read.variable("body_bytes_sent"))
+  text:putf("%d\t%s\t%s\t", read.request_age_ms(), ctx.container or "", ctx.failure or "")
   text:put(field(ctx.user, 256), "\t", field(referer, 512), "\t", field(client.header(headers, "user-agent"), 512), "\n")
   batch.lines = batch.lines + 1
   if #text >= BATCH_BYTES then flush(route.id, batch) end

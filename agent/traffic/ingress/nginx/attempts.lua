@@ -4,9 +4,9 @@ local upstream = require("ngx.balancer")
 local balancer = require("balancer")
 local breaker = require("breaker")
 local in_flight = require("in-flight")
+local read = require("read")
 local state = require("state")
 
-local var = ngx.var
 local MAX_ATTEMPTS = 3
 local NGX_BUSY = -3 -- "no live upstreams": the client gets 502
 --- How long a route without a timeout waits for its last endpoint to accept a connection, as Linux does by default.
@@ -47,12 +47,12 @@ end
 
 --- Returns whether the last attempt got a response. Otherwise nginx has made the response itself.
 function attempts.has_response()
-  return (var.upstream_header_time or ""):find("%d$") ~= nil
+  return (read.variable("upstream_header_time") or ""):find("%d$") ~= nil
 end
 
 --- Returns why the last finished attempt got no response.
 local function reason(status)
-  local has_sent = (var.upstream_bytes_sent or ""):match("(%d+)%D*$") ~= "0"
+  local has_sent = (read.variable("upstream_bytes_sent") or ""):match("(%d+)%D*$") ~= "0"
   if has_sent then return status == 504 and "timeout" or "closed" end
   return status == 504 and "connect-timeout" or "refused"
 end
@@ -92,7 +92,7 @@ end
 
 --- Continues a request that has got no response in a `_mixed` location. It ends here, unless a 404 was discarded.
 function attempts.resume(ctx)
-  local status = (var.upstream_status or ""):find("504$") and 504 or 502
+  local status = (read.variable("upstream_status") or ""):find("504$") and 504 or 502
   if not ctx.missed or ctx.has_interim_response then return ngx.exit(status) end
   end_failed(ctx, status)
   ctx.is_mixed, ctx.attempts = nil, 0
@@ -102,7 +102,7 @@ end
 --- Runs in nginx's balancer phase, once for each attempt.
 function attempts.connect()
   local ctx = ngx.ctx
-  ctx.attempts = (ctx.attempts or 0) + 1
+  ctx.attempts = ctx.attempts + 1
   if ctx.attempts > 1 and not retry(ctx) then return ngx.exit(NGX_BUSY) end
   local route = ctx.route
   local is_last = ctx.attempts >= math.min(MAX_ATTEMPTS, #ctx.backend.endpoints)

@@ -2,8 +2,8 @@
 local add_header = require("ngx.resp").add_header
 local addresses = require("addresses")
 local breaker = require("breaker")
+local read = require("read")
 
-local var = ngx.var
 local NONE = {}
 --- LEAVING_MS in agent/traffic/network/local-containers.ts, after which the container gets its stop signal.
 local LEAVING_S, LEFT_KEPT_S = 1, 3600
@@ -12,6 +12,13 @@ local balancer = {}
 
 local function digest(route, text)
   return ngx.md5(ngx.hmac_sha1(route.stickyKey, text)):sub(1, 16)
+end
+
+local function is_even(endpoints)
+  for _, endpoint in ipairs(endpoints) do
+    if endpoint.weight ~= endpoints[1].weight then return false end
+  end
+  return true
 end
 
 local function prepare_backend(route, backend, has_breakers, skip)
@@ -35,10 +42,11 @@ local function prepare_backend(route, backend, has_breakers, skip)
     end
   end
   backend.endpoints = valid
+  backend.weighted.is_even = is_even(backend.weighted)
   for _, endpoint in ipairs(backend.mixedVersions and backend.mixedVersions.leaving or NONE) do
     -- All workers count from when the first of them has loaded it.
     local key = "left " .. endpoint.container
-    ngx.shared.state:safe_add(key, ngx.now(), LEFT_KEPT_S)
+    ngx.shared.state:safe_add(key, read.time(), LEFT_KEPT_S)
     endpoint.port, endpoint.weight = backend.port, 1
     endpoint.open_until = (ngx.shared.state:get(key) or 0) + LEAVING_S
   end
@@ -65,7 +73,7 @@ end
 local function wants_canary(rules)
   for position = 1, #rules do
     local rule = rules[position]
-    local value = var[rule.variable]
+    local value = read.variable(rule.variable)
     if value and (rule.value == nil or rule.value == value) then return true end
   end
   return false
@@ -73,6 +81,7 @@ end
 
 --- Returns the endpoint that the cookie names, or else a random one by weight. Canaries with weight 0 count as 1.
 local function draw(endpoints, cookie)
+  if endpoints.is_even and not cookie then return endpoints[math.random(#endpoints)] end
   local total = 0
   for position = 1, #endpoints do
     local endpoint = endpoints[position]
@@ -89,20 +98,19 @@ local function draw(endpoints, cookie)
 end
 
 local function choose_among(endpoints, cookie, tried)
-  while #endpoints > 0 do
-    local endpoint = draw(endpoints, cookie)
-    if not tried[endpoint.address] then
-      local is_admitted, is_probe = breaker.admit(endpoint.breaker)
-      if is_admitted then return endpoint, is_probe end
-    end
-    local others = {}
-    for _, other in ipairs(endpoints) do
-      if other ~= endpoint and not tried[other.address] and breaker.is_available(other.breaker) then
-        table.insert(others, other)
-      end
-    end
-    endpoints = others
+  if #endpoints == 0 then return nil end
+  local endpoint = draw(endpoints, cookie)
+  if not tried[endpoint.address] then
+    local is_admitted, is_probe = breaker.admit(endpoint.breaker)
+    if is_admitted then return endpoint, is_probe end
   end
+  local others = {}
+  for _, other in ipairs(endpoints) do
+    if other ~= endpoint and not tried[other.address] and breaker.is_available(other.breaker) then
+      table.insert(others, other)
+    end
+  end
+  return choose_among(others, cookie, tried)
 end
 
 --- Returns the endpoint that the cookie names, in any zone, or else a random one by local weight.
@@ -127,7 +135,7 @@ end
 
 --- Returns an endpoint whose address is not a key of `tried`, and whether the request is the probe of its breaker.
 function balancer.choose(route, backend, tried)
-  local cookie = route.cookie_name and var["cookie_" .. route.cookie_name]
+  local cookie = route.cookie_name and read.variable("cookie_" .. route.cookie_name)
   if wants_canary(backend.canary_rules) then
     local endpoint, is_probe = choose_among(backend.canaries, cookie, tried or NONE)
     if endpoint then return endpoint, is_probe end
@@ -158,7 +166,7 @@ function balancer.other_versions(backend, version)
   if #others > 0 then return others end
   -- Only the one that has left last is certain to be running.
   for _, endpoint in ipairs(backend.mixedVersions.leaving) do
-    if endpoint.version ~= version and endpoint.open_until > ngx.now() then others[1] = endpoint end
+    if endpoint.version ~= version and endpoint.open_until > read.time() then others[1] = endpoint end
   end
   return others
 end
@@ -170,7 +178,7 @@ end
 
 --- Sets the sticky cookie, unless the client already has the one for this endpoint.
 function balancer.stick(route, endpoint, scheme)
-  if not route.cookie_name or var["cookie_" .. route.cookie_name] == endpoint.cookie then return end
+  if not route.cookie_name or read.variable("cookie_" .. route.cookie_name) == endpoint.cookie then return end
   local secure = scheme == "https" and "; Secure" or ""
   add_header("Set-Cookie", route.cookie_name .. "=" .. endpoint.cookie .. "; Path=/; HttpOnly; SameSite=Lax" .. secure)
 end

@@ -5,6 +5,7 @@ local lrucache = require("resty.lrucache")
 local addresses = require("addresses")
 local client = require("client")
 local rate_limit = require("rate-limit")
+local read = require("read")
 local reply = require("reply")
 
 ffi.cdef([[
@@ -34,11 +35,11 @@ end
 
 --- A client that has failed lately gets only half of a budget, so that guessing does not lock out the others.
 local function has_time(key, budget, has_failed)
-  return ((paid_at[key] or 0) - ngx.now()) * budget.share < budget.burst_s * (has_failed and 0.5 or 1)
+  return ((paid_at[key] or 0) - read.time()) * budget.share < budget.burst_s * (has_failed and 0.5 or 1)
 end
 
 local function spend(key, budget, time_s)
-  paid_at[key] = math.max(paid_at[key] or 0, ngx.now()) + time_s / budget.share
+  paid_at[key] = math.max(paid_at[key] or 0, read.time()) + time_s / budget.share
 end
 
 --- Returns whether the password is right, or nil if there is no time to find out.
@@ -47,11 +48,11 @@ local function verify(password, hash, owner, has_failed)
   if verified:get(key) then return true end
   if not (has_time(owner, TEAM_BUDGET, has_failed) and has_time(TOTAL_BUDGET, TOTAL_BUDGET, has_failed)) then return nil end
   ngx.update_time()
-  local started = ngx.now()
+  local started = read.time()
   local is_right = matches(password, hash)
   ngx.update_time()
-  spend(owner, TEAM_BUDGET, ngx.now() - started)
-  spend(TOTAL_BUDGET, TOTAL_BUDGET, ngx.now() - started)
+  spend(owner, TEAM_BUDGET, read.time() - started)
+  spend(TOTAL_BUDGET, TOTAL_BUDGET, read.time() - started)
   if is_right then verified:set(key, true) end
   return is_right
 end

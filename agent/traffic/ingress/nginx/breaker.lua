@@ -4,6 +4,7 @@
 --   open_until   exists unless it is closed; from this time on, one request may probe the endpoint
 --   probe        exists while that request is in flight (half-open)
 local cjson = require("cjson")
+local read = require("read")
 
 local shared, transitions = ngx.shared.breakers, ngx.shared.transitions
 local KEPT_TRANSITIONS = 256
@@ -33,20 +34,20 @@ local function record(self, state)
 end
 
 local function end_of_pause(self)
-  return ngx.now() + self.route.breaker.openMs / 1000
+  return read.time() + self.route.breaker.openMs / 1000
 end
 
 --- Returns whether `admit` is likely to succeed, without starting a probe.
 function breaker.is_available(self)
   local open_until = self and shared:get(self.open_until)
-  return not open_until or (open_until <= ngx.now() and not shared:get(self.probe))
+  return not open_until or (open_until <= read.time() and not shared:get(self.probe))
 end
 
 --- Returns whether a request may go to the endpoint, and whether it is the probe. A probe must end in one of the calls below.
 function breaker.admit(self)
   local open_until = self and shared:get(self.open_until)
   if not open_until then return true, false end
-  if open_until > ngx.now() then return false end
+  if open_until > read.time() then return false end
   -- The key expires in case the worker dies during the probe.
   if not shared:add(self.probe, true, (self.route.connectTimeoutMs + self.route.timeoutMs) / 1000 + 1) then return false end
   if shared:get(self.open_until) ~= open_until then -- another worker has just finished a probe

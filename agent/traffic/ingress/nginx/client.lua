@@ -1,11 +1,10 @@
 -- Works out who sent a request, and removes what a client must not set. nginx's realip module is not used, because it takes one
 -- source for each listener, and a request can come through both the PROXY protocol and X-Forwarded-For.
 local addresses = require("addresses")
-local bit = require("bit")
+local memoize = require("memoize")
+local read = require("read")
 
-local var = ngx.var
 local OWN_COOKIE = "__Host-shoal-"
-local CACHED_NAMES_MAX, CACHED_LENGTH_MAX = 4096, 64
 
 local function set_of(...)
   local set = {}
@@ -41,16 +40,10 @@ function client.canonical_name(name)
   return (name:lower():gsub("%W", "-"))
 end
 
-local canonical_names, cached = {}, 0
-
---- Returns nil if the name is not a token (RFC 9110, section 5.1).
-local function canonical_name_of(name)
-  if name:find("[^%w!#$%%&'*+.^_`|~-]") then return nil end
-  local canonical = client.canonical_name(name)
-  if cached >= CACHED_NAMES_MAX then canonical_names, cached = {}, 0 end
-  if #name <= CACHED_LENGTH_MAX then canonical_names[name], cached = canonical, cached + 1 end
-  return canonical
-end
+--- Returns false if the name is not a token (RFC 9110, section 5.1).
+local canonical_name_of = memoize(function(name)
+  return not name:find("[^%w!#$%%&'*+.^_`|~-]") and client.canonical_name(name)
+end)
 
 local function remove_own_cookies(cookies)
   local others = {}
@@ -64,7 +57,7 @@ end
 --- Returns false if a header's name is malformed.
 function client.clean(headers, route_headers)
   for name in pairs(headers) do
-    local canonical = canonical_names[name] or canonical_name_of(name)
+    local canonical = canonical_name_of(name)
     if not canonical then return false end
     if REMOVED[canonical] or route_headers[canonical] or (canonical ~= name and REPLACED[canonical]) then
       ngx.req.clear_header(name)
@@ -98,18 +91,18 @@ function client.reported_scheme(headers)
 end
 
 local function random_id()
-  local tohex, random = bit.tohex, math.random
-  return tohex(random(0, 0xffffffff)) .. tohex(random(0, 0xffffffff)) .. tohex(random(0, 0xffffffff)) .. tohex(random(0, 0xffffffff))
+  local random = math.random
+  return (string.format("%08x%08x%08x%08x", random(0, 0xffffffff), random(0, 0xffffffff), random(0, 0xffffffff), random(0, 0xffffffff)))
 end
 
 --- Sets `client`, `scheme` and `request_id` in ctx and for the app. Returns false if the peer may not use the listener.
 function client.identify(ctx, listener, trusted)
-  local peer = var.remote_addr
+  local peer = read.variable("remote_addr")
   local address, scheme, request_id = peer, listener.scheme, nil
   if listener.has_proxy_protocol then
     if not (listener.is_local or (trusted and addresses.contains(trusted, peer))) then return false end
     -- A load balancer's own health checks carry no address.
-    address = var.proxy_protocol_addr or peer
+    address = read.variable("proxy_protocol_addr") or peer
   end
   if trusted and addresses.contains(trusted, address) then
     local headers = ctx.headers
@@ -117,11 +110,11 @@ function client.identify(ctx, listener, trusted)
     scheme = client.reported_scheme(headers) or scheme
     request_id = (client.header(headers, "x-request-id") or ""):match("^[%w._=-]+$")
     if request_id and #request_id > 128 then request_id = nil end
-    var.shoal_scheme = scheme
+    ngx.var.shoal_scheme = scheme
   end
-  if address ~= peer then var.shoal_client = address end
+  if address ~= peer then ngx.var.shoal_client = address end
   ctx.client, ctx.scheme, ctx.request_id = address, scheme, request_id or random_id()
-  var.shoal_request_id = ctx.request_id
+  ngx.var.shoal_request_id = ctx.request_id
   return true
 end
 
@@ -133,7 +126,7 @@ function client.check_host(ctx)
   local rest = sent:sub(#host + 1)
   if sent:sub(1, #host):lower() == host and (rest:find("^%.?$") or rest:find("^%.?:%d*$")) then return end
   ctx.authority = host
-  var.shoal_authority = host
+  ngx.var.shoal_authority = host
 end
 
 return client

@@ -6,6 +6,7 @@ local certificates = require("certificates")
 local counters = require("counters")
 local in_flight = require("in-flight")
 local path_counters = require("path-counters")
+local read = require("read")
 local reserved_paths = require("reserved-paths")
 local sleep = require("sleep")
 local state = require("state")
@@ -53,7 +54,7 @@ handlers["GET /stats"] = function()
     table.insert(skipped, item)
   end
   local version = ngx.md5(state.boot_id() .. current.digest .. counters.version())
-  local routes = ngx.var.arg_version == version and {}
+  local routes = read.variable("arg_version") == version and {}
     or counters.report(current.routes, current.latency_buckets_ms, current.failure_reasons)
   return string.format(
     '{"bootId":"%s","version":"%s","routes":%s,"breakers":%s,"transitions":%s,"skipped":%s}',
@@ -98,7 +99,7 @@ end
 local control = {}
 
 function control.serve()
-  local handler = handlers[ngx.req.get_method() .. " " .. ngx.var.uri]
+  local handler = handlers[ngx.req.get_method() .. " " .. read.variable("uri")]
   if not handler then return ngx.exit(404) end
   ngx.print(handler())
 end

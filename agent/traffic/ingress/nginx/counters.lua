@@ -7,7 +7,9 @@ local counters = {}
 local VERSION = "version"
 
 local function add(name, route, amount)
-  shared:incr(name .. " " .. route.id, amount, 0)
+  local keys = route.counter_keys
+  if not keys[name] then keys[name] = name .. " " .. route.id end
+  shared:incr(keys[name], amount, 0)
 end
 
 --- Counts a request. `failure` is a FailureReason, or nil.

@@ -5,11 +5,11 @@ local basic_auth = require("basic-auth")
 local client = require("client")
 local paths = require("paths")
 local rate_limit = require("rate-limit")
+local read = require("read")
 local reply = require("reply")
 local subrequest = require("subrequest")
 local team_sign_in = require("team-sign-in")
 
-local var = ngx.var
 local AUTH_TIMEOUT_S = 10
 local MAINTENANCE_PAGE = '<!doctype html><meta charset="utf-8"><title>Maintenance</title>'
   .. "<h1>Down for maintenance</h1><p>Please try again in a few minutes.</p>\n"
@@ -35,7 +35,7 @@ local function set_request_header(ctx, name, value)
     ngx.req.clear_header(canonical)
     return ngx.req.set_header(name, value ~= "" and value or nil)
   end
-  var[variable] = type(value) == "table" and value[1] or value
+  ngx.var[variable] = type(value) == "table" and value[1] or value
 end
 
 local function redirect(ctx, policy)
@@ -43,7 +43,7 @@ local function redirect(ctx, policy)
   if base:find("^/") then base = ctx.authority .. base end
   if not base:lower():find("^https?://") then base = ctx.scheme .. "://" .. base end
   local prefix = policy.path ~= "" and policy.path or ctx.route.prefix:lower()
-  local after = paths.after(var.request_uri, prefix, true)
+  local after = paths.after(read.variable("request_uri"), prefix, true)
   -- The policy also covers paths such as /old.html, which have no counterpart below the target.
   if not after and policy.path ~= "" then return end
   local rest, sent_query = (after or ""):match("^([^?]*)%??(.*)$")
@@ -155,7 +155,7 @@ end
 function enforce.response(ctx)
   local covering = ctx.policies
   -- The app has its request already, and nginx compresses only for a client that has this header.
-  if ngx.req.is_internal() and (var.upstream_http_cache_control or ""):find("no-transform", 1, true) then
+  if ngx.req.is_internal() and (read.variable("upstream_http_cache_control") or ""):find("no-transform", 1, true) then
     ngx.req.clear_header("Accept-Encoding")
   end
   if ctx.auth_cookies then add_header("Set-Cookie", ctx.auth_cookies) end

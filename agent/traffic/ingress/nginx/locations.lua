@@ -4,8 +4,8 @@
 local client = require("client")
 local other_version = require("other-version")
 local policies = require("policies")
+local read = require("read")
 
-local var = ngx.var
 --- How long `location /` waits for a client that neither sends nor reads (nginx.conf).
 local CLIENT_TIMEOUT_MS = 300000
 
@@ -16,13 +16,14 @@ end
 
 local function is_grpc(headers)
   local content_type = client.header(headers, "content-type")
-  return content_type and content_type:sub(1, 16) == "application/grpc" and (content_type .. ";"):find("^[+;]", 17) and var.http2 == "h2"
+  if not content_type or content_type:sub(1, 16) ~= "application/grpc" then return false end
+  return (content_type .. ";"):find("^[+;]", 17) and read.variable("http2") == "h2"
 end
 
 local function body_step(route, headers)
   if route.maxBodyBytes == 0 or rawget(headers, "content-length") then return nil end
   -- Over HTTP/2, nothing announces a body.
-  if not (rawget(headers, "transfer-encoding") or var.http2 == "h2") then return nil end
+  if not (rawget(headers, "transfer-encoding") or read.variable("http2") == "h2") then return nil end
   for position = 1, #steps do
     if steps[position] >= route.maxBodyBytes then return "@body_" .. steps[position] end
   end

@@ -4,8 +4,8 @@
 -- first endpoint is asked again.
 local attempts = require("attempts")
 local balancer = require("balancer")
+local read = require("read")
 
-local var = ngx.var
 local METHODS = { GET = true, HEAD = true }
 
 --- The ctx of each such request by its `$shoal_mixed`, because ngx.ctx is empty in the next location.
@@ -23,7 +23,7 @@ end
 
 --- Runs when a request enters a named location. It returns true if the request has been routed before, and now goes on.
 function other_version.enter(ctx)
-  local mark = var.shoal_mixed
+  local mark = read.variable("shoal_mixed")
   if mark == "" then return false end
   local earlier = contexts[mark]
   if earlier then
@@ -33,7 +33,7 @@ function other_version.enter(ctx)
   end
   count = count + 1
   mark = tostring(count)
-  var.shoal_mixed, contexts[mark], ctx.is_mixed = mark, ctx, true
+  ngx.var.shoal_mixed, contexts[mark], ctx.is_mixed = mark, ctx, true
   return false
 end
 

@@ -1,6 +1,8 @@
 -- Counts the requests of each route by path. Each worker counts in its own memory, and queues a batch in shared memory every few
 -- seconds, from which the agent takes it. `PathBatch` in core/proxy-state.ts describes a batch.
 local cjson = require("cjson")
+local memoize = require("memoize")
+local read = require("read")
 
 local queues = ngx.shared.paths
 local FLUSH_DELAY_S, SEGMENTS_MAX, SEGMENT_LENGTH_MAX = 5, 4, 24
@@ -27,21 +29,21 @@ local function generalize(segment)
   return (segment:find("^[%a._-]+$") or segment:find("^%a+%d%d?$")) and segment or "*"
 end
 
-local function pattern_of(path)
+local pattern_of = memoize(function(path)
   local pattern, count = "", 0
   for segment in path:sub(1, 512):match("^[^?;#]*"):gmatch("[^/]+") do
     if count == SEGMENTS_MAX then return pattern .. "/..." end
     pattern, count = pattern .. "/" .. generalize(segment), count + 1
   end
   return count == 0 and "/" or pattern
-end
+end)
 
 local path_counters = {}
 
 function path_counters.record(route, path, status, has_failed, latency_ms)
   local batch = batches[route.id]
   if not batch then
-    batch = { at_ms = math.floor(ngx.now() * 1000 + 0.5), list = {}, by_path = {} }
+    batch = { at_ms = math.floor(read.time() * 1000 + 0.5), list = {}, by_path = {} }
     batches[route.id] = batch
   end
   local key = status == 404 and "(not found)" or pattern_of(path)

@@ -1,4 +1,6 @@
 -- The responses that the proxy makes itself. Each function ends the request.
+local read = require("read")
+
 local reply = {}
 
 function reply.send(status, body, content_type)
@@ -21,7 +23,7 @@ function reply.too_many_requests(wait_s)
 end
 
 function reply.to_https(ctx)
-  return ngx.redirect("https://" .. ctx.host .. ngx.var.request_uri, 308)
+  return ngx.redirect("https://" .. ctx.host .. read.variable("request_uri"), 308)
 end
 
 return reply

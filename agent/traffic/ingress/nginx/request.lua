@@ -1,5 +1,4 @@
 -- The phases of a proxied request, in order: route, attempts.connect (once for each attempt), respond and finish.
-local new_table = require("table.new")
 local access_log = require("access-log")
 local attempts = require("attempts")
 local balancer = require("balancer")
@@ -12,6 +11,7 @@ local other_version = require("other-version")
 local path_counters = require("path-counters")
 local paths = require("paths")
 local policies = require("policies")
+local read = require("read")
 local reply = require("reply")
 local reserved_paths = require("reserved-paths")
 local router = require("router")
@@ -19,7 +19,6 @@ local sleep = require("sleep")
 local state = require("state")
 local subrequest = require("subrequest")
 
-local var = ngx.var
 local HEADERS_MAX = 1000
 local DOT = string.byte(".")
 local OWN_PORT = { scheme = "http" }
@@ -29,6 +28,16 @@ local GAVE_UP_MS = 4000
 local NONE = {}
 
 local request = {}
+
+--- Returns the ngx.ctx of a request. It names the fields that every request sets, because adding a key to a table is slow.
+local function new_context(headers)
+  return {
+    headers = headers, state = false, host = false, path = false, is_named = false, route = false, policies = NONE,
+    client = false, scheme = false, request_id = false, authority = false,
+    backend = false, endpoint = false, container = false, breaker = false, is_probe = false, attempts = 0,
+    failure = false, latency_ms = false,
+  }
+end
 
 --- Returns the route for a request, and sets `is_named` and `passthrough` in ctx.
 local function find_route(ctx, port, path)
@@ -48,8 +57,8 @@ end
 --- Returns what the app gets if the route strips its prefix, or nil. The second result is false if the path must be refused.
 local function app_target(route)
   if route.prefix == "" then return nil, true end
-  if not route.stripsPrefix then return nil, not paths.is_ambiguous(var.request_uri) end
-  local rest = paths.after(var.request_uri, route.prefix)
+  if not route.stripsPrefix then return nil, not paths.is_ambiguous(read.variable("request_uri")) end
+  local rest = paths.after(read.variable("request_uri"), route.prefix)
   return rest and (rest:find("^/") and rest or "/" .. rest), rest ~= nil
 end
 
@@ -67,7 +76,7 @@ local function strip_prefix(route, target, path)
   ngx.req.set_header("X-Forwarded-Prefix", route.prefix)
   -- grpc_pass takes no target, and sends the normalized path.
   ngx.req.set_uri(path == route.prefix and "/" or path:sub(#route.prefix + 1), false, true)
-  var.shoal_target = target
+  ngx.var.shoal_target = target
 end
 
 local function forward(ctx, route)
@@ -85,19 +94,19 @@ local function forward(ctx, route)
 end
 
 function request.route()
-  local ctx, is_internal = new_table(0, 32), ngx.req.is_internal()
-  if is_internal and other_version.enter(ctx) then return end
-  local current, port, path = state.current(), var.server_port, var.uri
-  local listener = current.listeners[port] or OWN_PORT
   local headers, problem = ngx.req.get_headers(HEADERS_MAX)
+  local ctx, is_internal = new_context(headers), ngx.req.is_internal()
+  if is_internal and other_version.enter(ctx) then return end
   if problem then return reply.send(431, "431 Request Header Fields Too Large: there are too many.\n") end
-  ngx.ctx, ctx.state, ctx.headers, ctx.host = ctx, current, headers, var.host
+  local current, port, path = state.current(), read.variable("server_port"), read.variable("uri")
+  local listener = current.listeners[port] or OWN_PORT
+  ngx.ctx, ctx.state, ctx.host = ctx, current, read.variable("host")
   local route = find_route(ctx, port, path)
 
   local target, is_valid, covering = nil, true, NONE
   if route and not route.is_skipped then
     target, is_valid = app_target(route)
-    covering = policies.covering(route, route.has_path_policies and var.request_uri, target)
+    covering = policies.covering(route, route.has_path_policies and read.variable("request_uri"), target)
     local location = not is_internal and locations.choose(route, headers, covering)
     -- A named location starts with an empty ngx.ctx and calls this function again.
     if location then return ngx.exec(location) end
@@ -137,9 +146,9 @@ local function count(ctx, status)
   elseif ctx.endpoint then
     ctx.failure = attempts.failure(status)
   end
-  ctx.latency_ms = math.floor((ngx.now() - ngx.req.start_time()) * 1000 + 0.5)
+  ctx.latency_ms = read.request_age_ms()
   counters.record(ctx.route, ctx.state.latency_buckets_ms, ctx.failure, ctx.latency_ms, ctx.is_fallback)
-  local has_left = status == 499 and ctx.endpoint and TIMED_METHODS[var.request_method]
+  local has_left = status == 499 and ctx.endpoint and TIMED_METHODS[read.variable("request_method")]
   if has_left and ctx.latency_ms - (ctx.held_ms or 0) >= GAVE_UP_MS then counters.abandon(ctx.route) end
 end
 
@@ -147,7 +156,7 @@ function request.respond()
   local ctx = ngx.ctx
   if not ctx.route or ctx.latency_ms then return end
   local status = ngx.status
-  if status < 200 and not (status == 101 and var.upgrade ~= "") then
+  if status < 200 and not (status == 101 and read.variable("upgrade") ~= "") then
     -- nginx before 1.29 takes this for the final response, and would pass what follows it to the client unparsed.
     ctx.has_interim_response = true
     count(ctx, ngx.HTTP_BAD_GATEWAY)
@@ -177,7 +186,7 @@ function request.finish()
   -- A route may have turned its log off because its paths are secret.
   if not ctx.route.accessLog then return end
   access_log.write(ctx, status)
-  path_counters.record(ctx.route, ctx.path, status, ctx.failure ~= nil, ctx.latency_ms)
+  path_counters.record(ctx.route, ctx.path, status, ctx.failure, ctx.latency_ms)
 end
 
 return request

@@ -1,5 +1,6 @@
 -- The paths that the proxy answers for every name, before any route or policy.
 local policies = require("policies")
+local read = require("read")
 local reply = require("reply")
 local router = require("router")
 local subrequest = require("subrequest")
@@ -13,7 +14,7 @@ local WATCHED_FOR_S, LEAVING_FOR_S = 60, 600
 
 local function health(ctx)
   -- The mesh's name servers need another wait than a load balancer, and the agent sees to that.
-  if ngx.var.args ~= "dns" then shared:safe_set("is_watched", true, WATCHED_FOR_S) end
+  if read.variable("args") ~= "dns" then shared:safe_set("is_watched", true, WATCHED_FOR_S) end
   ngx.header["Cache-Control"] = "no-store"
   if shared:get("is_leaving") then return reply.send(503, "shutting down\n") end
   if ctx.state.is_draining then return reply.send(503, "draining\n") end

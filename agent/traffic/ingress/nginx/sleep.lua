@@ -2,6 +2,7 @@
 local cjson = require("cjson")
 local semaphore = require("ngx.semaphore")
 local in_flight = require("in-flight")
+local read = require("read")
 local reply = require("reply")
 local state = require("state")
 
@@ -77,9 +78,9 @@ function sleep.admit(ctx, route)
   end
   ctx.held_team = team
   count_held(team, 1)
-  local start = ngx.now()
+  local start = read.time()
   repeat
-    local is_over = not must_wait(route) or ngx.now() - start >= HOLD_S
+    local is_over = not must_wait(route) or read.time() - start >= HOLD_S
     if is_over then
       await_turn(ctx, unit, own)
     else
@@ -90,7 +91,7 @@ function sleep.admit(ctx, route)
     if not route or route.is_skipped then return sleep.refuse(ctx, "this route has changed.") end
   until is_over
   release(ctx)
-  ctx.route, ctx.held_ms = route, (ngx.now() - start) * 1000
+  ctx.route, ctx.held_ms = route, (read.time() - start) * 1000
   return route
 end
 
@@ -98,7 +99,7 @@ end
 function sleep.finish(ctx)
   release(ctx)
   sleep.end_turn(ctx)
-  shared:set(ctx.sleep_key, ngx.now(), SEEN_FOR_S)
+  shared:set(ctx.sleep_key, read.time(), SEEN_FOR_S)
   in_flight.add(ctx.sleep_key, -1)
 end
 
@@ -113,17 +114,17 @@ function sleep.activity()
   local key = "sleep " .. unit
   local is_active = (in_flight.report()[key] or 0) > 0
   local seen = shared:get(key) or tonumber(state.boot_id():match("^%d+")) / 1000
-  return cjson.encode({ idleMs = is_active and 0 or math.max(0, math.floor((ngx.now() - seen) * 1000)), isHeld = is_held })
+  return cjson.encode({ idleMs = is_active and 0 or math.max(0, math.floor((read.time() - seen) * 1000)), isHeld = is_held })
 end
 
 --- Waits a few seconds for held requests, and returns their units.
 function sleep.take_wanted()
-  local deadline, units = ngx.now() + LISTEN_S, {}
+  local deadline, units = read.time() + LISTEN_S, {}
   repeat
     shared:set("is_listening", true, LISTEN_S)
     if shared:get("has_wanted") then break end
     ngx.sleep(POLL_S)
-  until ngx.now() > deadline or ngx.worker.exiting()
+  until read.time() > deadline or ngx.worker.exiting()
   shared:delete("has_wanted")
   for _, key in ipairs(shared:get_keys(0)) do
     local unit = key:match("^wanted (.*)")

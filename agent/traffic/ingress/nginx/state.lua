@@ -5,6 +5,7 @@ local cjson = require("cjson")
 local addresses = require("addresses")
 local balancer = require("balancer")
 local policies = require("policies")
+local read = require("read")
 local router = require("router")
 
 local shared = ngx.shared.state
@@ -28,7 +29,7 @@ local function load_routes(decoded, skip)
       skip({ kind = "route", id = route.id, reason = tostring(problem):gsub("^.*%.lua:%d+: ", ""):sub(1, 256) })
       route.is_skipped, route.backends, route.policies, route.own_headers = true, {}, {}, {}
     end
-    route.prefix = route.pathPrefix:gsub("/$", "")
+    route.prefix, route.counter_keys = route.pathPrefix:gsub("/$", ""), {}
     list[position], by_id[route.id] = route, route
   end
   return list, by_id
@@ -147,7 +148,7 @@ end
 --- Loads the state that the agent saved last. It does nothing at a reload, which keeps the shared memory.
 function state.restore()
   if not shared:safe_add("version", 0) then return end
-  shared:safe_set("boot_id", string.format("%.0f-%d", ngx.now() * 1000, ngx.worker.pid()))
+  shared:safe_set("boot_id", string.format("%.0f-%d", read.time() * 1000, ngx.worker.pid()))
   local file = io.open(ngx.config.prefix() .. "state.json")
   if not file then return end
   local is_loaded, problem = pcall(state.replace, file:read("*a"))

@@ -4,8 +4,8 @@
 local balancer = require("balancer")
 local client = require("client")
 local in_flight = require("in-flight")
+local read = require("read")
 
-local var = ngx.var
 local RESPONSE_BYTES_MAX, MAX_ATTEMPTS, CONNECT_TIMEOUT_MS = 64 * 1024, 3, 2000
 --- The client's headers that describe its own connection or body, or that would change the form of the response.
 local OMITTED = {}
@@ -20,14 +20,14 @@ local function authority_of(ctx)
   if ctx.is_named or not ctx.route then return ctx.host end
   local name = ctx.route.host
   if name and not name:find("^%*") then return name end
-  local address = var.proxy_protocol_server_addr or var.server_addr
-  local port = ctx.state.listeners[var.server_port] and "" or ":" .. var.server_port
+  local address = read.variable("proxy_protocol_server_addr") or read.variable("server_addr")
+  local port = ctx.state.listeners[read.variable("server_port")] and "" or ":" .. read.variable("server_port")
   return (address:find(":", 1, true) and "[" .. address .. "]" or address) .. port
 end
 
 --- The added headers are those that authentication apps know from Traefik and ingress-nginx.
 local function format_request(ctx, target)
-  local method, uri, authority = ngx.req.get_method(), var.request_uri, authority_of(ctx)
+  local method, uri, authority = ngx.req.get_method(), read.variable("request_uri"), authority_of(ctx)
   local headers = ngx.req.get_headers(0)
   headers["host"], headers["x-forwarded-host"], headers["x-forwarded-proto"] = authority, authority, ctx.scheme
   headers["x-forwarded-for"], headers["x-real-ip"], headers["x-request-id"] = ctx.client, ctx.client, ctx.request_id
@@ -55,7 +55,7 @@ end
 local function receive(socket, deadline, needs_body)
   local text, response, body_start, length = ""
   while not (length and #text + 1 - body_start >= length) do
-    local remaining_ms = math.floor((deadline - ngx.now()) * 1000)
+    local remaining_ms = math.floor((deadline - read.time()) * 1000)
     if #text > RESPONSE_BYTES_MAX or remaining_ms <= 0 then return nil end
     socket:settimeout(remaining_ms)
     local part, problem = socket:receiveany(RESPONSE_BYTES_MAX)
@@ -87,9 +87,9 @@ local subrequest = {}
 --- Returns the `status`, `body` and `headers` (a list for each lowercase name) of the response, or nil if there was no complete one.
 --- The body is read only if `needs_body(status)`.
 function subrequest.get(ctx, backend, target, timeout_s, needs_body)
-  local request, deadline, tried = format_request(ctx, target), ngx.now() + timeout_s, {}
+  local request, deadline, tried = format_request(ctx, target), read.time() + timeout_s, {}
   for _ = 1, MAX_ATTEMPTS do
-    local endpoint = ngx.now() < deadline and balancer.choose_any(backend, tried)
+    local endpoint = read.time() < deadline and balancer.choose_any(backend, tried)
     if not endpoint then return nil end
     tried[endpoint.address], ctx.asked_address = true, endpoint.address
     in_flight.add(endpoint.address, 1)

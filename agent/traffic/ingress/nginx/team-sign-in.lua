@@ -5,9 +5,9 @@
 -- A ticket and a cookie are both EXPIRY.USER.TEAM.SIGNATURE. The prefix __Host- ties a cookie to one name and to HTTPS.
 local base64 = require("ngx.base64")
 local client = require("client")
+local read = require("read")
 local reply = require("reply")
 
-local var = ngx.var
 local MEMBER_COOKIE, NONCE_COOKIE = "__Host-shoal-member", "__Host-shoal-nonce"
 local MEMBER_LIFE_S, NONCE_LIFE_S = 3600, 900
 local PATH_LENGTH_MAX = 2048
@@ -58,8 +58,8 @@ function team_sign_in.enforce(ctx, rule)
   if not is_navigation(ctx) then return reply.send(401, "401 Unauthorized: open this site in a browser to sign in.\n") end
   -- Tabs that sign in at the same time share the nonce. nginx's request id comes from OpenSSL's random generator.
   local nonce = cookie_of(ctx, NONCE_COOKIE)
-  if not (nonce and #nonce == 32) then nonce = var.request_id end
-  local path = #var.request_uri <= PATH_LENGTH_MAX and var.request_uri or "/"
+  if not (nonce and #nonce == 32) then nonce = read.variable("request_id") end
+  local path = #read.variable("request_uri") <= PATH_LENGTH_MAX and read.variable("request_uri") or "/"
   local page = table.concat({ settings.consoleUrl, "#/route-sign-in", rule.stack, rule.app, ctx.route.id }, "/")
   local query = "?host=" .. ngx.escape_uri(ctx.host) .. "&nonce=" .. nonce .. "&path=" .. ngx.escape_uri(path)
   return redirect_with_cookie(page .. query, NONCE_COOKIE, nonce, NONCE_LIFE_S)
@@ -69,12 +69,12 @@ end
 function team_sign_in.finish(ctx)
   local settings, nonce = ctx.state.sign_in, cookie_of(ctx, NONCE_COOKIE)
   local user, team
-  if settings and nonce then user, team = verify(settings.key, "ticket " .. nonce .. " " .. ctx.host, var.arg_ticket) end
+  if settings and nonce then user, team = verify(settings.key, "ticket " .. nonce .. " " .. ctx.host, read.variable("arg_ticket")) end
   if not user then
     return reply.send(403, "403 Forbidden: this sign-in has expired, or began in another browser. Open the site again.\n")
   end
   local payload = table.concat({ ngx.time() + MEMBER_LIFE_S, user, team }, ".")
-  local path = ngx.unescape_uri(var.arg_path or ""):match("^/[!-\255]*$") or "/"
+  local path = ngx.unescape_uri(read.variable("arg_path") or ""):match("^/[!-\255]*$") or "/"
   local cookie = payload .. "." .. sign(settings.key, "cookie " .. ctx.host, payload)
   return redirect_with_cookie("https://" .. ctx.host .. path, MEMBER_COOKIE, cookie, MEMBER_LIFE_S)
 end
