@@ -145,7 +145,7 @@ export class HelperContainers {
     if ((await engine.findImage(PAUSE_IMAGE, signal)) === undefined)
       await engine.importImage(PAUSE_IMAGE, pauseArchive(dockerArch(process.arch)), signal);
     const programs = this.#programs ?? (await findHostPrograms());
-    // They are kept only after a success, because an upgrade of the host can change the libraries.
+    // An upgrade of the host can change the libraries, so they are looked up again after a failure.
     this.#programs = undefined;
     const binds = [
       ...(copyPath === undefined ? [] : [`${copyPath}:/copy:rw`]),
@@ -157,9 +157,11 @@ export class HelperContainers {
       NEVER,
     );
     await engine.start(id, signal);
+    this.#programs = programs;
     const done = engine.wait(id, signal).then(async (status) => {
-      if (status !== 0) throw failureOf(command, status, await engine.logsTail(id, ERROR_LINES, signal));
-      this.#programs = programs;
+      if (status === 0) return;
+      this.#programs = undefined;
+      throw failureOf(command, status, await engine.logsTail(id, ERROR_LINES, signal));
     });
     done.catch(() => {});
     const resources = stack.move();

@@ -72,7 +72,11 @@ run_tar() {
 # Status 1 means that files changed while tar read them.
 write_tar() { run_tar --create --format=posix --sparse . || [ $? = 1 ]; }
 
-read_tar() { run_tar --extract --read-full-records --same-owner --same-permissions --warning=no-timestamp; }
+# The disk gets each 128 MiB while the next arrives. Otherwise it would idle until the sync at the end.
+read_tar() {
+  run_tar --extract --read-full-records --same-owner --same-permissions --warning=no-timestamp \
+    --checkpoint=2048 --checkpoint-action='exec=sync -f /volume </dev/null >/dev/null 2>&1 &'
+}
 
 # While containers run, files vanish and shrink. The final pass makes up for that.
 tolerate() { # STATUS
