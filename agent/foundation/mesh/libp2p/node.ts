@@ -5,6 +5,7 @@ import { yamux } from '@libp2p/yamux';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import { limits } from '../../../../protocol/limits.ts';
 import { droppingLateFrames } from './late-frames.ts';
+import { writingWholeFrames } from './whole-frames.ts';
 
 const MiB = 1024 * 1024;
 
@@ -46,7 +47,7 @@ export async function createNode(
     start: false,
     addresses: { listen: [...listen] },
     transports: [tcp({ dialOpts })],
-    connectionEncrypters: [noise()],
+    connectionEncrypters: [(components) => writingWholeFrames(noise()(components))],
     streamMuxers: [() => droppingLateFrames(muxing())],
     connectionGater: gater,
     connectionMonitor: { enabled: false },
