@@ -7,24 +7,69 @@ import type { TaskFailures } from './task-failures.ts';
 
 /** Starting a program blocks this process for milliseconds, so the response to the agent goes first. */
 const START_DELAY_MS = 10;
-const DELETE_UDP = 'conntrack -D -p udp --dst-nat --reply-src ';
+const DELETE_UDP = '-p udp --dst-nat --reply-src ';
+/** Matches the filters that select flows only by an address, or by that and `DELETE_UDP`. */
+const BY_ADDRESS = new RegExp(`^(${DELETE_UDP}|--orig-src |--reply-src )\\S+$`);
 
 /** Further clients of one server are reset only when they send. */
 const RESETS_MAX = 20_000;
 
-const replySourceOf = (line: string): string => / src=.* src=(\S+)/.exec(line)?.[1] ?? '';
+/** Returns the original source and the reply source in a line of `conntrack -L`. */
+const sourcesOf = (line: string): readonly string[] => / src=(\S+).* src=(\S+)/.exec(line)?.slice(1) ?? [];
 
-/** Counts the established TCP connections that the table has sent to these endpoints. */
-export function countConnections(addresses: readonly string[]): Promise<number> {
-  const wanted = new Set(addresses);
+/** Counts the established TCP connections that the table has sent to endpoints. Callers that arrive during a listing share the next one. */
+export class ConnectionCounter {
+  #running: Promise<unknown> = Promise.resolve();
+  #next: Promise<ReadonlyMap<string, number>> | undefined;
+
+  async count(addresses: readonly string[]): Promise<number> {
+    this.#next ??= this.#running.then(() => {
+      this.#next = undefined;
+      const counts = countByEndpoint();
+      this.#running = counts.catch(() => {});
+      return counts;
+    });
+    const counts = await this.#next;
+    return [...new Set(addresses)].reduce((sum, address) => sum + (counts.get(address) ?? 0), 0);
+  }
+}
+
+async function countByEndpoint(): Promise<ReadonlyMap<string, number>> {
+  const counts = new Map<string, number>();
   const filter = ['-p', 'tcp', '--state', 'ESTABLISHED', '--mark', `${BALANCED_MARK}/${BALANCED_MARK}`];
-  return countLines('conntrack', ['-L', ...filter], (line) => wanted.has(replySourceOf(line)));
+  await countLines('conntrack', ['-L', ...filter], (line) => {
+    const [, address = ''] = sourcesOf(line);
+    counts.set(address, (counts.get(address) ?? 0) + 1);
+    return true;
+  });
+  return counts;
+}
+
+/** Finds filters that match no flow. A deploy or a removal has many such filters, so one listing saves a program for each. */
+async function findUnused(filters: readonly string[]): Promise<ReadonlySet<string>> {
+  const unused = new Set(filters.filter((filter) => BY_ADDRESS.test(filter)));
+  if (unused.size < 2) return new Set();
+  const scope = unused.values().every((filter) => filter.startsWith(DELETE_UDP)) ? ['-p', 'udp', '--dst-nat'] : [];
+  const onFlow = (line: string): boolean => {
+    const [original, reply] = sourcesOf(line);
+    if (line.startsWith('udp')) unused.delete(DELETE_UDP + reply);
+    unused.delete(`--orig-src ${original}`);
+    return unused.delete(`--reply-src ${reply}`);
+  };
+  await countLines('conntrack', ['-L', ...scope], onFlow).catch(() => unused.clear());
+  return unused;
+}
+
+function takeAll(set: Set<string>): readonly string[] {
+  const items = [...set];
+  set.clear();
+  return items;
 }
 
 /** Ends stale connections in the background, so that a large conntrack table does not delay the next state. */
 export class FlowCleaner {
   readonly #failures: TaskFailures;
-  readonly #commands = new Set<string>();
+  readonly #filters = new Set<string>();
   readonly #subnets = new Set<string>();
   readonly #resets = new Set<string>();
   readonly #namespaceOf: NamespaceOf;
@@ -38,59 +83,51 @@ export class FlowCleaner {
   add({ filters, subnets, resets = [] }: StaleFlows): void {
     for (const filter of resets) this.#resets.add(filter);
     for (const subnet of subnets) this.#subnets.add(subnet);
-    for (const filter of filters) this.#commands.add(`conntrack -D ${filter}`);
+    for (const filter of filters) this.#filters.add(filter);
     if (!this.#isRunning) void this.#drain();
   }
 
-  /** An app's first ready replica withdraws all others at once, and few have UDP flows. One listing then saves a program for each. */
-  async #skipUnused(): Promise<void> {
-    const commands = [...this.#commands].filter((command) => command.startsWith(DELETE_UDP));
-    if (commands.length < 2) return;
-    const unused = new Set(commands);
-    for (const command of commands) this.#commands.delete(command);
-    const onFlow = (line: string) => unused.delete(DELETE_UDP + replySourceOf(line));
-    await countLines('conntrack', ['-L', '-p', 'udp', '--dst-nat'], onFlow).catch(() => unused.clear());
-    for (const command of commands) if (!unused.has(command)) this.#commands.add(command);
-  }
-
-  /** Forgets connections, and closes the sockets of their clients. It goes first, because other filters may match them too. */
-  async #reset(): Promise<void> {
-    for (const subnet of this.#subnets) {
-      this.#subnets.delete(subnet);
-      const args = ['--kill', '--tcp', '--numeric', 'dst', subnet];
-      await this.#failures.attempt('ending stale connections with ss', () => run('ss', args));
-    }
-    for (const filter of this.#resets) {
-      this.#resets.delete(filter);
-      const flows: Flow[] = [];
-      const onFlow = (line: string): boolean => {
-        const flow = parseOpenFlow(line);
-        if (flow !== undefined && flows.length < RESETS_MAX) flows.push(flow);
-        return true;
-      };
-      await this.#failures.attempt('resetting stale connections', async () => {
-        await countLines('conntrack', ['-D', ...filter.split(' ')], onFlow).catch(unlessNoFlows);
-        await resetClients(flows, this.#namespaceOf);
-      });
-    }
-  }
-
-  /** Iterating over a set also visits what is added meanwhile. */
   async #drain(): Promise<void> {
+    const hasWaitingClients = () => this.#subnets.size + this.#resets.size > 0;
     this.#isRunning = true;
-    await delay(START_DELAY_MS);
-    await this.#reset();
-    await this.#skipUnused();
-    for (const command of this.#commands) {
-      await this.#reset();
-      this.#commands.delete(command);
-      const [program = '', ...args] = command.split(' ');
-      await this.#failures.attempt(`ending stale connections with ${program}`, () =>
-        run(program, args).catch(unlessNoFlows),
-      );
+    while (hasWaitingClients() || this.#filters.size > 0) {
+      await delay(START_DELAY_MS);
+      for (const subnet of takeAll(this.#subnets)) await this.#closeSockets(subnet);
+      const [resets, filters] = [takeAll(this.#resets), takeAll(this.#filters)];
+      const unused = await findUnused([...resets, ...filters]);
+      // Resets go first, because other filters may match their flows too.
+      for (const filter of resets) if (!unused.has(filter)) await this.#reset(filter);
+      for (const filter of filters.filter((each) => !unused.has(each))) {
+        if (hasWaitingClients()) this.#filters.add(filter);
+        else await this.#forget(filter);
+      }
     }
     this.#isRunning = false;
-    if (this.#resets.size + this.#subnets.size > 0) void this.#drain();
+  }
+
+  async #closeSockets(subnet: string): Promise<void> {
+    const args = ['--kill', '--tcp', '--numeric', 'dst', subnet];
+    await this.#failures.attempt('ending stale connections with ss', () => run('ss', args));
+  }
+
+  /** Forgets connections, and closes the sockets of their clients. */
+  async #reset(filter: string): Promise<void> {
+    const flows: Flow[] = [];
+    const onFlow = (line: string): boolean => {
+      const flow = parseOpenFlow(line);
+      if (flow !== undefined && flows.length < RESETS_MAX) flows.push(flow);
+      return true;
+    };
+    await this.#failures.attempt('resetting stale connections', async () => {
+      await countLines('conntrack', ['-D', ...filter.split(' ')], onFlow).catch(unlessNoFlows);
+      await resetClients(flows, this.#namespaceOf);
+    });
+  }
+
+  async #forget(filter: string): Promise<void> {
+    await this.#failures.attempt('ending stale connections with conntrack', () =>
+      run('conntrack', ['-D', ...filter.split(' ')]).catch(unlessNoFlows),
+    );
   }
 }
 

@@ -32,7 +32,7 @@ import type {
   TunnelPeerStatus,
 } from '../dataplane.ts';
 import { readHostResolvers } from '../host-resolvers.ts';
-import { countConnections } from './connections.ts';
+import { ConnectionCounter } from './connections.ts';
 import { ConntrackGuard } from './conntrack-guard.ts';
 import { DefaultBridge } from './default-bridge.ts';
 import { DnsServer } from './dns-server.ts';
@@ -111,6 +111,7 @@ export class NetworkService implements Dataplane {
   readonly #resolver: EndpointResolver;
   readonly #repairs: RepairSchedule;
   readonly #failures: TaskFailures;
+  readonly #connections = new ConnectionCounter();
   readonly #rounds = new KeyedQueue(WAITING_ROUNDS_MAX);
   readonly #controllers: ControllerRuntime;
   /** The state that the DNS server has taken. */
@@ -267,7 +268,7 @@ export class NetworkService implements Dataplane {
   }
 
   async countConnections(addresses: readonly string[]): Promise<number> {
-    return (await this.#failures.attempt('counting connections', () => countConnections(addresses))) ?? 0;
+    return (await this.#failures.attempt('counting connections', () => this.#connections.count(addresses))) ?? 0;
   }
 
   bindPorts(links: readonly ContainerLink[], starting: readonly string[]): Promise<void> {
