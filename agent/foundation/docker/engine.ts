@@ -185,8 +185,8 @@ interface EngineVolume {
 }
 
 export interface CreateContainer {
-  /** Default: Docker's default bridge. */
-  readonly network?: 'host' | 'none' | EngineAttachment | SharedNetwork;
+  /** Default: Docker's default bridge. `disabled` is like `none` without `/etc/hosts` and `resolv.conf`, and starts in half the time. */
+  readonly network?: 'host' | 'none' | 'disabled' | EngineAttachment | SharedNetwork;
   readonly resolver?: EngineResolver;
   readonly name: string;
   readonly image: string;

@@ -47,6 +47,7 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
     StopTimeout: seconds(container.stopGraceMs),
     ...healthcheck(container),
     ...configOf(options),
+    ...(network === 'disabled' && { NetworkDisabled: true }),
     ...(attachment && {
       NetworkingConfig: {
         EndpointsConfig: { [attachment.network]: { IPAMConfig: { IPv4Address: attachment.address } } },
@@ -54,7 +55,7 @@ export function createOptions(container: CreateContainer): Docker.ContainerCreat
     }),
     HostConfig: {
       ...hostConfigOf(options),
-      ...(typeof network === 'string' && { NetworkMode: network }),
+      ...(typeof network === 'string' && { NetworkMode: network === 'disabled' ? 'none' : network }),
       ...(attachment && { NetworkMode: attachment.network }),
       ...(shared && { NetworkMode: `container:${shared.container}` }),
       ...((attachment || shared?.isAttached) && !isNetAdmin && { CapDrop: [...(options.capDrop ?? []), 'NET_RAW'] }),

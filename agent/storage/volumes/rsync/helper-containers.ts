@@ -232,7 +232,7 @@ function helperRequest(
     image: PAUSE_IMAGE,
     command,
     labels: {},
-    ...(verb !== 'connect' && { network: 'none' }),
+    ...(verb !== 'connect' && { network: 'disabled' }),
     ports: [],
     memoryLimitBytes: MEMORY_BYTES,
     cpuMilli: 0,
