@@ -1,5 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
+import type { BriefPauses } from '../../foundation/docker/brief-pauses.ts';
 import type { DeploysModuleDeps } from '../../stacks/deploys/deps.ts';
 import type { VolumesServices } from '../../storage/volumes/index.ts';
 import type { NetworkServices } from '../../traffic/network/index.ts';
@@ -9,6 +10,6 @@ export type AdoptionModuleDeps = DeploysModuleDeps &
   Pick<RuntimeAdapters, 'engine'> &
   Pick<RuntimeServices, 'fetchImage'> &
   Pick<NetworkServices, 'network'> &
-  Pick<VolumesServices, 'volumeHost'> & { readonly hostId: HostId };
+  Pick<VolumesServices, 'volumeHost'> & { readonly hostId: HostId; readonly briefPauses: BriefPauses };
 
 export type AdoptionDeps = AdoptionModuleDeps & { readonly records: CatalogView };

@@ -14,6 +14,7 @@ import { beforeContainerStart, containerLabels, hostRule } from '../../workloads
 import { AdoptedHost } from './adopted-host.ts';
 import { adoptionCommands } from './commands.ts';
 import { isBeingUndone, isKept, neededNetworksOf, readAdoption } from './core/adoptions.ts';
+import { defineEarlyChecks } from './define-early-checks.ts';
 import type { AdoptionModuleDeps } from './deps.ts';
 import { Neighbours } from './neighbours.ts';
 import { defineAdoptionOperations } from './operations.ts';
@@ -46,6 +47,7 @@ export function createAdoptionModule(base: AdoptionModuleDeps) {
   const deps = { ...base, records };
   const host = new AdoptedHost(deps);
   const neighbours = new Neighbours(deps, host);
+  defineEarlyChecks(deps);
   const api: AdoptionApi = {
     adoptions: {
       list: () =>

@@ -80,9 +80,14 @@ export class BriefPauses {
       [Symbol.dispose]: () => {
         for (const container of containers) this.#active.delete(container);
         resolve();
-        for (const { engineId } of containers) void this.#checks.afterPause(engineId);
+        for (const { engineId } of containers) void this.#checks.check(engineId, 'overdue');
       },
     };
+  }
+
+  /** Runs a container's health check now, instead of after Docker's interval. It counts only if it passes. */
+  checkEarly(engineId: string): Promise<void> {
+    return this.#checks.check(engineId, 'early');
   }
 
   /** Waits for the execs that are starting in hidden containers, because a pause would make them fail. */

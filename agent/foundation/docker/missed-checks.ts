@@ -24,7 +24,7 @@ interface Result {
 /** Runs a check while the container is not paused, and repeats one that a pause has interrupted. */
 type Undisturbed = (engineId: string, check: () => Promise<Outcome>) => Promise<Outcome>;
 
-/** Docker restarts the interval of a health check after each pause. This runs the checks that frequent pauses keep it from running. */
+/** Docker restarts the interval of a health check after each pause. This runs the checks that frequent pauses keep it from running, and early ones. */
 export class MissedChecks {
   readonly #real: CheckEngine;
   readonly #clock: Clock;
@@ -39,12 +39,12 @@ export class MissedChecks {
     this.#undisturbed = undisturbed;
   }
 
-  /** Runs the container's check if it is overdue. */
-  async afterPause(engineId: string): Promise<void> {
+  /** Runs the container's check if it is overdue. An early check runs at once, and counts only if it passes. */
+  async check(engineId: string, when: 'overdue' | 'early'): Promise<void> {
     if (this.#running.has(engineId)) return;
     this.#running.add(engineId);
     try {
-      await this.#catchUp(engineId);
+      await this.#catchUp(engineId, when === 'early');
     } catch (error) {
       // Docker is down, or the container has exited. Both are reported elsewhere.
       if (!(error instanceof ShoalError)) throw error;
@@ -107,15 +107,16 @@ export class MissedChecks {
     return result?.over.health === health && result.over.startedAt === startedAt ? result : undefined;
   }
 
-  async #catchUp(engineId: string): Promise<void> {
+  async #catchUp(engineId: string, isEarly: boolean): Promise<void> {
     const check = await this.#real.healthcheckOf(engineId, NEVER);
     const before = check && (await this.#real.inspect(engineId, NEVER));
     if (check === undefined || before?.state !== 'running') return;
     const last = this.#resultFor(before);
     const latest = last !== undefined && last.atMs > check.lastRun.atMs ? last : check.lastRun;
     const atMs = this.#clock.nowMs();
-    if (atMs - latest.atMs < check.intervalMs) return;
+    if (!isEarly && atMs - latest.atMs < check.intervalMs) return;
     const outcome = await this.#undisturbed(engineId, () => this.#run(engineId, check));
+    if (isEarly && outcome.exitCode !== 0) return;
     const container = await this.#real.inspect(engineId, NEVER);
     if (container?.startedAt !== before.startedAt || !['running', 'paused'].includes(container.state)) return;
     const known = this.apply(container).health;

@@ -25,6 +25,17 @@ describe('an adoption', () => {
   );
 
   it(
+    'does not wait for the interval of a health check, and still needs it to pass',
+    scenario(async (project, mesh) => {
+      const checkOf = (command: string) => `healthcheck: { test: [CMD, "${command}"], interval: 15s }`;
+      expect((await mesh.finished(1, await project.begin(checkOf('false')))).state).toBe('failed');
+      await project.expectGivenBack();
+      await project.adopt(checkOf('true'));
+      expect(project.adoption()?.downtimeMs).toBeLessThan(5_000);
+    }),
+  );
+
+  it(
     'starts the old container again, with its restart policy, if the stack does not become healthy',
     scenario(async (project, mesh) => {
       expect((await mesh.finished(1, await project.begin(CRASHES))).state).toBe('failed');
