@@ -1,36 +1,20 @@
-import Type from 'typebox';
-import type { ContainerId } from '../../../protocol/ids.ts';
-import { limits } from '../../../protocol/limits.ts';
 import { msg, toDetail } from '../../../protocol/messages/message.ts';
 import { usesTcpPort } from '../../../protocol/route-ports.ts';
 import { formatRoute } from '../../../protocol/route-syntax.ts';
-import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import type { Route } from '../../../protocol/schemas/traffic/route.ts';
-import { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
-import type { Calls } from '../../foundation/mesh/calls.ts';
-import { defineCall, QUERY_MS } from '../../foundation/mesh/define-call.ts';
+import type { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
 import { describeListening } from '../../workloads/runtime/core/describe-listening.ts';
+import type { HostCalls } from '../../workloads/runtime/host-calls.ts';
 import type { NetworkHandle } from '../network/network-extension.ts';
 import { appKeyOf } from './core/route-table.ts';
 
-const perHost = { maxItems: limits.containersPerHost };
-const listeningCall = defineCall('ingress.listening', {
-  request: Type.Array(ContainerIdSchema, perHost),
-  response: Type.Array(Type.Union([ListeningPorts, Type.Null()]), perHost),
-  timeoutMs: QUERY_MS,
-  toWorkers: true,
-});
-
 export interface PortQueriesDeps {
-  readonly calls: Calls;
+  readonly hostCalls: Pick<HostCalls, 'listeningPorts'>;
   readonly network: Pick<NetworkHandle, 'apps'>;
-  readonly listeningPorts: (containerId: ContainerId) => Promise<ListeningPorts | undefined>;
 }
 
 /** Asks hosts for the ports on which their containers listen. Nothing is polled or gossiped. */
-export function createPortQueries({ calls, network, listeningPorts }: PortQueriesDeps) {
-  calls.serve(listeningCall, (ids) => Promise.all(ids.map(async (id) => (await listeningPorts(id)) ?? null)));
-
+export function createPortQueries({ hostCalls, network }: PortQueriesDeps) {
   /** Returns the ports of one ready replica of each `stack/app`, of its newest version. Apps whose ports are unknown are absent. */
   async function ofApps(apps: readonly string[]): Promise<ReadonlyMap<string, ListeningPorts>> {
     const samples = [...new Set(apps)].flatMap((appKey) => {
@@ -39,17 +23,14 @@ export function createPortQueries({ calls, network, listeningPorts }: PortQuerie
           .apps()
           .get(appKey)
           ?.endpoints.toSorted((a, b) => b.version - a.version) ?? [];
-      return endpoint === undefined ? [] : { ...endpoint, appKey };
+      return endpoint === undefined ? [] : { hostId: endpoint.hostId, id: endpoint.containerId, appKey };
     });
+    const byId = await hostCalls.listeningPorts(samples);
     const found = new Map<string, ListeningPorts>();
-    const byHost = [...Map.groupBy(samples, ({ hostId }) => hostId)];
-    await Promise.all(
-      byHost.map(async ([hostId, own]) => {
-        const ids = own.map(({ containerId }) => containerId);
-        const response = await calls.tryCall(hostId, listeningCall, ids);
-        for (const [index, { appKey }] of own.entries()) if (response?.[index]) found.set(appKey, response[index]);
-      }),
-    );
+    for (const { id, appKey } of samples) {
+      const ports = byId.get(id);
+      if (ports !== undefined) found.set(appKey, ports);
+    }
     return found;
   }
 

@@ -5,6 +5,7 @@ import { HostIdSchema } from '../../../protocol/schemas/foundation/common.ts';
 import type { NetworkCheck } from '../../../protocol/schemas/traffic/network.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
+import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineCall } from '../../foundation/mesh/define-call.ts';
 import type { Prober } from '../../workloads/runtime/prober.ts';
 import { checkOf } from '../network/core/network-checks.ts';
@@ -25,7 +26,8 @@ const call = defineCall('ingress.probe', {
   timeoutMs: 5_000,
 });
 
-export interface RouteProbesDeps extends Pick<PortQueriesDeps, 'calls' | 'network'> {
+export interface RouteProbesDeps extends Pick<PortQueriesDeps, 'network'> {
+  readonly calls: Calls;
   readonly view: Pick<MeshView, 'members' | 'visitorAddressOf' | 'isBehindNat' | 'nameOf'>;
   readonly prober: Pick<Prober, 'accepts'>;
   readonly ports: Pick<PortQueries, 'ofApps'>;

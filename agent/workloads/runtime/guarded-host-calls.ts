@@ -18,7 +18,7 @@ import type { AwardResult } from '../placement/core/ledger.ts';
 import { mostSlotsOn, trustedBid } from '../placement/core/trusted-bid.ts';
 import type { Ask, Assignment, Award, Bid } from '../placement/core/types.ts';
 import { engineName } from './core/engine-name.ts';
-import { HostCalls, type HostService } from './host-calls.ts';
+import { HostCalls, type HostService, type Removal } from './host-calls.ts';
 
 /** A worker that was told to remove a container keeps its assignment for the longest grace period, and a margin. */
 const REMOVAL_MS = 15 * 60_000;
@@ -85,6 +85,12 @@ export class GuardedHostCalls extends HostCalls {
     const [hostId, containerId, action] = request;
     if (action === 'remove' && this.#deps.view.isWorker(hostId)) await this.#endAssignment(hostId, containerId);
     return super.power(...request);
+  }
+
+  override async remove(hostId: HostId, removals: readonly Removal[], signal: AbortSignal): Promise<void> {
+    if (this.#deps.view.isWorker(hostId))
+      await Promise.all(removals.map(({ containerId }) => this.#endAssignment(hostId, containerId)));
+    return super.remove(hostId, removals, signal);
   }
 
   async #bid(hostId: HostId, ask: Ask, send: () => Promise<Bid>): Promise<Bid> {

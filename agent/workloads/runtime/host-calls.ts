@@ -1,10 +1,12 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { ContainerId, HostId, ReservationId } from '../../../protocol/ids.ts';
+import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { ContainerIdSchema } from '../../../protocol/schemas/foundation/common.ts';
+import { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
-import { defineCall, noBody } from '../../foundation/mesh/define-call.ts';
+import { defineCall, noBody, QUERY_MS } from '../../foundation/mesh/define-call.ts';
 import { askCodec, awardCodec, bidCodec, claimsCodec, releaseCodec } from '../placement/auction-codec.ts';
 import type { AwardResult } from '../placement/core/ledger.ts';
 import type { Ask, Award, Bid } from '../placement/core/types.ts';
@@ -18,6 +20,12 @@ export interface PowerOptions {
   readonly why?: string | undefined;
 }
 
+/** A container to remove, and the reason to show in the timeline. */
+export interface Removal {
+  readonly containerId: ContainerId;
+  readonly why: string;
+}
+
 /** The operations that a host offers to the members of the mesh. */
 export interface HostService {
   ask(ask: Ask): Promise<Bid>;
@@ -29,15 +37,19 @@ export interface HostService {
   revoke(reservationId: ReservationId): boolean;
   /** @throws ShoalError not-found, conflict, engine-unavailable. Removing a container that does not exist succeeds. */
   power(containerId: ContainerId, action: PowerAction, powerOptions?: PowerOptions): Promise<void>;
+  /** Returns the TCP ports on which a container listens, or undefined if they are unknown. */
+  listeningPorts(containerId: ContainerId): Promise<ListeningPorts | undefined>;
 }
 
+const perHost = { maxItems: limits.containersPerHost };
+const Why = Type.String({ pattern: '^[a-z -]{1,64}$' });
 const PowerBody = Type.Object({
   containerId: ContainerIdSchema,
   action: Type.Union(
     ['start', 'stop', 'restart', 'kill', 'remove'].map((action) => Type.Literal(action as PowerAction)),
   ),
   killSignal: Type.Optional(Type.String({ pattern: '^(SIG)?[A-Z0-9+-]{1,16}$' })),
-  why: Type.Optional(Type.String({ pattern: '^[a-z -]{1,64}$' })),
+  why: Type.Optional(Why),
 });
 type PowerRequest = PowerOptions & { readonly containerId: ContainerId; readonly action: PowerAction };
 
@@ -64,6 +76,18 @@ const powerCall = defineCall('host.power', {
   timeoutMs: 10_000,
   toWorkers,
 });
+const removeCall = defineCall('host.remove', {
+  request: Type.Array(Type.Object({ containerId: ContainerIdSchema, why: Why })),
+  response: noBody,
+  timeoutMs: 10_000,
+  toWorkers,
+});
+const listeningCall = defineCall('host.listening', {
+  request: Type.Array(ContainerIdSchema, perHost),
+  response: Type.Array(Type.Union([ListeningPorts, Type.Null()]), perHost),
+  timeoutMs: QUERY_MS,
+  toWorkers,
+});
 
 /** Gives auctions and controllers the `HostService` of any host, and serves that of this host. */
 export class HostCalls {
@@ -81,6 +105,10 @@ export class HostCalls {
     calls.serve(releaseCall, ({ reservationId }) => own.release(reservationId));
     calls.serve(revokeCall, ({ reservationId }) => own.revoke(reservationId));
     calls.serve(powerCall, ({ containerId, action, ...options }) => own.power(containerId, action, options));
+    calls.serve(removeCall, async (removals) => {
+      await Promise.all(removals.map(({ containerId, why }) => own.power(containerId, 'remove', { why })));
+    });
+    calls.serve(listeningCall, (ids) => Promise.all(ids.map(async (id) => (await own.listeningPorts(id)) ?? null)));
   }
 
   ask(hostId: HostId, ask: Ask): Promise<Bid> {
@@ -122,5 +150,26 @@ export class HostCalls {
     { signal, ...options }: PowerOptions & { readonly signal?: AbortSignal } = {},
   ): Promise<void> {
     return this.#calls.call(hostId, powerCall, { containerId, action, ...options }, { signal });
+  }
+
+  /** Removes several containers with one call, so that they share one host record and one withdrawal from routing. */
+  remove(hostId: HostId, removals: readonly Removal[], signal: AbortSignal): Promise<void> {
+    const request = removals.map(({ containerId, why }) => ({ containerId, why }));
+    return this.#calls.call(hostId, removeCall, request, { signal });
+  }
+
+  /** Asks hosts for the ports on which their containers listen. Containers whose ports are unknown are absent. */
+  async listeningPorts(
+    containers: readonly { readonly hostId: HostId; readonly id: ContainerId }[],
+  ): Promise<ReadonlyMap<ContainerId, ListeningPorts>> {
+    const found = new Map<ContainerId, ListeningPorts>();
+    await Promise.all(
+      [...Map.groupBy(containers, ({ hostId }) => hostId)].map(async ([hostId, own]) => {
+        const ids = own.map(({ id }) => id);
+        const response = await this.#calls.tryCall(hostId, listeningCall, ids);
+        for (const [index, id] of ids.entries()) if (response?.[index]) found.set(id, response[index]);
+      }),
+    );
+    return found;
   }
 }

@@ -163,7 +163,6 @@ export function createRuntimeModule(deps: RuntimeModuleDeps) {
       shutDownHost: shutDownHost.bind(undefined, host, deps),
       setSuspended: host.setSuspended.bind(host),
       claimReservation: host.claimReservation.bind(host),
-      listeningPorts: host.listeningPorts.bind(host),
       freeDiskBytes: host.freeDiskBytes.bind(host),
       localDisks: () => host.disks(),
       fetchImage: host.fetchImage.bind(host),

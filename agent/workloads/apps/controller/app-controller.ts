@@ -31,7 +31,7 @@ export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithV
   > &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
-  readonly hosts: Pick<HostCalls, 'power'>;
+  readonly hosts: Pick<HostCalls, 'power' | 'remove' | 'listeningPorts'>;
   readonly operations: OperationWriter;
   readonly cron: Pick<CronScheduler, 'step'>;
   readonly log: Log;

@@ -1,4 +1,5 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import type { ContainerId } from '../../../../protocol/ids.ts';
 import { fromDetail, msg } from '../../../../protocol/messages/message.ts';
 import { problemOf } from '../../../../protocol/problem.ts';
 import type { AppOperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -21,6 +22,7 @@ import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
 import type { VersionVolumes, WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { readMoveOperation } from '../core/drains.ts';
 import { rolloutPolicyOf } from '../core/modes.ts';
+import { handovers, hasTakenOver } from '../core/moves/handovers.ts';
 import { hasPrimary } from '../core/planned-stops.ts';
 import { dataStopReason } from '../core/rollout/data-stop-reason.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
@@ -54,7 +56,7 @@ export interface DeploymentDriverDeps extends StepContext, WithVolumePlacement {
   readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'isWorker' | 'host'> &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
-  readonly hosts: Pick<HostCalls, 'power'>;
+  readonly hosts: Pick<HostCalls, 'power' | 'listeningPorts'>;
   readonly removals: Removals;
   readonly operations: OperationWriter;
   readonly readyTimes: ReadyTimes;
@@ -166,12 +168,13 @@ export class DeploymentDriver {
     if (await this.#recordEnded(state)) return;
 
     await this.#keepStopped(state);
+    const takenOver = await this.#takenOver(state);
     const switchedAt = deployment.rollout?.switchedAt;
     const nowMs = switchedAt === undefined ? clock.nowMs() : nowSinceMs(clock, switchedAt);
     if (isRolling(deployment) && isSwitching(deployment.rollout, nowMs)) requeueAfter(SWITCH_SETTLE_MS);
     requeueAfter(readyTimes.nextMs(policy.minHealthyMs));
     if (activeRollout !== undefined) requeueAfter(readyTimes.nextMs(readyAfterRestartMs(policy)));
-    const plan = this.#planOf(state, nowMs);
+    const plan = this.#planOf(state, takenOver, nowMs);
     const canStopFirst = await this.#placer.canStopFirst(state, plan);
     if (!canStopFirst) requeueAfter(RECHECK_MS);
     const removes = plan.actions.filter((action) => action.type === 'remove');
@@ -196,7 +199,17 @@ export class DeploymentDriver {
     return true;
   }
 
-  #planOf(state: DeploymentState, nowMs: number): Plan {
+  /** Returns the replacements of moving containers that need not wait for `minHealthyMs`. */
+  async #takenOver(state: DeploymentState): Promise<readonly ContainerId[]> {
+    const { view, hosts, readyTimes } = this.#deps;
+    const waiting = handovers(state, view.conditions()).filter(
+      ({ to }) => !readyTimes.hasBeenReady(to.id, state.policy.minHealthyMs),
+    );
+    const ports = await hosts.listeningPorts(waiting.flatMap(({ from, to }) => [from, to]));
+    return waiting.flatMap(({ from, to }) => (hasTakenOver(ports.get(from.id), ports.get(to.id)) ? to.id : []));
+  }
+
+  #planOf(state: DeploymentState, takenOver: readonly ContainerId[], nowMs: number): Plan {
     const { view, clock, readyTimes } = this.#deps;
     const { app, deployment, operation, policy } = state;
     const { rollout } = deployment;
@@ -206,6 +219,7 @@ export class DeploymentDriver {
     return planStep(state, {
       volumesOf: (number) => this.#volumesOf(state, number),
       isProven: (c) => {
+        if (takenOver.includes(c.id)) return true;
         // Only containers of this rollout count. Restarts of older containers may be long past, or requested by a user.
         const hasRestarted = c.restarts > 0 && c.operationId === state.activeRollout?.operation.id;
         return readyTimes.hasBeenReady(c.id, hasRestarted ? readyAfterRestartMs(policy) : policy.minHealthyMs);

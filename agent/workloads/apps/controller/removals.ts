@@ -14,7 +14,7 @@ const RETRY_MS = 1_000;
 const REQUEST_TTL_MS = 12_000;
 
 export interface RemovalsDeps extends Pick<StepContext, 'signal' | 'requeueAfter'> {
-  readonly hosts: Pick<HostCalls, 'power'>;
+  readonly hosts: Pick<HostCalls, 'remove'>;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -34,19 +34,19 @@ export class Removals {
 
   async execute(removals: readonly RemoveAction[]): Promise<void> {
     const { hosts, log, signal, requeueAfter, clock } = this.#deps;
-    const results = await Promise.allSettled(
-      removals.map(async ({ hostId, containerId, why }) => {
-        await hosts.power(hostId, containerId, 'remove', { why, signal: signal() });
-        this.#requested.set(containerId, clock.monotonicMs() + REQUEST_TTL_MS);
-        requeueAfter(REQUEST_TTL_MS);
+    await Promise.all(
+      [...Map.groupBy(removals, ({ hostId }) => hostId)].map(async ([hostId, own]) => {
+        try {
+          await hosts.remove(hostId, own, signal());
+          for (const { containerId } of own) this.#requested.set(containerId, clock.monotonicMs() + REQUEST_TTL_MS);
+          requeueAfter(REQUEST_TTL_MS);
+        } catch (error) {
+          // The containers stay in their host's record, so the next step retries.
+          log.debug({ error, actions: own }, 'failed to remove containers; will retry');
+          requeueAfter(RETRY_MS);
+        }
       }),
     );
-    results.forEach((result, index) => {
-      // The container stays in its host's record, so the next step retries.
-      if (result.status === 'rejected')
-        log.debug({ error: result.reason, action: removals[index] }, 'failed to remove a container; will retry');
-    });
-    if (results.some((result) => result.status === 'rejected')) requeueAfter(RETRY_MS);
   }
 
   /** Returns the containers, with the phase `removing` for those whose removal was requested. */

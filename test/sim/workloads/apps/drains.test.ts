@@ -75,6 +75,28 @@ describe('a drain', () => {
     });
   });
 
+  it.each([
+    ['listens on the same ports', {}, [80], true],
+    ['listens on no port', {}, [], false],
+    ['has a minHealthyMs of its own', { minHealthyMs: 2_000 }, [80], false],
+  ])('waits for minHealthyMs only if it must, with a replacement that %s', async (_, rollout, ports, isEarly) => {
+    await onMesh({ ...five, hosts: 2 }, async (mesh) => {
+      mesh.prober.listening = { ports, loopbackPorts: [] };
+      await deployed(mesh, 1, deployOf('one', 1));
+      await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'one', rollout });
+      await drain(mesh, 1, mesh.host(1).engine.containers.length > 0 ? 1 : 2);
+      const ready = () =>
+        mesh
+          .host(1)
+          .platform.containers({ app: 'one' })
+          .filter((c) => c.ready).length;
+      await mesh.until('the replacement', () => onEngines(mesh, 'one').length === 2);
+      await mesh.advance(2_500);
+      expect(ready()).toBe(isEarly ? 1 : 2);
+      await settledAt(mesh, 'one', 1);
+    });
+  });
+
   it('of several hosts at once moves nothing between them', async () => {
     await onMesh(five, async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 5));

@@ -7,7 +7,7 @@ import { Removals } from '../../../../agent/workloads/apps/controller/removals.t
 const containers = ['ct_a', 'ct_b'].map((id) => ({ id, hostId: 'h1', phase: 'running' }) as PlacedContainer);
 const removal = { type: 'remove', hostId: 'h1' as never, containerId: 'ct_a' as never, why: 'moved' } as const;
 
-function world(power: () => Promise<void>) {
+function world(remove: () => Promise<void>) {
   const clock = new FakeClock();
   const requeueAfter: (number | undefined)[] = [];
   const { signal } = new AbortController();
@@ -15,7 +15,7 @@ function world(power: () => Promise<void>) {
     clock,
     log: silentLog,
     signal: () => signal,
-    hosts: { power },
+    hosts: { remove },
     requeueAfter: (ms) => void requeueAfter.push(ms),
   });
   const phases = () => removals.applied(containers).map(({ phase }) => phase);
