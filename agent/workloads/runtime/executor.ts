@@ -37,8 +37,6 @@ const LOG_MAX_BYTES = 10 * 1024 ** 2;
 const CREATES_AND_STARTS_MAX = 32;
 /** Concurrent starts allowed even on a single CPU, because a start also waits for the disk and the kernel. */
 const STARTS_MIN = 2;
-/** The host is overloaded when it has more than this many runnable tasks per CPU. */
-const OVERLOAD_TASKS_PER_CPU = 4;
 /** A start that takes longer than this gives up its slot, so that it does not block other starts. */
 const START_SLOT_MS = 2_000;
 /** Limit on concurrent stops and removals. It is high because they mostly wait for the container's grace period. */
@@ -70,7 +68,7 @@ export interface ExecutorDeps {
   readonly makeRoom: (identity: ContainerIdentity) => Promise<void>;
   /** Returns the host's CPU count. */
   readonly processors: () => number;
-  readonly machine: Pick<Machine, 'runnable' | 'inspectGrantedFile'>;
+  readonly machine: Pick<Machine, 'inspectGrantedFile'>;
   readonly log: Log;
   /** Delivers the result of a call to the container's state machine. */
   readonly onResult: (identity: ContainerIdentity, event: ContainerEvent) => void;
@@ -86,7 +84,8 @@ export class Executor {
   readonly #grants: GrantChecker;
   readonly #createsAndStarts = new Limiter(CREATES_AND_STARTS_MAX);
   readonly #stopsAndRemovals = new Limiter(STOPS_AND_REMOVALS_MAX);
-  readonly #starting = new Limiter(() => this.#startConcurrency());
+  /** One start per CPU. With more, every container becomes ready later and the last one no sooner. */
+  readonly #starting = new Limiter(() => Math.max(STARTS_MIN, this.#deps.processors()));
   readonly #stopped = new AbortController();
   readonly #fetches = new Map<string, AbortController>();
 
@@ -222,15 +221,6 @@ export class Executor {
     await (this.#deps.volumes()?.guardStart(identity, engineId, start, signal) ?? start());
     this.#deps.logs()?.afterStart(identity);
     await network?.afterStart(identity, engineId, signal);
-  }
-
-  /**
-   * Allows one concurrent start per CPU. With more, every container becomes ready later and the last one no sooner. On an
-   * overloaded host this is already true of two starts.
-   */
-  #startConcurrency(): number {
-    const { processors, machine } = this.#deps;
-    return machine.runnable() > OVERLOAD_TASKS_PER_CPU * processors() ? 1 : Math.max(STARTS_MIN, processors());
   }
 
   async #withStartSlot(start: () => Promise<void>, team: string | undefined): Promise<void> {

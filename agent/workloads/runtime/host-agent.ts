@@ -4,7 +4,7 @@ import type { ContainerId, ReservationId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { ContainerState, HostRecord, UnmanagedContainer } from '../../../protocol/schemas/foundation/host.ts';
 import type { ListeningPorts } from '../../../protocol/schemas/traffic/route-health.ts';
-import type { EngineEvent } from '../../foundation/docker/engine.ts';
+import { type EngineEvent, HELPER_PREFIX } from '../../foundation/docker/engine.ts';
 import { defaultReserveBytes } from '../placement/core/capacity.ts';
 import type { AwardResult } from '../placement/core/ledger.ts';
 import { defaultPortRange } from '../placement/core/ports.ts';
@@ -305,6 +305,8 @@ export class HostAgent implements HostService {
 
   /** Turns a reservation into containers and begins to start them. Repeating an award has no effect. */
   award(request: Award): AwardResult {
+    // If the image is present, one record then has the claims and the containers' addresses.
+    this.#feed.expectChanges();
     const result = this.#bidder.award(request);
     if (!result.ok) return result;
     const replicas = new Map(request.assignments.map(({ containerId, replica }) => [containerId, replica]));
@@ -519,11 +521,16 @@ export class HostAgent implements HostService {
     const extra = extraOf(event, this.#options.identity.meshId);
     if (extra !== undefined && this.#extras.wake(extra.containerId)) return;
     const container = extra === undefined ? this.#containerOf(event) : undefined;
-    if (container === undefined ? event.action !== 'disconnect' : needsList(event, container))
-      this.#watcher.resyncSoon();
+    if (container === undefined ? this.#mayBeUnmanaged(event) : needsList(event, container)) this.#watcher.resyncSoon();
     const containerEvent = containerEventOf(event);
     if (container !== undefined && containerEvent !== undefined)
       this.#supervisor.apply(container.identity.containerId, containerEvent);
+  }
+
+  /** A list inspects every container. It omits helpers, and the event of a removal often arrives after its response. */
+  #mayBeUnmanaged({ action, labels }: EngineEvent): boolean {
+    if (action === 'disconnect' || labels.name?.startsWith(HELPER_PREFIX)) return false;
+    return action !== 'destroy' || !this.#supervisor.isGone(labels[labelKeys.container] as ContainerId);
   }
 
   /** Returns the managed container that the event is about, provided that the Docker id matches too. */

@@ -8,7 +8,6 @@ export class FakeMachine implements Machine {
   readonly taken = new Set<PortKey>();
   readonly ownAddresses: string[] = [];
   readonly grantProblems = new Map<string, Message>();
-  busyTasks = 1;
   diskFreeBytes = 100 * 1024 ** 3;
   inventory: HostInventory = {};
   readonly #facts: MachineFacts;
@@ -48,9 +47,5 @@ export class FakeMachine implements Machine {
 
   addresses(): readonly string[] {
     return this.ownAddresses;
-  }
-
-  runnable(): number {
-    return this.busyTasks;
   }
 }

@@ -30,6 +30,4 @@ export interface Machine {
   inspectGrantedFile(grant: NamedPrivilege, dockerRoot: string, signal: AbortSignal): Promise<Message | undefined>;
   /** Returns the IP addresses of all interfaces that are up. */
   addresses(): readonly string[];
-  /** Returns the number of tasks that are currently running or waiting for a CPU. */
-  runnable(): number;
 }

@@ -11,7 +11,7 @@ import type { HostInventory } from '../../../protocol/schemas/foundation/host-in
 import { PROTOCOL_VERSION } from '../../../protocol/version.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Ledger, totals } from '../placement/core/ledger.ts';
-import type { ContainerAddresses, ManagedContainer } from './core/container.ts';
+import { type ContainerAddresses, type ManagedContainer, SETTLE_MS } from './core/container.ts';
 import { report } from './core/report.ts';
 import type { HostIdentity } from './options.ts';
 
@@ -20,8 +20,11 @@ import type { HostIdentity } from './options.ts';
  * interval would double the mesh's CPU use during a deployment.
  */
 const PUBLISH_EVERY_MS = 100;
-/** Startup progress is batched for longer, because it is only displayed and no decision depends on it. */
-const PROGRESS_WAIT_MS = 700;
+/**
+ * Startup progress is batched for longer, because it is only displayed. One record then reports both that a container without a
+ * health check runs and that it is ready.
+ */
+const PROGRESS_WAIT_MS = SETTLE_MS + PUBLISH_EVERY_MS;
 const IMAGES_MAX = 200;
 
 /** The inputs from which a host record is built. */
@@ -126,6 +129,11 @@ export class RecordFeed {
     // A microtask lets all changes in this tick, such as the claims of one award, share a record.
     this.#next = { atMs: Number.NEGATIVE_INFINITY, cancel: () => {} };
     queueMicrotask(() => this.#publish());
+  }
+
+  /** Holds back the next record for one interval, because more changes are about to follow. */
+  expectChanges(): void {
+    this.#lastAtMs = this.#clock.monotonicMs();
   }
 
   stop(): void {

@@ -81,12 +81,17 @@ export class Supervisor {
     return !this.#entries.has(id) && (this.#gone.get(id) ?? 0) <= changesBefore;
   }
 
+  /** Checks whether a container was removed recently. */
+  isGone(id: ContainerId): boolean {
+    return this.#gone.has(id);
+  }
+
   /** Adds a newly claimed container and begins to start it. */
   add(identity: ContainerIdentity): void {
     if (this.#entries.has(identity.containerId)) return;
     this.#insert(newContainer(identity));
     this.apply(identity.containerId, { type: 'run' });
-    // Publish at once, because other members base decisions on this host's reserved capacity.
+    // This is more than progress, because other members base decisions on this host's reserved capacity.
     this.#deps.changed(false);
   }
 
@@ -110,11 +115,12 @@ export class Supervisor {
     // Agent health checks do not reflect the engine's state, so they do not make a list in flight outdated.
     const isOfCheck = ['tick', 'checked', 'check-output'].includes(event.type) && lifecycle.phase === before.phase;
     if (!isOfCheck) entry.touchedAt = this.#changes + 1;
-    // Clients wait for the start of a job, to stream its output.
-    const hasJobStarted = runsOnce(entry.container) && lifecycle.phase === 'running';
+    // Clients wait for the start of a job to stream its output, and Compose services for the start of their dependencies.
+    const isStartAwaited =
+      lifecycle.phase === 'running' && (runsOnce(entry.container) || entry.container.identity.spec.compose === true);
     // Other hosts must know a container's names by the time that it first connects to one of theirs.
     const isAboutToRun = lifecycle.phase === 'starting' && before.phase !== 'starting';
-    this.#settle(entry, effects, isStartingUp(before) && isStartingUp(lifecycle) && !hasJobStarted && !isAboutToRun);
+    this.#settle(entry, effects, isStartingUp(before) && isStartingUp(lifecycle) && !isStartAwaited && !isAboutToRun);
   }
 
   /**

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { cpus, networkInterfaces, release, totalmem } from 'node:os';
 import { dockerArch } from '../../foundation/docker/engine.ts';
@@ -23,7 +22,6 @@ export const createMachine = (dataPaths: readonly string[] = []): Machine => ({
   takenPorts,
   freeDiskBytes,
   addresses,
-  runnable,
   inspectGrantedFile: (grant, dockerRoot, signal) => inspectGrantedFile(grant, [dockerRoot, ...dataPaths], signal),
 });
 
@@ -66,8 +64,3 @@ export const freeDiskBytes: Machine['freeDiskBytes'] = (path) =>
 
 const addresses = (): readonly string[] =>
   Object.values(networkInterfaces()).flatMap((entries = []) => entries.map(({ address }) => address));
-
-/** Reads the first number of the fourth field of `0.20 0.18 0.12 1/80 11206`. A synchronous read is fine, because /proc needs no disk I/O. */
-function runnable(): number {
-  return Number.parseInt(readFileSync('/proc/loadavg', 'latin1').split(' ')[3] ?? '', 10);
-}

@@ -127,6 +127,8 @@ export class HistoryCollector {
     const { engineId, phase } = container;
     if (reading.state !== stateOf(container)) Object.assign(reading, { state: stateOf(container), isComplete: false });
     if (engineId === undefined || reading.isComplete || reading.isFinished) return;
+    // The next phase or `finish` reads these lines. Only a fast container's could be rotated away by then.
+    if ((phase === 'starting' || phase === 'removing') && !reading.isFast) return;
     if (!writer.hasRoom(container, 'output')) return { requeueAfterMs: RETRY_MS };
     const stopped = new AbortController();
     const signal = AbortSignal.any([outer, stopped.signal]);

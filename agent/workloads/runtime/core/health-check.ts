@@ -5,14 +5,14 @@ import type { CheckState, Health } from './container.ts';
 /** Default health check settings. They are short, because deployments wait for the first healthy result. */
 export const healthDefaults = { intervalMs: 2_000, timeoutMs: 5_000, retries: 3, startPeriodMs: 0 } as const;
 
-/** The check interval while a container is starting, so that it becomes ready as early as possible. */
-const STARTING_EVERY_MS = 250;
+/** While a container starts, the pause between checks is half of its age, within these limits. */
+const STARTING_EVERY_MS = { min: 50, max: 250 } as const;
 /** Intervals vary by this fraction in both directions, so that containers that start together are not always checked together. */
 const JITTER = 0.1;
 
 /** Returns the check state at the start of a run. */
 export const firstCheck = (_spec: HealthSpec, { nowMs, rng }: Context): CheckState => ({
-  dueMs: nowMs + Math.round(STARTING_EVERY_MS * rng()),
+  dueMs: nowMs + spread(STARTING_EVERY_MS.min, rng),
   failures: 0,
   countedMs: nowMs,
 });
@@ -41,7 +41,8 @@ export function afterCheck(
     isHealthy === false &&
     (!isStarting || (run.sinceStartMs >= startPeriodMs && nowMs - state.countedMs >= intervalMs));
   const failures = state.failures + Number(isCounted);
-  const everyMs = isStarting ? Math.min(intervalMs, STARTING_EVERY_MS) : intervalMs;
+  const startingMs = Math.min(STARTING_EVERY_MS.max, Math.max(STARTING_EVERY_MS.min, run.sinceStartMs / 2));
+  const everyMs = isStarting ? Math.min(intervalMs, startingMs) : intervalMs;
   return {
     check: { dueMs: nowMs + spread(everyMs, rng), failures, countedMs: isCounted ? nowMs : state.countedMs },
     health: failures >= retries ? 'unhealthy' : undefined,

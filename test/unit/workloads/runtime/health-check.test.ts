@@ -26,12 +26,12 @@ function run(results: readonly (boolean | undefined)[], change: Partial<HealthSp
 
 describe('agent health checks', () => {
   it('run often during startup, so that the container is ready early', () => {
-    expect(run([false, false, true])).toEqual({ seen: [[625, 'healthy']], nextMs: 1_625 });
+    expect(run([false, false, true])).toEqual({ seen: [[150, 'healthy']], nextMs: 1_150 });
   });
 
   it('count at most one failure per interval during startup', () => {
     const { seen } = run(Array(40).fill(false));
-    expect(seen).toEqual([[3_125, 'unhealthy']]);
+    expect(seen).toEqual([[3_007, 'unhealthy']]);
   });
 
   it('do not count failures in the start period', () => {
@@ -40,12 +40,12 @@ describe('agent health checks', () => {
   });
 
   it('mark a healthy container unhealthy only after consecutive failures', () => {
-    expect(run([true, false, false, true, false, false, false], {}, 'healthy').seen).toEqual([[6_125, 'unhealthy']]);
+    expect(run([true, false, false, true, false, false, false], {}, 'healthy').seen).toEqual([[6_050, 'unhealthy']]);
   });
 
   it('that are inconclusive count as neither a pass nor a failure', () => {
     const { seen } = run([undefined, undefined, undefined, false, false, undefined, false], {}, 'healthy');
-    expect(seen).toEqual([[6_125, 'unhealthy']]);
+    expect(seen).toEqual([[6_050, 'unhealthy']]);
   });
 
   it('are jittered, so that containers that started together drift apart', () => {

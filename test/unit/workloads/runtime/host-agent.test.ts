@@ -32,16 +32,6 @@ describe('awarded containers', () => {
     expect(running()).toBe(6);
   });
 
-  it('start one at a time on an overloaded host', async () => {
-    world.machine.busyTasks = 17;
-    await world.run({}, 3);
-    await world.clock.advance(100);
-    expect(world.engine.calls.get('start')).toBe(1);
-    world.machine.busyTasks = 16;
-    await world.clock.advance(150);
-    expect(world.engine.calls.get('start')).toBe(3);
-  });
-
   it('are not blocked by slow starts', async () => {
     const slow = await new HostWorld({ startMs: 8_000 }).started();
     await slow.run({}, 5);
