@@ -1,11 +1,11 @@
-import type { ConnectionGater, PrivateKey } from '@libp2p/interface';
+import type { ConnectionEncrypter, ConnectionGater, MessageStream, PrivateKey } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import { limits } from '../../../../protocol/limits.ts';
 import { droppingLateFrames } from './late-frames.ts';
-import { writingWholeFrames } from './whole-frames.ts';
+import { withSend } from './with-send.ts';
 
 const MiB = 1024 * 1024;
 
@@ -67,4 +67,17 @@ export async function createNode(
       maxIncomingPendingConnections: 200,
     },
   });
+}
+
+/**
+ * Makes an encrypter write each frame at once. Noise passes the length and the content as two buffers, which would be two system
+ * calls and two TCP packets, and would wake the peer twice.
+ */
+function writingWholeFrames(encrypter: ConnectionEncrypter): ConnectionEncrypter {
+  const joining = (connection: MessageStream) => withSend(connection, (frame) => connection.send(frame.subarray()));
+  return {
+    protocol: encrypter.protocol,
+    secureInbound: (connection, options) => encrypter.secureInbound(joining(connection), options),
+    secureOutbound: (connection, options) => encrypter.secureOutbound(joining(connection), options),
+  };
 }
