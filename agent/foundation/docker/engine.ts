@@ -185,7 +185,7 @@ interface EngineVolume {
 }
 
 export interface CreateContainer {
-  /** Default: Docker's default bridge. `disabled` is like `none` without `/etc/hosts` and `resolv.conf`, and starts in half the time. */
+  /** Default: Docker's default bridge. `disabled` is like `none` without `/etc/hosts` and `resolv.conf`. Docker 20.10 starts it in half the time. */
   readonly network?: 'host' | 'none' | 'disabled' | EngineAttachment | SharedNetwork;
   readonly resolver?: EngineResolver;
   readonly name: string;
