@@ -66,6 +66,7 @@ async function restore(run: Run, backup: StackBackup, takenAtMs: number, listedA
   const { problem } =
     (isAccepted(reply) && (await run.admin().get('getOperation', { params: { operation } }))) || reply;
   await checkResult(operation);
+  if (problem && /database-unknown/.test(kindOf(problem)) && (await predatesAdoption(run, backup))) return true;
   // The backup may have a release that crashes.
   if (problem !== undefined && !problem.code.startsWith('container-') && !EXPECTED.test(kindOf(problem)))
     journal.fail('backups restore', kindOf(problem), `${id} of ${stack}: ${problem.detail}`);
@@ -79,4 +80,11 @@ async function restore(run: Run, backup: StackBackup, takenAtMs: number, listedA
       journal.fail('backups restore', 'rows are missing', `${id} of ${store} lacks ${missing[0]} to ${missing.at(-1)}`);
   }
   return true;
+}
+
+/** A backup from before `shoal db adopt` does not have the database's login, so it is restored only with `--as` or `--into`. */
+async function predatesAdoption(run: Run, { stack, volumes }: StackBackup): Promise<boolean> {
+  const databases = await run.admin().list('listDatabases', { query: { stack } });
+  const plain = volumes.flatMap(({ name, database }) => (database === undefined ? name : []));
+  return databases.some(({ isAdopted, volume }) => isAdopted && plain.includes(volume));
 }
