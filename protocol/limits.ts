@@ -13,6 +13,10 @@ export const limits = {
   apiBodyBytes: 1 * MiB,
   /** The same for a request with a spec, which includes configuration files. It must fit in a call to the steward. */
   apiSpecBodyBytes: 3.5 * MiB,
+  /** A body above this size, or of unknown size, counts as large. */
+  apiSmallBodyBytes: 64 * KiB,
+  /** Large bodies that one member receives at a time. Further ones get a 429 response. */
+  apiLargeBodies: 32,
   /** The path and query of a request. A longer one gets a 413 response. */
   apiUrlBytes: 4 * KiB,
   /** Unsent data of one event stream (SSE). A client that falls further behind is disconnected. */

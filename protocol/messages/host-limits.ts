@@ -14,6 +14,7 @@ export const hostLimits = {
   'host-limits.no-team': 'users without a team',
   'host-limits.others': 'other users',
   'host-limits.name-api-requests': 'API connections',
+  'host-limits.name-api-large-bodies': 'large API requests',
   'host-limits.name-api-streams': 'API streams',
   'host-limits.name-log-searches': 'log searches',
   'host-limits.name-log-streams': 'log streams',

@@ -19,6 +19,7 @@ export const http = {
   'http.url-too-long': 'The URL is longer than {max} characters.',
   'http.internal': "Search the agent's log for {requestId} to see the details.",
   'http.body-too-large': 'The request body is larger than {maxBytes} bytes.',
+  'http.body-too-complex': 'The request body has more than {values} values, or more than {depth} levels of nesting.',
   'http.unsupported-media-type': 'Send the body as JSON, with "Content-Type: application/json".',
   'http.body-not-json': 'The request body is not valid JSON.',
   'http.content-length-mismatch': 'The size of the request body does not match Content-Length.',

@@ -30,7 +30,7 @@ export const catalogLimits: Readonly<Record<SharedLimitName, string>> = {
 /** Limits of one host, by the file that divides them. */
 export const hostLimits: Readonly<Record<string, string>> = {
   'agent/foundation/http/event-stream.ts': 'apiStreams',
-  'agent/foundation/http/limit-connections.ts': 'apiConnections',
+  'agent/foundation/http/limit-connections.ts': 'apiConnections apiLargeBodies',
   'agent/traffic/ingress/proxy-health.ts': 'health.failingRoutes health.skippedItems',
   'agent/inspection/logs/forwarding/log-forwarding.ts': 'logForward.spoolBytes',
   'agent/daemon/config.ts': 'logHistoryBytes',
@@ -53,7 +53,7 @@ export const notShared = {
     operationRetentionMs sessionMs accessTokenMaxMs invitationMaxMs deletedSecretMs lastOutputMs logRetentionMs release.restartMs
     silence.durationMs stackBinMs`,
   'applies to one request, stream or message': `apiBodyBytes apiSpecBodyBytes apiUrlBytes apiStreamQueueBytes pageItems
-    gossipFrameBytes callBodyBytes joinBodyBytes hostPatchBytes leavingContainers moves logLineBytes logTailLines
+    apiSmallBodyBytes gossipFrameBytes callBodyBytes joinBodyBytes hostPatchBytes leavingContainers moves logLineBytes logTailLines
     accessLogTailLines streamHeaderBytes shellViewers shellReplayBytes shellWindowBytes shellInputBytes usagePoints
     channel.recipients notification.perRequest notification.attempts`,
   'applies to one item': `recordBytes passwordLengthMin secretBytes secretVersions archiveBytes listedBackupFiles backupVolumes buildFiles

@@ -1,9 +1,11 @@
 import type { Socket } from 'node:net';
+import { finished } from 'node:stream';
 import { limits } from '../../../protocol/limits.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import { ConnectionLimit } from '../lib/connection-limit.ts';
 import { type LimitSlot, SharedLimit } from '../lib/shared-limit.ts';
 import type { Api } from './typed.ts';
+import { UPLOAD_TYPE } from './upload.ts';
 
 declare module 'fastify' {
   interface FastifyReply {
@@ -47,5 +49,20 @@ export function limitConnections(app: Api): void {
   // A WebSocket route checks its ticket before the upgrade. On any other route, the WebSocket is closed immediately.
   app.websocketServer.on('connection', (socket, request) => {
     setImmediate(() => socket.readyState === socket.OPEN && connections.hold(request.socket));
+  });
+}
+
+/**
+ * Limits the large bodies that are being received, because each is held in memory until it is complete. Requests without a token
+ * have a limit of their own, so that they cannot keep users from deploying.
+ */
+export function limitLargeBodies(app: Api): void {
+  const ofUsers = new SharedLimit('api-large-bodies', limits.apiLargeBodies);
+  const ofAnyone = new SharedLimit('api-large-bodies', limits.apiLargeBodies);
+  app.addHook('onRequest', async (request) => {
+    const { headers, actor, raw, routeOptions } = request;
+    const isLarge = 'transfer-encoding' in headers || Number(headers['content-length']) > limits.apiSmallBodyBytes;
+    const isStreamed = routeOptions.config.isUpload && headers['content-type'] === UPLOAD_TYPE;
+    if (isLarge && !isStreamed) finished(raw, (actor ? ofUsers.take(request.tenant()) : ofAnyone.take()).release);
   });
 }

@@ -8,6 +8,7 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import { callAs } from '../lib/calling-team.ts';
+import { DEPTH_MAX, isTooComplex, MESSAGE_VALUES_MAX } from '../lib/core/try-json.ts';
 import type { Log } from '../lib/log.ts';
 import type { Authenticator } from './auth.ts';
 import { registerAuth } from './auth.ts';
@@ -16,7 +17,7 @@ import { onClientError } from './client-errors.ts';
 import type { ConsoleFiles } from './console-routes.ts';
 import { consoleRoutes } from './console-routes.ts';
 import { EventStreams } from './event-stream.ts';
-import { limitConnections } from './limit-connections.ts';
+import { limitConnections, limitLargeBodies } from './limit-connections.ts';
 import { openApiOptions } from './openapi.ts';
 import type { AccessPolicy } from './permission.ts';
 import { registerPermissions } from './permission.ts';
@@ -78,6 +79,7 @@ export async function createServer<P extends ServerPlatform>(options: ServerOpti
   await registerAuth(app, platform);
   registerPermissions(app, policy);
   limitConnections(app);
+  limitLargeBodies(app);
   attributeCalls(app);
   app.addHook('preValidation', async (request) => normalizeInput(request));
   await app.register(swagger, openApiOptions);
@@ -127,6 +129,8 @@ function acceptOnlyJson(app: Api): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('application/json', { parseAs: 'string' }, (request, text, done) => {
     if (text === '') done(null, undefined);
+    else if (isTooComplex(text.toString()))
+      done(new ShoalError('too-large', msg('http.body-too-complex', { values: MESSAGE_VALUES_MAX, depth: DEPTH_MAX })));
     else
       parse(request, text.toString(), (error, body) => {
         const hasEscape = error === null && SURROGATE_ESCAPE.test(text.toString());

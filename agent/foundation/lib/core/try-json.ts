@@ -1,3 +1,7 @@
+/** The largest host record has half as many values. Each takes up to 100 bytes of memory, and only 2 of JSON. */
+export const MESSAGE_VALUES_MAX = 128 * 1_024;
+export const DEPTH_MAX = 64;
+
 /** Parses JSON. Returns undefined if the text is invalid. */
 export function tryJson(text: string): unknown {
   try {
@@ -5,4 +9,21 @@ export function tryJson(text: string): unknown {
   } catch {
     return undefined;
   }
+}
+
+/** Checks whether JSON has so many values, or nests them so deeply, that an untrusted sender must not make the agent parse it. */
+export function isTooComplex(text: string): boolean {
+  let [values, depth, isInString] = [0, 0, false];
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at];
+    if (character === '"') isInString = !isInString;
+    else if (isInString) at += Number(character === '\\');
+    else if (character === ']' || character === '}') depth -= 1;
+    else if (character === '[' || character === '{' || character === ',') {
+      values += 1;
+      depth += Number(character !== ',');
+      if (values > MESSAGE_VALUES_MAX || depth > DEPTH_MAX) return true;
+    }
+  }
+  return false;
 }

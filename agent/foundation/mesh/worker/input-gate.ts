@@ -4,7 +4,7 @@ import { type ErrorCode, isErrorCode, ShoalError } from '../../../../protocol/er
 import { limits } from '../../../../protocol/limits.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { Problem } from '../../../../protocol/schemas/foundation/common.ts';
-import { tryJson } from '../../lib/core/try-json.ts';
+import { isTooComplex, tryJson } from '../../lib/core/try-json.ts';
 import type { BodyCodec } from '../codec/body.ts';
 import { encodeJson } from '../codec/json.ts';
 import { type KnownFields, Misfit, rebuild, type Shape } from './rebuild.ts';
@@ -17,9 +17,6 @@ import { type KnownFields, Misfit, rebuild, type Shape } from './rebuild.ts';
 /** `pointer` names the field that was refused. It is empty for the whole value. */
 export type Admitted<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly pointer: string };
 
-/** The largest host record has half as many values. Each takes up to 100 bytes of memory, and only 2 of JSON. */
-const MESSAGE_VALUES_MAX = 128 * 1_024;
-const DEPTH_MAX = 64;
 const ERROR_LENGTH_MAX = 4_096;
 const FIELD_ERRORS_MAX = 16;
 const POINTER_LENGTH_MAX = 256;
@@ -56,19 +53,7 @@ export function admit<S extends Type.TSchema>(
 /** Parses JSON. Returns undefined if it is invalid, or has too many or too deeply nested values. */
 export function parseLimited(bytes: Uint8Array): unknown {
   const text = new TextDecoder().decode(bytes);
-  let [values, depth, isInString] = [0, 0, false];
-  for (let at = 0; at < text.length; at++) {
-    const character = text[at];
-    if (character === '"') isInString = !isInString;
-    else if (isInString) at += Number(character === '\\');
-    else if (character === ']' || character === '}') depth -= 1;
-    else if (character === '[' || character === '{' || character === ',') {
-      values += 1;
-      depth += Number(character !== ',');
-      if (values > MESSAGE_VALUES_MAX || depth > DEPTH_MAX) return undefined;
-    }
-  }
-  return tryJson(text);
+  return isTooComplex(text) ? undefined : tryJson(text);
 }
 
 /** Decodes the body of a request or response. A codec without a schema is refused, unless its bytes are never parsed. */

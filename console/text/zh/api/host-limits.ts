@@ -14,6 +14,7 @@ export const hostLimits: Record<keyof typeof english, string> = {
   'host-limits.no-team': '无团队用户',
   'host-limits.others': '其他用户',
   'host-limits.name-api-requests': 'API 连接',
+  'host-limits.name-api-large-bodies': '大型 API 请求',
   'host-limits.name-api-streams': 'API 流',
   'host-limits.name-log-searches': '日志搜索',
   'host-limits.name-log-streams': '日志流',

@@ -19,6 +19,7 @@ export const http: Record<keyof typeof english, string> = {
   'http.url-too-long': 'URL 超过 {max} 个字符。',
   'http.internal': '请在代理日志中搜索 {requestId} 查看详情。',
   'http.body-too-large': '请求正文超过 {maxBytes} 字节。',
+  'http.body-too-complex': '请求正文的值超过 {values} 个，或嵌套超过 {depth} 层。',
   'http.unsupported-media-type': '请以 JSON 发送正文，并设置“Content-Type: application/json”。',
   'http.body-not-json': '请求正文不是有效的 JSON。',
   'http.content-length-mismatch': '请求正文的大小与 Content-Length 不符。',

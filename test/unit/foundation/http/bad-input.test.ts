@@ -48,6 +48,8 @@ describe('bad input', () => {
     ['prototype pollution', { method: 'POST', url: deployments, headers: json, payload: '{"__proto__":{}}' }, 400],
     ['a form', { method: 'POST', url: deployments, headers: { 'content-type': 'text/plain' }, payload: 'a=1' }, 415],
     ['10 MiB', { method: 'POST', url: deployments, headers: json, payload: ' '.repeat(10 * 1024 * 1024) }, 413],
+    ['200,000 values', withSpec({ command: Array(200_000).fill({}) }), 413],
+    ['100 levels', withSpec({ command: JSON.parse(`${'['.repeat(100)}${']'.repeat(100)}`) }), 413],
     ['a stack named ../', { method: 'PATCH', url: '/v1/stacks/..%2F..%2Fetc', payload: {} }, 400, '/stack'],
     ['a stack with capitals', { method: 'PATCH', url: '/v1/stacks/Web', payload: {} }, 400, '/stack'],
     ['path traversal', { url: '/v1/stacks/../../etc/passwd' }, 404],
