@@ -1,4 +1,5 @@
 import type { MessageStream, StreamMuxerFactory } from '@libp2p/interface';
+import { withSend } from './with-send.ts';
 
 /**
  * Gives the muxer a connection that drops a frame instead of throwing once it has closed. Yamux writes a stream's
@@ -17,13 +18,7 @@ export function droppingLateFrames(muxing: StreamMuxerFactory): StreamMuxerFacto
           return false;
         }
       };
-      const get = (_: MessageStream, name: keyof MessageStream) => {
-        if (name === 'send') return send;
-        const member = connection[name];
-        // The logger is a function with properties, which binding would lose.
-        return typeof member === 'function' && name !== 'log' ? member.bind(connection) : member;
-      };
-      return muxing.createStreamMuxer(new Proxy(connection, { get }));
+      return muxing.createStreamMuxer(withSend(connection, send));
     },
   };
 }

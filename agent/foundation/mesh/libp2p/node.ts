@@ -4,6 +4,7 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import { limits } from '../../../../protocol/limits.ts';
+import { batchingWindowUpdates } from './batch-window-updates.ts';
 import { droppingLateFrames } from './late-frames.ts';
 
 const MiB = 1024 * 1024;
@@ -21,7 +22,7 @@ export const DIAL_MS = 15_000;
 
 /** More than calls and streams may open together, so that gossip always gets a stream. */
 const muxedStreams = 3 * (limits.callsPerPeer + limits.streamsPerPeer);
-const muxing = yamux({
+const yamuxing = yamux({
   maxInboundStreams: muxedStreams,
   maxOutboundStreams: muxedStreams,
   // The window must fit in the read buffer, or the streams of a slow reader are reset.
@@ -30,6 +31,7 @@ const muxing = yamux({
   // A burst of calls can reach the peer before it has finished its handshake.
   maxEarlyStreams: limits.callsPerPeer,
 });
+const muxing = () => batchingWindowUpdates(yamuxing());
 
 /**
  * Creates a minimal libp2p node with TCP, Noise and yamux. It needs no identify service (addresses and protocols are
