@@ -1,3 +1,4 @@
+import { hasBodyLimits } from './listeners.ts';
 import { failureReasons, LATENCY_BUCKETS_MS, type ProxyRoute, type ProxyState } from './proxy-state.ts';
 
 /** A surrogate that `JSON.stringify` has escaped, because it has no partner. nginx's JSON parser refuses a whole text for one. */
@@ -46,6 +47,7 @@ const addressOf = ({ id, host, pathPrefix, isDefault, listen }: ProxyRoute): str
 export function replacedRoutes(before: ProxyState, after: ProxyState): ProxyRoute[] | undefined {
   const names = Object.keys({ ...before, ...after }) as (keyof ProxyState)[];
   if (names.some((name) => name !== 'routes' && before[name] !== after[name])) return undefined;
+  if (hasBodyLimits(after) && !hasBodyLimits(before)) return undefined;
   const old = before.routes.filter((route, position) => route !== after.routes[position]);
   const routes = after.routes.filter((route, position) => route !== before.routes[position]);
   return old.map(addressOf).join() === routes.map(addressOf).join() ? routes : undefined;

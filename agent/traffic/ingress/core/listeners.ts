@@ -30,6 +30,10 @@ const HTTPS_PORT = 443;
 const SOCKET_OPTIONS = 'backlog=4096 so_keepalive=5m:1m:5';
 /** Sockets in the directory `sockets`, which is the workers' working directory. */
 const [TERMINATE_SOCKET, PASS_SOCKET] = ['tls.sock', 'passthrough.sock'];
+/** Adds the locations that limit bodies of unknown length. See nginx/locations.lua. */
+const BODY_LIMITS = 'include body-limits.conf;\n';
+
+export const hasBodyLimits = ({ routes }: ProxyState): boolean => routes.some(({ maxBodyBytes }) => maxBodyBytes > 0);
 
 /** Returns the listeners that a state needs, one for each port, in the order of their ports. */
 export function listenersOf(state: ProxyState): Listener[] {
@@ -136,8 +140,10 @@ export function formatListeners(
   const behindStream = `listen unix:sockets/${TERMINATE_SOCKET} ssl http2 proxy_protocol backlog=4096;\n`;
   // The socket outlives the last TLS route, because the old workers still send their connections to it during that reload.
   const hasSocket = inStream.length > 0 || loaded?.listeners.includes(behindStream) === true;
+  // Removing them again is not worth a reload.
+  const hasLimits = hasBodyLimits(state) || loaded?.listeners.includes(BODY_LIMITS) === true;
   return {
-    listeners: [...lines, hasSocket ? behindStream : ''].join(''),
+    listeners: [...lines, hasSocket ? behindStream : '', hasLimits ? BODY_LIMITS : ''].join(''),
     stream: inStream.length === 0 ? '' : formatStream(state, inStream, hasIpv6),
   };
 }

@@ -10,8 +10,12 @@ local var = ngx.var
 local CLIENT_TIMEOUT_MS = 300000
 
 local steps = {}
-for line in io.lines(ngx.config.prefix() .. "locations.conf") do
-  steps[#steps + 1] = tonumber(line:match("^location @body_(%d+) ") or "")
+for included in io.lines(ngx.config.prefix() .. "listeners.conf") do
+  if included == "include body-limits.conf;" then
+    for line in io.lines(ngx.config.prefix() .. "body-limits.conf") do
+      steps[#steps + 1] = tonumber(line:match("^location @body_(%d+) ") or "")
+    end
+  end
 end
 
 local function is_grpc(headers)
