@@ -19,6 +19,7 @@ import { MESH_KEY_BYTES } from '../foundation/catalog/secret-cipher.ts';
 import { DockerEngine } from '../foundation/docker/dockerode/docker-engine.ts';
 import { listenHttps } from '../foundation/http/https-listener.ts';
 import { listenSocket } from '../foundation/http/socket-listener.ts';
+import { collectWhenQuiet } from '../foundation/lib/collect-when-quiet.ts';
 import { DiskFolder } from '../foundation/lib/disk-folder.ts';
 import { makePrivateDirectory, readIfPresent } from '../foundation/lib/local-files.ts';
 import type { Log } from '../foundation/lib/log.ts';
@@ -208,6 +209,7 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
     });
     await services.start();
     started.defer(() => services.stop());
+    started.defer(collectWhenQuiet(clock));
     started.defer(maintainPeers(config, services.recovery, log));
     if (!isWorker)
       await ensureRootToken(config.dataDir, { hostId: identity.hostId, name }, services).catch((error) =>

@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { collectWhenQuiet } from '../../../foundation/lib/collect-when-quiet.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import { systemClock } from '../../../foundation/lib/system-clock.ts';
 import { controlSocketIn, DEFAULT_NETWORK_DIR } from './control-protocol.ts';
@@ -37,6 +38,7 @@ try {
       void service.stop().finally(() => process.exit());
     });
   }
+  collectWhenQuiet(systemClock);
   log.info({ directory }, 'network service started');
 } catch (error) {
   log.error({ error }, 'the network service cannot start');
