@@ -7,7 +7,7 @@ const PERIODIC = /clock\.every\(|setInterval\(|\b(while|for) \(.*await pause/;
 const allowed = {
   'the runtime and its clock': 'foundation/lib/controllers/controller-runtime foundation/lib/system-clock',
   "membership, gossip, auctions, a container's lifecycle and piece transfer": `foundation/mesh/libp2p/transport foundation/mesh/mesh-service
-    workloads/placement/auctioneer workloads/runtime/bidder workloads/runtime/engine-watcher images/blobs/pieces/piece-download images/blobs/swarm/ticker`,
+    workloads/placement/auctioneer workloads/runtime/engine-watcher images/blobs/pieces/piece-download images/blobs/swarm/ticker`,
   'a watchdog, heartbeat or lease that ends with one request': `images/blobs/private-blobs images/blobs/replication/replication
     foundation/docker/brief-pauses inspection/logs/sources/container-relays
     foundation/operations/host-tasks foundation/docker/dockerode/docker-engine inspection/files/mesh-files foundation/http/event-stream images/registry/mesh-registry images/registry/server/request-context
@@ -16,6 +16,7 @@ const allowed = {
     data/backups/places/restic/restic-place storage/volumes/local-point-in-time storage/volumes/rsync/local-clones storage/volumes/rsync/transfer-server
     storage/volumes/workers/step-client`,
   'a host task that waits for a service outside the agent': 'fleet/releases/host-upgrader',
+  'garbage collection, which belongs to the process': 'foundation/lib/collect-when-quiet',
   'housekeeping in the image thread': 'images/blobs/blob-store/last-use-times images/blobs/blob-store/uploads',
   'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/registry/thread/start-image-thread',
 };

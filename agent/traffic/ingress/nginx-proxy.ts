@@ -7,7 +7,6 @@ import { buffer, text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import { deadlineAfter } from '../../foundation/lib/deadline-after.ts';
 import { readIfPresent, writePrivateFile } from '../../foundation/lib/local-files.ts';
 import { readStartError } from '../../foundation/lib/start-error.ts';
 import { encodeState, replacedRoutes } from './core/encode-state.ts';
@@ -31,6 +30,8 @@ const MAX_STATE_BYTES = 16 * 2 ** 20;
 const DIGEST_BYTES = 128;
 const TIMEOUT_MS = 10_000;
 const RELOAD_POLL_MS = 20;
+/** These calls reuse a connection. Others must reach a current worker after a reload. */
+const FREQUENT_PATH = /^\/(routes|stats|access-log)/;
 /** Updates are folded into a whole state after this size or time. */
 const FOLD_AFTER = { sizeBytes: 2 ** 20, delayMs: 30_000 };
 
@@ -47,8 +48,7 @@ const digestOf = (text: string): string => createHash('sha256').update(text).dig
 /** Controls the nginx that bin/shoal-ingress runs, through the socket and the files in its runtime directory. */
 export class NginxProxy implements HttpProxy {
   readonly #directory: string;
-  /** Keeps a connection for updates, which are frequent. Other calls must reach a current worker after a reload. */
-  readonly #updates = new Agent({ keepAlive: true, timeout: 1_000 });
+  readonly #connections = new Agent({ keepAlive: true, timeout: 5_000 });
   #savedDigest: string | undefined;
   #loaded: Loaded | undefined;
   /** The listeners of that state. nginx drops those that it cannot bind when it restarts. */
@@ -220,12 +220,16 @@ export class NginxProxy implements HttpProxy {
 
   /** Gives the action a deadline, and reports any failure as not-ready. */
   async #attempt<T>(signal: AbortSignal, action: (deadline: AbortSignal) => Promise<T>): Promise<T> {
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(), TIMEOUT_MS).unref();
     try {
-      return await action(AbortSignal.any([signal, deadlineAfter(TIMEOUT_MS)]));
+      return await action(AbortSignal.any([signal, late.signal]));
     } catch (error) {
       if (error instanceof ShoalError) throw error;
       const reason = (await readStartError(join(this.#directory, 'start-error'))) ?? messageOfError(error);
       throw new ShoalError('not-ready', msg('proxy.unavailable', { reason }));
+    } finally {
+      clearTimeout(timer);
     }
   }
 
@@ -245,7 +249,7 @@ export class NginxProxy implements HttpProxy {
   }
 
   #send(method: string, path: string, signal: AbortSignal, body?: string): Promise<IncomingMessage> {
-    const agent = path === '/routes' && this.#updates;
+    const agent = FREQUENT_PATH.test(path) && this.#connections;
     const send = () =>
       new Promise<IncomingMessage>((resolve, reject) => {
         const socketPath = join(this.#directory, 'control.sock');

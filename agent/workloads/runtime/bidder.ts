@@ -71,7 +71,8 @@ export class Bidder {
   #unmanagedBytes = 0;
   #unmanagedCount = 0;
   #unmanagedPorts: ReadonlySet<PortKey> = new Set();
-  #cancelExpiry = () => {};
+  /** Present while there may be reservations. */
+  #cancelExpiry: (() => void) | undefined;
 
   constructor(deps: BidderDeps) {
     this.#deps = deps;
@@ -80,13 +81,20 @@ export class Bidder {
   start(capacity: CapacityOptions): void {
     this.#capacity = capacity;
     this.setUnmanaged([], new Set());
-    this.#cancelExpiry = this.#deps.clock.every(EXPIRE_EVERY_MS, () => {
-      if (expire(this.ledger, this.#deps.clock.nowMs()) > 0) this.#deps.changed();
-    });
   }
 
   stop(): void {
-    this.#cancelExpiry();
+    this.#cancelExpiry?.();
+  }
+
+  #expireLater(): void {
+    const { clock, changed } = this.#deps;
+    if (this.ledger.reservations.size === 0) return;
+    this.#cancelExpiry ??= clock.after(EXPIRE_EVERY_MS, () => {
+      this.#cancelExpiry = undefined;
+      if (expire(this.ledger, clock.nowMs()) > 0) changed();
+      this.#expireLater();
+    });
   }
 
   get memory(): Pick<Capacity, 'memoryBytes' | 'reserveBytes' | 'unmanagedBytes' | 'cpuOvercommit'> {
@@ -118,6 +126,7 @@ export class Bidder {
     const bid = ask(this.ledger, request, facts, this.#context());
     if ('offer' in bid) this.#unawarded.add(bid.offer.reservationId);
     dropOldest(this.#unawarded, UNAWARDED_MAX);
+    this.#expireLater();
     return bid;
   }
 

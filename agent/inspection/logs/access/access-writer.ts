@@ -16,6 +16,8 @@ import { logKeyOf } from '../core/log-keys.ts';
 import type { SegmentStore } from '../history/segment-store.ts';
 
 const DRAIN_MS = 1_000;
+/** The wait after an empty chunk. If it were longer, a sudden flood of requests would fill the proxy's queue. */
+const IDLE_DRAIN_MS = 2_000;
 /** How long the last lines of a route are still collected after the proxy has stopped logging it. */
 const LINGER_MS = 10_000;
 /** Files also expire while nothing is written. */
@@ -119,7 +121,8 @@ export class AccessWriter {
 
   async #run(): Promise<Result> {
     const { clock, files } = this.#deps;
-    const hasMore = this.#routes.size > 0 && (await this.#drain());
+    const chunk = this.#routes.size > 0 ? await this.#drain() : undefined;
+    const hasMore = chunk?.hasMore === true;
     for (const [id, { removedAtMs = Infinity }] of this.#routes)
       if (!hasMore && clock.monotonicMs() - removedAtMs > LINGER_MS) this.#routes.delete(id);
     if (this.#needsTrim || clock.monotonicMs() - this.#trimmedAtMs > TRIM_EVERY_MS) {
@@ -128,11 +131,13 @@ export class AccessWriter {
         if (await files.tidy((key) => this.#teamOf(key))) this.#needsTrim = true;
       });
     }
-    if (this.#routes.size > 0 || this.#needsTrim) return { requeueAfterMs: hasMore ? 0 : DRAIN_MS };
+    if (hasMore) return { requeueAfterMs: 0 };
+    if (this.#needsTrim || chunk?.batches.length) return { requeueAfterMs: DRAIN_MS };
+    if (this.#routes.size > 0) return { requeueAfterMs: IDLE_DRAIN_MS };
   }
 
-  /** Stores one chunk of the queue. Returns whether the queue has more. */
-  async #drain(): Promise<boolean> {
+  /** Stores one chunk of the queue. Returns it, or undefined if the proxy is down. */
+  async #drain(): Promise<AccessLogChunk | undefined> {
     const { proxy, forward, events, hostId, hostName: host } = this.#deps;
     let chunk: AccessLogChunk;
     try {
@@ -140,7 +145,7 @@ export class AccessWriter {
       chunk = await proxy.takeAccessLog(new AbortController().signal);
     } catch (error) {
       // The ingress module reports a proxy that is down.
-      if (error instanceof ShoalError) return false;
+      if (error instanceof ShoalError) return undefined;
       throw error;
     }
     const count = chunk.dropped.reduce((sum, dropped) => sum + dropped.count, 0);
@@ -155,7 +160,7 @@ export class AccessWriter {
       this.#isFailureReported = false;
       events.record({ kind: 'access-log.recovered', host: hostId, message: msg('access-logs.recovered', { host }) });
     }
-    return chunk.hasMore;
+    return chunk;
   }
 
   #byApp({ batches, dropped }: AccessLogChunk): ReadonlyMap<string, AppLines> {
