@@ -18,7 +18,7 @@ const allowed = {
   'a host task that waits for a service outside the agent': 'fleet/releases/host-upgrader',
   'garbage collection, which belongs to the process': 'foundation/lib/collect-when-quiet',
   'housekeeping in the image thread': 'images/blobs/blob-store/last-use-times images/blobs/blob-store/uploads',
-  'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/registry/thread/start-image-thread',
+  'the watchdogs of the process': 'daemon/notify-systemd daemon/watchdog images/registry/thread/run-thread',
 };
 
 it('no module has a private loop', () => {

@@ -25,8 +25,7 @@ function createLog(context: object = {}): Log {
   };
 }
 
-const log = createLog();
-try {
+async function start(log: Log): Promise<void> {
   const directory = resolve(process.env.SHOAL_NETWORK_DIR || DEFAULT_NETWORK_DIR);
   process.umask(0o007);
   await mkdir(directory, { recursive: true, mode: 0o750 });
@@ -40,7 +39,11 @@ try {
   }
   collectWhenQuiet(systemClock);
   log.info({ directory }, 'network service started');
-} catch (error) {
+}
+
+const log = createLog();
+// A top-level await would stop the bundler from merging small files.
+start(log).catch((error: unknown) => {
   log.error({ error }, 'the network service cannot start');
   process.exit(1);
-}
+});
