@@ -29,7 +29,7 @@ run_node() { # BUNDLE SOURCE NODE-OPTION ARGUMENT...
   # of an idle agent by about 10 % (scripts/bench/run agent).
   export MALLOC_ARENA_MAX=1
   # glibc cannot return freed memory that lies below memory in use. With a fixed threshold, it maps large buffers separately.
-  export MALLOC_MMAP_THRESHOLD_=65536
+  export MALLOC_MMAP_THRESHOLD_=32768
   # Without the --, Node.js takes an --env-file among the arguments as its own.
   exec "$node" "$option" --max-semi-space-size=1 -- "$entry" "$@"
 }

@@ -16,7 +16,7 @@ export const limits = {
   /** A body above this size, or of unknown size, counts as large. */
   apiSmallBodyBytes: 64 * KiB,
   /** Large bodies that one member receives at a time. Further ones get a 429 response. */
-  apiLargeBodies: 32,
+  apiLargeBodies: 16,
   /** The path and query of a request. A longer one gets a 413 response. */
   apiUrlBytes: 4 * KiB,
   /** Unsent data of one event stream (SSE). A client that falls further behind is disconnected. */

@@ -5,7 +5,7 @@ const CHECK_MS = 10_000;
 /** The process is quiet if it has used less than this share of a core since the last check. */
 const QUIET_SHARE = 0.05;
 /** A collection blocks for about 2 ms per MiB of heap, so it must be worth that. */
-const GROWTH = { bytes: 4 * 1024 ** 2, share: 0.15 };
+const GROWTH = { bytes: 4 * 1024 ** 2, share: 0.1 };
 
 /** The JavaScript heap of a process. */
 export interface Heap {

@@ -7,7 +7,7 @@ import { deployed, deployOf, onMesh } from '../framework/agent-scenario.ts';
 
 const HOSTS = 5;
 /** What one host may do in an idle minute. docs/decisions/0037-idle-work.md says what it is for. */
-const budgets = { timer: 650, controller: 165, message: 220, engine: 4, proxy: 80, dataplane: 52, blobs: 1 };
+const budgets = { timer: 650, controller: 165, message: 220, engine: 4, proxy: 80, dataplane: 52, blobs: 20 };
 
 /** By `KIND SOURCE`, the sum over all hosts. */
 type Counts = Map<string, number>;

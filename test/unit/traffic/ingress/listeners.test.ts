@@ -1,10 +1,12 @@
 import { expect, it } from 'vitest';
+import { replacedRoutes } from '../../../../agent/traffic/ingress/core/encode-state.ts';
 import {
   canBind,
   formatListeners,
   parseHostSockets,
   parseListeners,
 } from '../../../../agent/traffic/ingress/core/listeners.ts';
+import type { ProxyRoute } from '../../../../agent/traffic/ingress/core/proxy-state.ts';
 
 const host = parseHostSockets({
   tcp: [
@@ -38,4 +40,16 @@ it.each([true, false])('reads back the listeners that it writes (IPv6: %s)', (ha
   const text = formatListeners({ servesNames: true, routes: [], certificates: [] }, listeners, hasIpv6).listeners;
   expect(text.includes('listen [::]:443 ssl http2 ')).toBe(hasIpv6);
   expect(parseListeners(text)).toEqual(listeners.map(({ isTls: _, ...listener }) => listener));
+});
+
+it('loads the locations for body limits with the first route that has one, and then keeps them', () => {
+  const route = { id: 'rt_1', maxBodyBytes: 0 } as ProxyRoute;
+  const unlimited = { servesNames: true, routes: [route], certificates: [] };
+  const limited = { ...unlimited, routes: [{ ...route, maxBodyBytes: 1_024 }] };
+  expect(formatListeners(unlimited, [], true).listeners).toBe('');
+  // An update of single routes would not reload nginx.
+  expect(replacedRoutes(unlimited, limited)).toBeUndefined();
+  const loaded = formatListeners(limited, [], true);
+  expect(loaded.listeners).toContain('body-limits.conf');
+  expect(formatListeners(unlimited, [], true, loaded)).toEqual(loaded);
 });
