@@ -31,7 +31,7 @@ const SOCKET_OPTIONS = 'backlog=4096 so_keepalive=5m:1m:5';
 /** Sockets in the directory `sockets`, which is the workers' working directory. */
 const [TERMINATE_SOCKET, PASS_SOCKET] = ['tls.sock', 'passthrough.sock'];
 /** Adds the locations that limit bodies of unknown length. See nginx/locations.lua. */
-const BODY_LIMITS = 'include body-limits.conf;\n';
+const BODY_LOCATIONS = 'include body-limits.conf;\n';
 
 export const hasBodyLimits = ({ routes }: ProxyState): boolean => routes.some(({ maxBodyBytes }) => maxBodyBytes > 0);
 
@@ -141,9 +141,9 @@ export function formatListeners(
   // The socket outlives the last TLS route, because the old workers still send their connections to it during that reload.
   const hasSocket = inStream.length > 0 || loaded?.listeners.includes(behindStream) === true;
   // Removing them again is not worth a reload.
-  const hasLimits = hasBodyLimits(state) || loaded?.listeners.includes(BODY_LIMITS) === true;
+  const hasLimits = hasBodyLimits(state) || loaded?.listeners.includes(BODY_LOCATIONS) === true;
   return {
-    listeners: [...lines, hasSocket ? behindStream : '', hasLimits ? BODY_LIMITS : ''].join(''),
+    listeners: [...lines, hasSocket ? behindStream : '', hasLimits ? BODY_LOCATIONS : ''].join(''),
     stream: inStream.length === 0 ? '' : formatStream(state, inStream, hasIpv6),
   };
 }
