@@ -8,7 +8,7 @@ const QUIET_SHARE = 0.05;
 const GROWTH = { bytes: 4 * 1024 ** 2, share: 0.1 };
 
 /** The JavaScript heap of a process. */
-export interface Heap {
+interface Heap {
   /** Includes garbage, free pages and the contents of buffers. */
   sizeBytes(): number;
   /** The CPU time that the process has used. */
