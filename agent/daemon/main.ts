@@ -1,10 +1,13 @@
 /** The entry points of `shoal agent init`, `join` and `run`. Each one loads only the modules that it needs. */
 
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { enableCompileCache, flushCompileCache } from 'node:module';
+import { join } from 'node:path';
 import { exitCodes, ShoalError } from '../../protocol/errors.ts';
 import { msg } from '../../protocol/messages/message.ts';
 import type { ClientBundle } from '../health/diagnostics/client-bundle.ts';
-import { cacheCode } from './cache-code.ts';
 import type { AgentConfig } from './config.ts';
 import { dataFiles, readMeshFile } from './data-dir.ts';
 import type { listOffsite, MeshSource } from './restore.ts';
@@ -63,6 +66,23 @@ export async function runAgent(config: AgentConfig): Promise<void> {
   process.once('SIGTERM', () => process.exit(exitCodes.interrupted));
   process.once('SIGINT', () => process.exit(exitCodes.interrupted));
   await agent.stop();
+}
+
+/**
+ * Lets Node.js keep the compiled form of the code that is imported next, which saves a fifth of the next start's CPU time.
+ * Node.js checks each entry against its source, and goes on without the cache if it cannot use it.
+ *
+ * @returns a function that writes the cache. Call it when the code has loaded.
+ */
+async function cacheCode(dataDir: string): Promise<() => void> {
+  // The directory of a host that has not joined a mesh stays untouched.
+  if (!existsSync(dataFiles.mesh(dataDir))) return () => {};
+  const caches = dataFiles.codeCache(dataDir);
+  // Each release has another path, and needs nothing of the earlier ones.
+  const own = join(caches, hash('sha256', import.meta.url).slice(0, 16));
+  if (!existsSync(own)) await rm(caches, { recursive: true, force: true }).catch(() => undefined);
+  enableCompileCache(own);
+  return flushCompileCache;
 }
 
 /** The mesh file is written last. A partly initialised directory passes this check, so that running the command again completes it. */

@@ -10,7 +10,7 @@ export const divided = `
   builds/git-program:QUERIES_WAITING_MAX builds/place-build:BUILDS_PER_HOST_MAX
   builds/uploaded-contexts:PARALLEL_MAX builds/uploaded-contexts:UPLOADS_MAX events/event-recorder:MAX_PER_MINUTE
   databases/container-tasks:TASKS_MAX databases/container-tasks:LASTING_MAX databases/uploads:UPLOADS_MAX
-  files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX registry/listener:CONNECTIONS_MAX registry/registry:REQUESTS_MAX
+  files/container-streams:STREAMS_MAX files/mesh-files:SESSIONS_MAX registry/http-server:CONNECTIONS_MAX registry/registry:REQUESTS_MAX
   blobs/swarm:DOWNLOADS_MAX blobs/tracker-service:FETCHES_MAX blobs/tracker-service:SMALL_FETCHES_MAX registry/upload-sessions:SESSIONS_MAX
   builds/place-build:COORDINATED_MAX blobs/worker-reads:READS_MAX blobs/worker-reads:READS_PER_WORKER_MAX
   blobs/uploads:UPLOADS_MAX network/dns-server:dnsLimits network/loopback-relays:RELAYS_MAX placement/ledger:RESERVATIONS_MAX
@@ -39,7 +39,7 @@ export const bounded = `
 /** Limits without a share. Each is named under "Limits" in docs/security.md, with these words. */
 export const undivided = {
   'image transfers between hosts': `
-    registry/caller:CALLS_MAX blobs/limits:peerLimits blobs/limits:trackerLimits blobs/piece-client:DOWNLOAD_LIMITS
+    registry/caller:CALLS_MAX registry/listen:WAITING_MAX blobs/limits:peerLimits blobs/limits:trackerLimits blobs/piece-client:DOWNLOAD_LIMITS
     blobs/piece-server:UPLOAD_LIMITS blobs/replication:BACKGROUND_MAX`,
 };
 
@@ -121,7 +121,7 @@ export const notShared = {
     volumes/related-hosts:CHOICES_MAX deploys/present:HOST_URLS_MAX
     blobs/peer-connections:ADDRESSES_MAX blobs/pieces:PIECES_MAX blobs/pieces:PIECE_BYTES_MAX blobs/replication:SKIPPED_MAX
     blobs/blob-calls:TICKETS_MAX
-    registry/start-image-thread:MISSED_PINGS_MAX blobs/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX
+    registry/run-thread:MISSED_PINGS_MAX blobs/disk-store:REOPEN_BLOBS_MAX blobs/tracker-client:JOINS_MAX ingress/host-queries:BREAKERS_MAX
     ingress/holders:HOST_PROBLEMS_MAX ingress/ingress-reader:WARNINGS_MAX ingress/nginx-proxy:MAX_STATE_BYTES ingress/password-hasher:PASSWORDS_MAX
     ingress/password-hasher:PASSWORD_BYTES_MAX ingress/route-probes:HOSTS_MAX ingress/route-probes:PORTS_MAX ingress/route-urls:HOSTS_MAX
     lib/token-bucket:TURN_BYTES_MAX logs/history-reader:ROUNDS_MAX logs/history-source:REMOVED_MAX logs/merged-logs:MERGE_ENTRIES_MAX

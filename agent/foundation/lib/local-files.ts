@@ -1,4 +1,4 @@
-import { mkdir, open, readFile, rename } from 'node:fs/promises';
+import { mkdir, open, readFile, rename, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /** Handles the error of a file operation: returns undefined if the file does not exist, and throws any other error. */
@@ -34,4 +34,10 @@ export async function writePrivateFile(path: string, content: string | Uint8Arra
   } finally {
     await folder.close();
   }
+}
+
+/** Returns the free space of the disk that holds a directory. */
+export async function diskFreeBytes(directory: string): Promise<number> {
+  const { bavail, bsize } = await statfs(directory);
+  return bavail * bsize;
 }

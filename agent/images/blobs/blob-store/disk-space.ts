@@ -3,6 +3,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { formatBytesRoundedDown } from '../../../../protocol/units.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
+import { diskFreeBytes } from '../../../foundation/lib/local-files.ts';
 import { chooseEvictions, quotaShortage, type Shortage, willBeFree } from '../core/eviction.ts';
 import type { BlobManager } from './blob-manager.ts';
 import { writing } from './disk-errors.ts';
@@ -17,12 +18,6 @@ export interface DiskSpaceDeps {
   readonly clock: Clock;
   /** Returns the uploads in progress. */
   readonly uploads: () => { readonly usedBytes: number; abortStalled(): Promise<boolean> };
-}
-
-/** Returns the free space of the disk that holds a directory. */
-export async function diskFreeBytes(directory: string): Promise<number> {
-  const { bavail, bsize } = await statfs(directory);
-  return bavail * bsize;
 }
 
 /** Reserves space for writes, within both the quota and the free space of a shared disk. Evicts blobs if necessary. */

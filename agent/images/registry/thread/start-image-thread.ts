@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import type { HostId } from '../../../../protocol/ids.ts';
+import { diskFreeBytes } from '../../../foundation/lib/local-files.ts';
 import { systemClock } from '../../../foundation/lib/system-clock.ts';
 import type { TlsSource } from '../../../foundation/lib/tls-source.ts';
 import type { BlobStoreEvent } from '../../blobs/blob-store/blob-store.ts';
-import { diskFreeBytes } from '../../blobs/blob-store/disk-space.ts';
 import { DiskStore } from '../../blobs/blob-store/disk-store.ts';
 import type { Blobs, TransferCaps, TransferStats } from '../../blobs/blobs.ts';
 import type { Outbound } from '../outbound/outbound.ts';
