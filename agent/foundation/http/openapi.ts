@@ -1,3 +1,4 @@
+import rateLimit from '@fastify/rate-limit';
 import swagger, { type FastifyDynamicSwaggerOptions } from '@fastify/swagger';
 import Fastify, { type RouteOptions } from 'fastify';
 import { namedSchemas } from './schemas.ts';
@@ -7,6 +8,8 @@ import type { Api, SchemaTypes } from './typed.ts';
 export async function describeApi(addRoutes: (app: Api) => void): Promise<string> {
   await using app = Fastify().withTypeProvider<SchemaTypes>();
   app.setValidatorCompiler(() => () => true).setSerializerCompiler(() => JSON.stringify);
+  // Some routes create their own limit.
+  await app.register(rateLimit, { global: false });
   await app.register(swagger, openApiOptions);
   addRoutes(app);
   for (const schema of Object.values(namedSchemas())) app.addSchema(schema);
