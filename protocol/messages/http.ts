@@ -2,6 +2,7 @@
 export const http = {
   'http.field-ill-formed':
     'contains half of a UTF-16 surrogate pair, which is not valid Unicode. Remove it, or send the whole character',
+  'http.too-many-bodies': 'This address is sending too many large requests at once. Try again when they have ended.',
   'http.too-many-failures': 'Too many failed authentication attempts from {address}. Try again in {seconds} s.',
   'http.token-required': 'Send "Authorization: Bearer TOKEN" with a valid API token.',
   'http.headers-too-large': 'The request headers are too large.',

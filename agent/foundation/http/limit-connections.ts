@@ -1,11 +1,15 @@
 import type { Socket } from 'node:net';
-import { finished } from 'node:stream';
+import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { msg } from '../../../protocol/messages/message.ts';
 import type { Tenant } from '../../../protocol/schemas/foundation/tenant.ts';
 import { ConnectionLimit } from '../lib/connection-limit.ts';
 import { type LimitSlot, SharedLimit } from '../lib/shared-limit.ts';
 import type { Api } from './typed.ts';
 import { UPLOAD_TYPE } from './upload.ts';
+
+/** The large bodies that one address may send at a time without a token. */
+const ANONYMOUS_BODIES = limits.apiLargeBodies / 2;
 
 declare module 'fastify' {
   interface FastifyReply {
@@ -59,10 +63,32 @@ export function limitConnections(app: Api): void {
 export function limitLargeBodies(app: Api): void {
   const ofUsers = new SharedLimit('api-large-bodies', limits.apiLargeBodies);
   const ofAnyone = new SharedLimit('api-large-bodies', limits.apiLargeBodies);
-  app.addHook('onRequest', async (request) => {
-    const { headers, actor, raw, routeOptions } = request;
+  const countByAddress = new Map<string, number>();
+  const takeForAddress = (address: string): LimitSlot['release'] => {
+    const count = countByAddress.get(address) ?? 0;
+    if (count >= ANONYMOUS_BODIES) throw new ShoalError('rate-limited', msg('http.too-many-bodies'));
+    const slot = ofAnyone.take();
+    countByAddress.set(address, count + 1);
+    return () => {
+      slot.release();
+      const left = (countByAddress.get(address) ?? 1) - 1;
+      if (left === 0) countByAddress.delete(address);
+      else countByAddress.set(address, left);
+    };
+  };
+  app.addHook('onRequest', async (request, reply) => {
+    const { headers, actor, raw, socket, routeOptions } = request;
     const isLarge = 'transfer-encoding' in headers || Number(headers['content-length']) > limits.apiSmallBodyBytes;
     const isStreamed = routeOptions.config.isUpload && headers['content-type'] === UPLOAD_TYPE;
-    if (isLarge && !isStreamed) finished(raw, (actor ? ofUsers.take(request.tenant()) : ofAnyone.take()).release);
+    if (!isLarge || isStreamed || socket.destroyed) return;
+    const release = actor ? ofUsers.take(request.tenant()).release : takeForAddress(request.ip);
+    // The body of a request that is refused early never ends, and a pipelined response may never close.
+    const end = () => {
+      raw.off('end', end);
+      for (const each of [reply.raw, socket]) each.off('close', end);
+      release();
+    };
+    raw.once('end', end);
+    for (const each of [reply.raw, socket]) each.once('close', end);
   });
 }

@@ -1,13 +1,12 @@
 import rateLimit from '@fastify/rate-limit';
 import swagger, { type FastifyDynamicSwaggerOptions } from '@fastify/swagger';
-import Fastify, { type RouteOptions } from 'fastify';
+import type { RouteOptions } from 'fastify';
 import { namedSchemas } from './schemas.ts';
-import type { Api, SchemaTypes } from './typed.ts';
+import type { Api } from './typed.ts';
 
-/** Returns the OpenAPI document of some routes, as JSON. It adds them to a server of its own, which never listens. */
-export async function describeApi(addRoutes: (app: Api) => void): Promise<string> {
-  await using app = Fastify().withTypeProvider<SchemaTypes>();
-  app.setValidatorCompiler(() => () => true).setSerializerCompiler(() => JSON.stringify);
+/** Returns the OpenAPI document of some routes, as JSON. It adds them to `app`, a new server, and closes that. */
+export async function describeApi(app: Api, addRoutes: (app: Api) => void): Promise<string> {
+  await using _closed = app;
   // Some routes create their own limit.
   await app.register(rateLimit, { global: false });
   await app.register(swagger, openApiOptions);

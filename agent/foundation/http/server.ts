@@ -93,7 +93,7 @@ export async function createServer<P extends ServerPlatform>(options: ServerOpti
   addRoutes(app);
   let document: Promise<string> | undefined;
   app.decorate('openApiText', () => {
-    document ??= import('./openapi.ts').then(({ describeApi }) => describeApi(addRoutes));
+    document ??= import('./openapi.ts').then(({ describeApi }) => describeApi(newServer(log), addRoutes));
     return document;
   });
   consoleRoutes(app, console);

@@ -50,6 +50,11 @@ const listOf = ({ fileBytes }: Footprint) =>
     .map(([name, bytes]) => `${Math.round(bytes / 1_000)} kB ${name}`)
     .join('\n');
 
+async function startAgent(): Promise<void> {
+  agent = shoal('agent', 'run');
+  await waitFor('the agent', () => fetch(`http://${ip}:17420/livez`).catch(() => false), 90_000);
+}
+
 beforeAll(async () => {
   // Below the checkout, the bundle finds the packages that it does not contain.
   await mkdir(join(ROOT, '.cache'), { recursive: true });
@@ -57,8 +62,7 @@ beforeAll(async () => {
   await symlink(join(ROOT, 'bin'), join(root, 'bin'));
   await bundleAgent(join(root, 'dist'));
   await shoal('agent', 'init', '--name', 'a').footprint;
-  agent = shoal('agent', 'run');
-  await waitFor('the agent', () => fetch(`http://${ip}:17420/livez`).catch(() => false), 90_000);
+  await startAgent();
 });
 
 afterAll(async () => {
@@ -80,6 +84,15 @@ it('an agent loads no code and starts no thread for features that are not in use
   expect(totalKb(loaded), listOf(loaded)).toBeLessThan(BUDGET.agentCodeKb);
   expect(loaded.heapBytes / 2 ** 20).toBeLessThan(BUDGET.agentHeapMib);
   expect(loaded.threads).toBe(0);
+});
+
+it('the bundle has what the OpenAPI document needs', async () => {
+  await startAgent();
+  const token = (await readFile(join(root, 'data/admin.token'), 'utf8')).trim();
+  const response = await fetch(`http://${ip}:17420/v1/openapi.json`, { headers: { authorization: `Bearer ${token}` } });
+  expect(await response.json()).toEqual(JSON.parse(await readFile(join(ROOT, 'protocol/openapi.json'), 'utf8')));
+  agent?.child.kill('SIGUSR2');
+  await agent?.footprint;
 });
 
 /** In a cycle, a file that few commands load could use another one before that has run. */

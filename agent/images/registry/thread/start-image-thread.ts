@@ -126,6 +126,9 @@ function onDemand(run: Omit<RunOptions, 'onEvent'>, kept: Kept, idleMs: number):
       });
       await running.blobs.setMembers(kept.members);
       if (kept.caps !== undefined) await running.blobs.setCaps(kept.caps);
+      // Opening the store drops the blobs whose files were deleted or damaged in the meantime.
+      const found = new Set((await running.blobs.list()).map(({ digest }) => digest));
+      for (const { digest } of kept.summary.blobs) if (!found.has(digest)) onEvent({ type: 'removed', digest });
       return running;
     },
     async stopIfIdle(running) {

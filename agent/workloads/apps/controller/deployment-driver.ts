@@ -22,7 +22,7 @@ import { replacementsToStop } from '../core/deploy/replacements-to-stop.ts';
 import type { VersionVolumes, WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { readMoveOperation } from '../core/drains.ts';
 import { rolloutPolicyOf } from '../core/modes.ts';
-import { handovers, hasTakenOver } from '../core/moves/handovers.ts';
+import { HANDOVER_MS, handovers, hasTakenOver } from '../core/moves/handovers.ts';
 import { hasPrimary } from '../core/planned-stops.ts';
 import { dataStopReason } from '../core/rollout/data-stop-reason.ts';
 import { type ResolvedPolicy, resolvePolicy, stopFirstFields } from '../core/rollout/policy.ts';
@@ -50,6 +50,8 @@ const OPERATION_MS = 15 * 60_000;
 const FIRST_START_RESTARTS = 10;
 /** A container that restarted during a rollout must stay ready this long to be proven, because its version may keep crashing. */
 const RESTARTED_MS = 30_000;
+
+const PORTS_RECHECK_MS = 500;
 
 export interface DeploymentDriverDeps extends StepContext, WithVolumePlacement {
   readonly catalog: Catalog;
@@ -168,13 +170,13 @@ export class DeploymentDriver {
     if (await this.#recordEnded(state)) return;
 
     await this.#keepStopped(state);
-    const takenOver = await this.#takenOver(state);
+    const opening = await this.#stillOpening(state);
     const switchedAt = deployment.rollout?.switchedAt;
     const nowMs = switchedAt === undefined ? clock.nowMs() : nowSinceMs(clock, switchedAt);
     if (isRolling(deployment) && isSwitching(deployment.rollout, nowMs)) requeueAfter(SWITCH_SETTLE_MS);
     requeueAfter(readyTimes.nextMs(policy.minHealthyMs));
     if (activeRollout !== undefined) requeueAfter(readyTimes.nextMs(readyAfterRestartMs(policy)));
-    const plan = this.#planOf(state, takenOver, nowMs);
+    const plan = this.#planOf(state, opening, nowMs);
     const canStopFirst = await this.#placer.canStopFirst(state, plan);
     if (!canStopFirst) requeueAfter(RECHECK_MS);
     const removes = plan.actions.filter((action) => action.type === 'remove');
@@ -199,17 +201,19 @@ export class DeploymentDriver {
     return true;
   }
 
-  /** Returns the replacements of moving containers that need not wait for `minHealthyMs`. */
-  async #takenOver(state: DeploymentState): Promise<readonly ContainerId[]> {
-    const { view, hosts, readyTimes } = this.#deps;
-    const waiting = handovers(state, view.conditions()).filter(
-      ({ to }) => !readyTimes.hasBeenReady(to.id, state.policy.minHealthyMs),
+  /** Returns the replacements of moving containers that have been ready for `minHealthyMs`, but have yet to open their ports. */
+  async #stillOpening({ containers, policy }: DeploymentState): Promise<readonly ContainerId[]> {
+    const { view, hosts, readyTimes, requeueAfter } = this.#deps;
+    const due = handovers(containers, view.conditions()).filter(
+      ({ to }) => readyTimes.hasBeenReady(to.id, policy.minHealthyMs) && !readyTimes.hasBeenReady(to.id, HANDOVER_MS),
     );
-    const ports = await hosts.listeningPorts(waiting.flatMap(({ from, to }) => [from, to]));
-    return waiting.flatMap(({ from, to }) => (hasTakenOver(ports.get(from.id), ports.get(to.id)) ? to.id : []));
+    const ports = await hosts.listeningPorts(due.flatMap(({ from, to }) => [from, to]));
+    const opening = due.filter(({ from, to }) => !hasTakenOver(ports.get(from.id), ports.get(to.id)));
+    if (opening.length > 0) requeueAfter(PORTS_RECHECK_MS);
+    return opening.map(({ to }) => to.id);
   }
 
-  #planOf(state: DeploymentState, takenOver: readonly ContainerId[], nowMs: number): Plan {
+  #planOf(state: DeploymentState, opening: readonly ContainerId[], nowMs: number): Plan {
     const { view, clock, readyTimes } = this.#deps;
     const { app, deployment, operation, policy } = state;
     const { rollout } = deployment;
@@ -219,7 +223,7 @@ export class DeploymentDriver {
     return planStep(state, {
       volumesOf: (number) => this.#volumesOf(state, number),
       isProven: (c) => {
-        if (takenOver.includes(c.id)) return true;
+        if (opening.includes(c.id)) return false;
         // Only containers of this rollout count. Restarts of older containers may be long past, or requested by a user.
         const hasRestarted = c.restarts > 0 && c.operationId === state.activeRollout?.operation.id;
         return readyTimes.hasBeenReady(c.id, hasRestarted ? readyAfterRestartMs(policy) : policy.minHealthyMs);

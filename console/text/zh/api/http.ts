@@ -2,6 +2,7 @@ import type { http as english } from '../../../../protocol/messages/http.ts';
 
 export const http: Record<keyof typeof english, string> = {
   'http.field-ill-formed': '包含半个 UTF-16 代理对，这不是有效的 Unicode。请删除它，或发送完整的字符',
+  'http.too-many-bodies': '此地址同时发送的大请求过多。请在这些请求结束后重试。',
   'http.too-many-failures': '来自 {address} 的认证失败次数过多。请在 {seconds} 秒后重试。',
   'http.token-required': '请在“Authorization: Bearer TOKEN”中提供有效的 API 令牌。',
   'http.headers-too-large': '请求头过大。',

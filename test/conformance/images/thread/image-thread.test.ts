@@ -141,6 +141,17 @@ describe('the image thread', () => {
     expect(await taker.blobs.stats()).toMatchObject({ downloadedBytes: bytes.length });
   });
 
+  it('reports a blob that was lost while it did not run', async () => {
+    const { blobs } = await started({ idleMs: 1 });
+    const digest = await blobs.write(Buffer.from('a layer'));
+    await hasEnded();
+    await rm(join(directory, 'images/blobs'), { recursive: true });
+    const events: unknown[] = [];
+    blobs.onEvent((event) => events.push(event));
+    await blobs.touch([digest]);
+    expect(events).toEqual([{ type: 'removed', digest }]);
+  });
+
   it('keeps running while an upload is open', async () => {
     const { blobs } = await started({ idleMs: 1 });
     const { id } = await blobs.beginUpload();

@@ -76,23 +76,30 @@ describe('a drain', () => {
   });
 
   it.each([
-    ['listens on the same ports', {}, [80], true],
-    ['listens on no port', {}, [], false],
-    ['has a minHealthyMs of its own', { minHealthyMs: 2_000 }, [80], false],
-  ])('waits for minHealthyMs only if it must, with a replacement that %s', async (_, rollout, ports, isEarly) => {
+    ['once its replacement has opened the same ports', true, 8_000],
+    ['after a minute, if its replacement never opens them', false, 45_000],
+  ])('stops a container %s', async (_, isOpened, waitMs) => {
     await onMesh({ ...five, hosts: 2 }, async (mesh) => {
-      mesh.prober.listening = { ports, loopbackPorts: [] };
       await deployed(mesh, 1, deployOf('one', 1));
-      await mesh.run(1, { kind: 'app.put', stack: 'team', app: 'one', rollout });
-      await drain(mesh, 1, mesh.host(1).engine.containers.length > 0 ? 1 : 2);
+      const drained = mesh.host(1).engine.containers.length > 0 ? 1 : 2;
+      // The old container gets a pid of its own, by which the prober knows it.
+      const { engine } = mesh.host(drained);
+      const inspect = engine.inspect.bind(engine);
+      engine.inspect = (...args) => inspect(...args).then((container) => container && { ...container, pid: 2 });
+      const late = { ports: [] as number[], loopbackPorts: [] };
+      mesh.prober.listeningPorts = async (pid?: number) => (pid === 2 ? { ports: [80], loopbackPorts: [] } : late);
+      await drain(mesh, 1, drained);
       const ready = () =>
         mesh
           .host(1)
           .platform.containers({ app: 'one' })
           .filter((c) => c.ready).length;
-      await mesh.until('the replacement', () => onEngines(mesh, 'one').length === 2);
-      await mesh.advance(2_500);
-      expect(ready()).toBe(isEarly ? 1 : 2);
+      await mesh.until('the replacement', () => ready() === 2);
+      await mesh.advance(20_000);
+      expect(ready()).toBe(2);
+      if (isOpened) late.ports.push(80);
+      await mesh.advance(waitMs);
+      expect(ready()).toBe(1);
       await settledAt(mesh, 'one', 1);
     });
   });

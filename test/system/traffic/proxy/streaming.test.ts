@@ -49,7 +49,7 @@ it('streams an upload of 5 GB, without holding it in memory or on disk', {
   }
 });
 
-it('lets an HTTP/2 upload send 512 KiB in each round trip', async () => {
+it('lets an HTTP/2 upload send 256 KiB in each round trip', async () => {
   await world.apply([route('app', backendOf(await world.backend()))]);
   const socket = await world.connectTls('app.test', { ALPNProtocols: ['h2'] });
   onTestFinished(() => void socket.destroy());
@@ -62,7 +62,7 @@ it('lets an HTTP/2 upload send 512 KiB in each round trip', async () => {
   socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
   socket.write(settings + headers + Buffer.from('app.test').toString('hex'), 'hex');
   const increment = await waitFor('a WINDOW_UPDATE', () => /000004080000000001(.{8})/.exec(received)?.[1]);
-  expect(64 * 1_024 + Number.parseInt(increment, 16)).toBe(512 * 1_024);
+  expect(64 * 1_024 + Number.parseInt(increment, 16)).toBe(256 * 1_024);
 });
 
 it('answers Expect: 100-continue', async () => {
