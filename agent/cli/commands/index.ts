@@ -4,7 +4,7 @@ import type { CommandModule } from '../command-module.ts';
 type Entry = readonly [names: readonly string[], load: () => Promise<CommandModule>];
 
 /** All commands. Subcommands appear in help in this order. */
-export const commandEntries: readonly Entry[] = [
+const commandEntries: readonly Entry[] = [
   [['deploy'], async () => (await import('./workloads/deploy.ts')).deployCommands],
   [['up', 'stack'], async () => (await import('./stacks/stack.ts')).stackCommands],
   [['build'], async () => (await import('./stacks/build.ts')).buildCommands],
