@@ -72,12 +72,12 @@ async function measureIdleAgent(): Promise<void> {
     const eventLoopLagMs = await lagOf(cluster.host(2));
     const psMs: number[] = [];
     for (let run = 0; run < runs(11); run++) psMs.push(await measurePs(cluster.host(1)));
-    const ps = { medianMs: median(psMs), targetMs: 300 };
+    const ps = { medianMs: median(psMs), targetMs: 120 };
     const starts: Awaited<ReturnType<typeof measureStart>>[] = [];
     for (let run = 0; run < STARTS; run++) starts.push(await measureStart(cluster, cluster.host((run % HOSTS) + 1)));
     const livezMs = starts.map((start) => start.livezMs);
     const readyzMs = starts.map((start) => start.readyzMs);
-    const targets = { rssMiB: 160, cpuPercent: 2 };
+    const targets = { rssMiB: 150, cpuPercent: 1 };
     writeResults('agent', {
       hosts: HOSTS,
       containers: CONTAINERS,

@@ -91,6 +91,7 @@ describe('routes', () => {
     const open = (await permissions()).flatMap(([route, permission]) => (permission === 'public' ? route : []));
     expect(open.sort()).toEqual([
       'GET /',
+      'GET /assets/*',
       'GET /livez',
       'GET /readyz',
       'GET /v1/containers/:container/shells/:session/stream',
