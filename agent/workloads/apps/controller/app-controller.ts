@@ -27,7 +27,7 @@ export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithV
   readonly catalog: Catalog;
   readonly view: Pick<
     MeshView,
-    'containersOf' | 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'isWorker' | 'host'
+    'containersOf' | 'conditions' | 'liveHostIds' | 'intentOf' | 'memberIds' | 'nameOf' | 'isWorker' | 'host'
   > &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;

@@ -55,7 +55,10 @@ const PORTS_RECHECK_MS = 500;
 
 export interface DeploymentDriverDeps extends StepContext, WithVolumePlacement {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'memberIds' | 'nameOf' | 'isWorker' | 'host'> &
+  readonly view: Pick<
+    MeshView,
+    'conditions' | 'liveHostIds' | 'intentOf' | 'memberIds' | 'nameOf' | 'isWorker' | 'host'
+  > &
     RosterView;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
   readonly hosts: Pick<HostCalls, 'power' | 'listeningPorts'>;

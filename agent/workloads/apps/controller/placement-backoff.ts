@@ -39,6 +39,10 @@ export class PlacementBackoff {
     this.#clock = clock;
   }
 
+  get hasFailed(): boolean {
+    return this.#state.attempts > 0;
+  }
+
   /** Returns the time to wait before the next attempt. */
   waitMs(): number {
     return Math.max(0, this.#state.notBeforeMs - this.#clock.monotonicMs());

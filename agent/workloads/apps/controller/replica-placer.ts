@@ -35,7 +35,7 @@ const RETURN_CHECK_MS = 1_000;
 
 export interface ReplicaPlacerDeps extends StepContext {
   readonly catalog: Catalog;
-  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'host' | 'isWorker'>;
+  readonly view: Pick<MeshView, 'conditions' | 'liveHostIds' | 'intentOf' | 'host' | 'isWorker'>;
   readonly auctioneer: Pick<Auctioneer, 'place' | 'dryRun' | 'requestMachines'>;
   readonly operations: OperationWriter;
   readonly rollout: RolloutDriver;
@@ -60,6 +60,8 @@ export class ReplicaPlacer {
   #stopFirstOperationId: string | undefined;
   /** The hosts that were alive at the start of the last step. The view returns the same array until that set changes. */
   #alive: readonly HostId[] = [];
+  /** The labels and cordons of those hosts, as JSON. They are read only after a failed attempt. */
+  #intents: string | undefined;
   /** The hosts with usable volumes in the last plan that placed replicas. */
   #volumeHosts: readonly HostId[] = [];
   /** The containers that must leave their hosts, but found no other host in this step. */
@@ -99,9 +101,19 @@ export class ReplicaPlacer {
       this.#replacementBackoff.retryNow();
     }
     this.#alive = alive;
+    this.#retryIfHostsWereEdited();
     this.#pendingAwards.forget(app.uid, containers, alive);
     this.#deps.requeueAfter(this.#pendingAwards.leftMs);
     if (this.areMovesStuck) this.#deps.requeueAfter(this.#replacementBackoff.waitMs());
+  }
+
+  /** Shortens the backoff when a user has labelled or uncordoned a host, which may now accept the replicas. */
+  #retryIfHostsWereEdited(): void {
+    const backoffs = [this.#missingBackoff, this.#replacementBackoff].filter(({ hasFailed }) => hasFailed);
+    const before = this.#intents;
+    this.#intents =
+      backoffs.length > 0 ? JSON.stringify(this.#alive.map((id) => this.#deps.view.intentOf(id))) : undefined;
+    if (before !== undefined && before !== this.#intents) for (const backoff of backoffs) backoff.retrySoon();
   }
 
   /** Backs off after a failure that no operation is waiting on. */

@@ -162,7 +162,12 @@ describe('the restore of a mesh', () => {
         const { id: hostId } = mesh.host(1);
         await deployed(mesh, 1, { kind: 'volume.reset', stack: 'team', volume: 'cache', toHostId: hostId });
         await mesh.run(1, { kind: 'host.set', hostId, labels: { 'restored.team.files': 'true' } });
-        await mesh.until('the rest', () => replicasOf(mesh, 'cache').length + onEngines(mesh, 'files').length === 2);
+        // The label ends the backoff of the placement, which has grown to a minute.
+        await mesh.until(
+          'the rest',
+          () => replicasOf(mesh, 'cache').length + onEngines(mesh, 'files').length === 2,
+          10_000,
+        );
       });
       await onRestored(old, { backupId: first }, (mesh) =>
         mesh.until('the older data', () => rowOf(mesh, 'wiki') === 'first').then(() => {}),
