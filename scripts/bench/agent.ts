@@ -18,6 +18,8 @@ const HOSTS = 5;
 const CONTAINERS = 10;
 const STARTS = runs(5);
 const IDLE_SECONDS = isQuick ? 15 : 60;
+/** After a deploy, an agent collects its garbage once, and V8 finishes compiling. */
+const SETTLE_MS = 30_000;
 const LAG_MS = isQuick ? 5_000 : 30_000;
 const POLL_MS = 10;
 
@@ -65,6 +67,7 @@ async function measureIdleAgent(): Promise<void> {
     await shoal.deploy('resting', CONTAINERS);
     await shoal.settled('resting');
     await waitUntilAllAlive(cluster.hosts);
+    await delay(SETTLE_MS);
     const idle = await measureIdle(cluster.hosts, IDLE_SECONDS);
     // Measured after the idle period, because the first request for metrics starts an extra timer.
     await lagOf(cluster.host(2));
