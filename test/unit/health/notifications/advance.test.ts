@@ -93,6 +93,13 @@ it('folds the later effects of a loss into the message about its end', () => {
   expect(channel.state.alerts).toEqual([]);
 });
 
+it('lists a condition with its lost host, although it had appeared briefly without a cause', () => {
+  const missing = ofApp('database.replica-missing', 'shop', 'db');
+  const caused = { ...missing, hostId: 'H2' };
+  const channel = new Channel().pass(10, missing).pass(60).pass(60, lost, caused);
+  expect(channel.state.queue).toMatchObject([{ notification: { incidents: [lost, caused] } }]);
+});
+
 it.each([
   ['an app that has nothing to do with the host', 0, ofApp('app.down', 'wiki', 'web'), 40],
   ['an app that goes down after the message', 60, dbDown, 40],

@@ -66,6 +66,10 @@ function newAlert({ id, kind, message, at, stack, app, hostId }: Incident, situa
   return { ...alert, host: { name, apps: visible.slice(0, APPS_LISTED) } };
 }
 
+/** A condition can begin before its host is known to be down, or return with another host as its cause. */
+const withCause = (alert: TrackedAlert, hostId: string | undefined): TrackedAlert =>
+  hostId === undefined || alert.state === 'sent' ? alert : { ...alert, incident: { ...alert.incident, hostId } };
+
 function updated(alert: TrackedAlert, isPresent: boolean, { nowMs, lastLookMs, ageMs }: Situation): TrackedAlert {
   if (isFailure(alert)) return alert;
   const { endedMs, ...firing } = alert;
@@ -82,7 +86,7 @@ function updated(alert: TrackedAlert, isPresent: boolean, { nowMs, lastLookMs, a
 export function observe({ alerts: before, past }: DeliveryState, situation: Situation, maxBytes: number) {
   const { team } = situation;
   const incidents = situation.incidents.filter(({ isIncluded }) => !isIncluded);
-  const live = new Set(incidents.map(({ id }) => id));
+  const live = new Map(incidents.map((incident) => [incident.id, incident]));
   const lasting = new Set(situation.incidents.map(({ id }) => id));
   // A host that had shut down and is now lost is not back.
   const downHosts = new Set(incidents.filter(isHostDown).map(({ hostId }) => hostId));
@@ -94,6 +98,7 @@ export function observe({ alerts: before, past }: DeliveryState, situation: Situ
     alert.host !== undefined && !isPresent(alert) && downHosts.has(alert.incident.hostId);
   const alerts = before
     .filter((alert) => !isOutdated(alert))
+    .map((alert) => withCause(alert, live.get(alert.incident.id)?.hostId))
     .map((alert) => updated(alert, isPresent(alert), situation));
   const known = new Set(alerts.map(({ incident }) => incident.id));
   const done = new Set(past.map(({ id }) => id));
