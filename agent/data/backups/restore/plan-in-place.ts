@@ -49,7 +49,7 @@ import {
 import type { SavedStack } from './core/saved-stack.ts';
 import { imageCommandsOf } from './core/saved-stack.ts';
 import { volumeOfTarget } from './core/start-restore.ts';
-import { distinctApps, draftCopyOf, targetFor, usersOf } from './core/targets.ts';
+import { distinctApps, draftCopyOf, includesApp, isMisplaced, targetFor, usersOf } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
 import { placeTargets } from './place-targets.ts';
 import type { PlannedDatabase } from './plan-databases.ts';
@@ -113,18 +113,18 @@ export class InPlacePlanner {
     // The plan of the apps chooses the host of a volume that no app mounts now.
     const isFree = (target: RestoreTarget) =>
       !host && usersOf(records, [target]).length === 0 && !this.#isAvailable(target);
-    const { changes, companions, deployed } = this.#draftChanges(
-      placed,
-      placed.filter((target) => !isFree(target)),
-    );
+    const fixed = placed.filter((target) => !isFree(target));
+    const { changes, companions, deployed } = this.#draftChanges(placed, fixed);
     const options = { companions, ...(healthyDeadlineMs && { healthyDeadlineMs }) };
     const planOn = (view: CatalogView) =>
       definition && planSource({ ...deps, records: view }, saved, definition, options, this.#context);
-    const source = await planOn(draft.view);
+    const first = await planOn(draft.view);
+    const moved = first && !host ? this.#freeMisplaced(fixed, first.draft.view, changes) : [];
+    const source = moved.length > 0 ? await planOn(draft.view) : first;
     // Users want to see what changes for the apps that run now.
     const shown = deployed.length > 0 ? await planOn(overlay(draft.view, deployed)) : source;
     const volumes = placed.map((target) =>
-      source && isFree(target)
+      source && (isFree(target) || moved.includes(target))
         ? { ...target, hostId: plannedHostOf(source.draft.view, stack, source.hosts, target) ?? target.hostId }
         : target,
     );
@@ -165,6 +165,17 @@ export class InPlacePlanner {
         return { ...command, content: encodeRestore(deps, all) };
       },
     };
+  }
+
+  /** Lets the plan choose another host for each target that the restored apps could not mount, unless an app that stays mounts it. */
+  #freeMisplaced(targets: readonly RestoreTarget[], restored: CatalogView, { undeployed }: RestoreChanges) {
+    const { records, platform } = this.#deps;
+    const hosts = platform.hosts();
+    const misplaced = targets
+      .filter((target) => isMisplaced(restored, target, hosts))
+      .filter((target) => usersOf(records, [target]).every((app) => includesApp(undeployed, app)));
+    this.#draft.write(misplaced.map((target) => ({ key: copyKey(draftCopyOf(records, target)), value: undefined })));
+    return misplaced;
   }
 
   #isAvailable({ stack, volume }: RestoreTarget): boolean {
@@ -214,7 +225,10 @@ export class InPlacePlanner {
     };
     draft.write([
       ...switchWrites(draft.view, stack, switched, context),
-      ...targets.map((target) => volumeWrite(volumeOfTarget(records, target, timestamp(context)))),
+      ...targets
+        .map((target) => volumeOfTarget(records, target, timestamp(context)))
+        // The host that an earlier deploy has planned may not suit the restored apps.
+        .map(({ plannedHostId: _, ...volume }) => volumeWrite(volume)),
       ...targets
         .flatMap(({ stack, volume }) => copiesOf(records, stack, volume))
         .map((copy) => ({ key: copyKey(copy), value: undefined })),

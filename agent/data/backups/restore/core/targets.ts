@@ -2,19 +2,23 @@ import type { Message } from '../../../../../protocol/messages/template.ts';
 import type { BackedUpVolume, RestoredVolume } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import type { RestoreRequest } from '../../../../../protocol/schemas/data/backups/restore.ts';
 import type { RestoreTarget } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
+import type { Host } from '../../../../../protocol/schemas/foundation/host.ts';
 import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
+import { readCluster } from '../../../../foundation/hosts/core/clusters.ts';
 import { inventoryOf } from '../../../../stacks/deploys/core/inventory.ts';
 import { activation, currentCopy } from '../../../../storage/volumes/core/copies.ts';
 import { readDatabase } from '../../../../storage/volumes/core/database-owners.ts';
 import type { HostStates } from '../../../../storage/volumes/core/locations.ts';
 import { whyStranded } from '../../../../storage/volumes/core/locations.ts';
-import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
+import { linkedVolumes, usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
 import { hostNameOf } from '../../../../storage/volumes/core/start-operation.ts';
 import { databaseRecords } from '../../../../storage/volumes/records.ts';
 import { brokenRuleOf, targetOf } from '../../../../traffic/network/core/database-links.ts';
+import { refuseAsUnsuitable } from '../../../../workloads/placement/core/filter.ts';
+import { requirementOf } from '../../../../workloads/placement/core/requirement.ts';
 import { linksTo } from '../../../links/core/links.ts';
 
 type AppId = Pick<App, 'stack' | 'name'>;
@@ -52,6 +56,17 @@ export function whyTargetStranded(
   if (currentCopy(view, stack, name)?.hostId === hostId) return undefined;
   const others = all.flatMap((each) => (each === target ? [] : activation(view, draftCopyOf(view, each))));
   return whyStranded(overlay(view, others), { stack, name }, draftCopyOf(view, target), stateOf);
+}
+
+/** Checks whether the apps in `view` rule out the host of a target, or mount it together with a volume on another host. */
+export function isMisplaced(view: CatalogView, { stack, volume, hostId }: RestoreTarget, hosts: readonly Host[]) {
+  const host = hosts.find(({ id }) => id === hostId);
+  const linked = linkedVolumes(view, stack, volume);
+  if (linked.some((name) => (currentCopy(view, stack, name)?.hostId ?? hostId) !== hostId)) return true;
+  return usesOfAll(view, stack, linked).some(({ app, cluster, version }) => {
+    const selector = readCluster(view, cluster)?.selector ?? [];
+    return host && refuseAsUnsuitable(host, requirementOf(app, { cluster }, version, selector), selector);
+  });
 }
 
 /** Returns the volume that gets stored data. That of a database goes to its current volume, which an upgrade or an import has changed. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { backupIdOf } from '../../../../../protocol/ids.ts';
 import { deployed, deployOf, onMesh } from '../../../framework/agent-scenario.ts';
-import { context } from '../../../stacks/deploys/stack-scenario.ts';
+import { context, stackOn } from '../../../stacks/deploys/stack-scenario.ts';
 import { data, onlyReplica, otherThan, replicasOf, three } from '../../../storage/volumes/scenario.ts';
 import { scheduleOn } from '../schedule-scenario.ts';
 import { restoresOf, services, withBackup } from './scenario.ts';
@@ -134,6 +134,69 @@ it('does not separate a volume from the others of its replica, or from the host 
     await team.restore({ only: ['db'], host });
     await team.restore();
     expect([onlyReplica(mesh).host.name, replicasOf(mesh, 'all').length]).toEqual([host, 3]);
+  }));
+
+it('moves a volume off a worker that the restored app may not use', () =>
+  onMesh({ ...three, hosts: 2, workers: [2] }, async (mesh) => {
+    const queue = (spec = {}) => deployOf('queue', 2, { volumes: [{ ...data, sharing: 'per-replica' }], ...spec });
+    const rows = () => replicasOf(mesh, 'queue').map(({ host, files }) => `${host.number} ${files.get('row')}`);
+    const write = (value: string) => {
+      for (const { files } of replicasOf(mesh, 'queue')) files.set('row', value);
+    };
+    await deployed(mesh, 1, queue());
+    write('saved');
+    const team = restoresOf(mesh, 'team');
+    await team.backUp();
+    await deployed(mesh, 1, queue({ allowWorkers: true }));
+    await deployed(mesh, 1, { kind: 'volume.move', stack: 'team', volume: 'data@1', toHostId: mesh.host(2).id });
+    write('changed');
+    await team.restore({ isDataOnly: true });
+    expect(rows()).toEqual(['1 saved', '2 saved']);
+    write('changed');
+    await expect(team.start({ host: mesh.host(2).name })).rejects.toThrow('No host can take queue');
+    const undo = await team.restore();
+    expect(rows()).toEqual(['1 saved', '1 saved']);
+    await team.restore(undo);
+    expect(rows()).toEqual(['1 changed', '1 changed']);
+  }));
+
+it('brings volumes together that the restored app mounts together', () =>
+  onMesh(three, async (mesh) => {
+    await deployed(mesh, 1, deployOf('db', 1, { volumes: [data, { name: 'log', target: '/log' }] }));
+    onlyReplica(mesh).files.set('row', 'saved');
+    const team = restoresOf(mesh, 'team');
+    await team.backUp();
+    await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
+    const toHostId = otherThan(mesh, onlyReplica(mesh).host).id;
+    await deployed(mesh, 1, { kind: 'volume.move', stack: 'team', volume: 'log', toHostId });
+    onlyReplica(mesh).files.set('row', 'changed');
+    await team.restore();
+    expect(onlyReplica(mesh).files.get('row')).toBe('saved');
+  }));
+
+it('returns a volume to the host that the restored source requires', () =>
+  onMesh(three, async (mesh) => {
+    const stack = stackOn(mesh);
+    const on = (...numbers: number[]) => {
+      const names = [1, 2, 3].filter((number) => !numbers.includes(number)).map((number) => mesh.host(number).name);
+      const constraints = names.map((name) => `"node.hostname != ${name}"`);
+      return { db: `volumes: ["one:/data", "two:/log"], deploy: { placement: { constraints: [${constraints}] } }` };
+    };
+    const moveTo = async (number: number) => {
+      await stack.up(on(1, 2, 3));
+      await deployed(mesh, 1, { kind: 'volume.move', stack: 'shop', volume: 'one', toHostId: mesh.host(number).id });
+      await stack.up(on(number));
+    };
+    // The volumes remember the host of their first plan, which the backup excludes too.
+    await stack.up(on(1));
+    await moveTo(2);
+    onlyReplica(mesh).files.set('row', 'saved');
+    const shop = restoresOf(mesh, 'shop');
+    await shop.backUp();
+    await moveTo(3);
+    onlyReplica(mesh).files.set('row', 'changed');
+    await shop.restore();
+    expect([onlyReplica(mesh).host.number, onlyReplica(mesh).files.get('row')]).toEqual([2, 'saved']);
   }));
 
 it('restores and forks hand-made apps, with their secrets, networks and routes', () =>
