@@ -62,6 +62,7 @@ export async function runAdopt(session: Session, flags: AdoptFlags, name: string
     (project) => adoptableOf(project).length > 0 && !surroundings.adopted.includes(project.name),
   );
   const certificates = await api.list('listCertificates');
+  const hasAcme = (await api.call('getSettings')).acme !== undefined;
   const planOf = (project: Project): ProjectPlan => {
     const stack = flags.as === undefined ? project.stack : parseName(flags.as, 'stack');
     const edited = flags.from === undefined ? undefined : readEdited(flags.from);
@@ -71,7 +72,7 @@ export async function runAdopt(session: Session, flags: AdoptFlags, name: string
       edited,
       keepsProxy: flags.keepProxy,
     });
-    return { ...plan, notices: [...plan.notices, ...certificateNoticesOf(plan, surroundings, certificates)] };
+    return { ...plan, notices: [...plan.notices, ...certificateNoticesOf(plan, surroundings, certificates, hasAcme)] };
   };
   const plans = (name === undefined ? open : [findProject(open, local, name)]).map(planOf);
   const [plan] = plans;

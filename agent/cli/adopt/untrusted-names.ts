@@ -10,6 +10,7 @@ export function certificateNoticesOf(
   { source, request }: ProjectPlan,
   { host }: Surroundings,
   certificates: readonly Certificate[],
+  hasAcme: boolean,
 ): StackNotice[] {
   const { proxy } = request;
   const own = (source.loaded.document?.apps ?? []).flatMap(({ routes = [] }) => routes);
@@ -23,8 +24,11 @@ export function certificateNoticesOf(
   );
   if (names.length === 0) return [];
   const when = proxy?.stops === false ? `once ${proxy.container.name} has stopped` : 'at first';
+  const order = hasAcme
+    ? 'Otherwise Shoal orders one after the switch'
+    : 'Or let Shoal order one after the switch: shoal setting set acme --email ADDRESS';
   const detail =
     `${names.join(', ')} will have no trusted certificate ${when}. Upload the old one: shoal cert set NAME --cert-file FILE --key-file FILE. ` +
-    'The migration guide shows where Traefik and Caddy keep it. Or let Shoal order one after the switch: shoal setting set acme --email ADDRESS';
+    `The migration guide shows where Traefik and Caddy keep it. ${order}`;
   return [{ level: 'warning', detail }];
 }
