@@ -1,10 +1,13 @@
 import { ShoalError } from '../../../../protocol/errors.ts';
+import type { HostId } from '../../../../protocol/ids.ts';
+import { parseResolvedImage } from '../../../../protocol/image-reference.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { DatabaseRecord, HighAvailability } from '../../../../protocol/schemas/data/database.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { StepScope, Steps } from '../../../foundation/operations/step-scope.ts';
 import { failureOf, type StepOptions } from '../../../foundation/operations/steps.ts';
+import { pullImage } from '../../../images/registry/image-tasks.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import {
   etcdVolumeOf,
@@ -62,6 +65,21 @@ export async function outputOf(deps: DatabasesDeps, step: StepScope, container: 
   for await (const bytes of deps.tasks.exec(server, command, undefined, step.signal))
     text = `${text}${Buffer.from(bytes)}`.slice(0, OUTPUT_LENGTH);
   return text.trim();
+}
+
+/** Pulls an image before the database stops, so that the pull does not add to the outage. Workers take no such tasks. */
+export async function prePull(
+  { view }: DatabasesDeps,
+  steps: Steps,
+  hostIds: readonly HostId[],
+  resolvedImage = '',
+): Promise<void> {
+  const image = parseResolvedImage(resolvedImage);
+  if (image === undefined) return;
+  const members = hostIds.filter((hostId) => !view.isWorker(hostId));
+  await steps.all(
+    members.map((hostId) => [`pull-image ${view.nameOf(hostId)}`, (step) => step.onHost(hostId, pullImage, image)]),
+  );
 }
 
 /** Returns the deploy of a database's replicas. */
@@ -167,6 +185,9 @@ export async function toSingleServer(
   const chosen = await steps.step('choose-replica', async (step) => {
     const { record, version } = currentOf(deps, id);
     if (record.ha === undefined) return undefined;
+    const primary = mode === 'first' ? undefined : holderOf(containersOf(deps, id), 'primary');
+    // This conversion is also the way out of a broken cluster, so a failed pull is left to the deploy.
+    if (primary) await failureOf(prePull(deps, step, [primary.hostId], record.ha.base.resolvedImage));
     return { ...(await chooseSurvivor(deps, step, id, mode)), base: record.ha.base, number: version.number };
   });
   const stop = async (step: StepScope, survivor: Survivor) => {

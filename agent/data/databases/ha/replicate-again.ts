@@ -6,7 +6,7 @@ import { type DatabaseId, fullNameOf } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
 import { buildHaImage } from './build-image.ts';
 import { currentOf, toReplicated, toSingleServer } from './conversion.ts';
-import { checkServer } from './convert-database.ts';
+import { checkServer, prepareHosts } from './convert-database.ts';
 
 /**
  * Makes a database highly available again, after its data was replaced on a single server. The cluster, its credentials and its
@@ -28,6 +28,7 @@ export async function replicateAgain(
       const { resolvedImage } = currentOf(deps, id).version;
       return resolvedImage && resolvedImage === before.base.resolvedImage ? before : buildHaImage(deps, inner, id);
     });
+    await prepareHosts(deps, step, id, ha);
     await toReplicated(deps, step, id, ha);
   }
   const failure = await failureOf(convert());

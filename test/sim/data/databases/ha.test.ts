@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { dataSinceOf } from '../../../../agent/storage/volumes/core/copies.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -29,6 +31,36 @@ it(
     expect(await convert(db, true)).toBeUndefined();
     expect(patroni.replicas.map(({ files }) => files.get('rows'))).toEqual(['new', 'new', 'new']);
   }),
+);
+
+it(
+  'pulls the image of the replicas while the server still runs, and leaves that alone if a pull fails',
+  withHaDatabase(
+    async (db, _, mesh) => {
+      const [server] = db.servers;
+      const pulls: boolean[] = [];
+      let isFailing = true;
+      for (const { engine } of mesh.hosts) {
+        const pull = engine.pull.bind(engine);
+        engine.pull = async (...request) => {
+          await new Promise<void>((resolve) => mesh.clock.after(5_000, resolve));
+          pulls.push(db.servers.some(({ image }) => image === server?.image));
+          if (isFailing) throw new ShoalError('image-not-found', verbatim('no space left'));
+          return pull(...request);
+        };
+      }
+      const containers = () => mesh.host(1).platform.containers({ stack: 'team', app: 'db' });
+      const before = containers();
+      expect(await convert(db, true)).toContain('no space left');
+      expect(containers()).toEqual(before);
+
+      isFailing = false;
+      pulls.length = 0;
+      expect(await convert(db, true)).toBeUndefined();
+      expect(pulls).toEqual([true, true, true]);
+    },
+    { ha: false },
+  ),
 );
 
 const problemsOf = ({ platform }: MemoryHost) => platform.problems.find().map(({ kind }) => kind);
