@@ -52,6 +52,7 @@ export interface NetworkControllerDeps extends WithExtensions {
   readonly subnets: Pick<WorkerSubnets, 'ensure'>;
   readonly catalog: Catalog;
   readonly view: Pick<MeshView, 'recordOf' | 'liveHostIds' | 'isWorker'>;
+  readonly mesh: { hasCaughtUpOnce(): boolean };
   readonly hostChanges: HostChanges;
   readonly hosts: NetworkHosts;
   readonly nat: Pick<NatPaths, 'changed' | 'settings' | 'resume'>;
@@ -78,6 +79,11 @@ export class NetworkController implements NetworkHandle {
   readonly #waiters = new Set<() => void>();
   readonly #stopped = new AbortController();
   #previous: Partial<HostSettings> | undefined;
+  /**
+   * Whether the endpoints on other hosts are unknown, as after a boot. A proxy would then respond with 503, while a closed port
+   * makes clients try another host.
+   */
+  #lacksEndpoints = false;
   #tunnel: { readonly peers: readonly Peer[]; readonly mtu: number } = { peers: [], mtu: Number.POSITIVE_INFINITY };
   /** Undefined when they must be computed again. */
   #settings: HostSettings | undefined;
@@ -231,6 +237,7 @@ export class NetworkController implements NetworkHandle {
     this.#failingSinceMs ??= this.#deps.clock.monotonicMs();
     try {
       await this.#reconcile(signal);
+      if (this.#lacksEndpoints) return { requeueAfterMs: RETRY_MS };
       return { requeueAfterMs: Math.ceil(this.#statusDueMs - this.#deps.clock.monotonicMs()) };
     } catch (error) {
       this.#problem = messageOfError(error);
@@ -246,12 +253,15 @@ export class NetworkController implements NetworkHandle {
     // While the network service is down, the proxy must still follow the endpoints.
     const status = await reading.catch((error: unknown) => this.#applied?.status ?? Promise.reject(error));
     if (this.#previous === undefined) {
-      const { containers = [], apps = [], ...previous } = (await dataplane.lastState(signal)) ?? {};
+      const last = await dataplane.lastState(signal);
+      const { containers = [], apps = [], ...previous } = last ?? {};
+      this.#lacksEndpoints = last === undefined;
       desired.resume({ containers, apps });
       this.#previous = previous;
       this.#deps.nat.resume(this.#previous.nat);
       this.#publicDns = this.#previous.publicDns;
     }
+    this.#lacksEndpoints &&= !this.#deps.mesh.hasCaughtUpOnce();
     const self = await subnets.ensure({ publicKey: status.publicKey, mtu: status.mtu, port: tunnelPort });
     const isCurrent =
       self.subnet === this.#settings?.subnet &&
@@ -261,9 +271,10 @@ export class NetworkController implements NetworkHandle {
     this.#settings = settings;
     const changes = desired.takeChanges();
     const [keys, gateway] = [changes.map(([key]) => key), gatewayOf(settings.subnet)];
+    const serving = this.#lacksEndpoints ? [] : this.#extensions;
     const [kernel, ...extensions] = await Promise.allSettled([
       reading.then(() => this.#send(settings, changes, status, signal)),
-      ...this.#extensions.map((extension) => extension.apply?.(desired.apps, keys, gateway, signal)),
+      ...serving.map((extension) => extension.apply?.(desired.apps, keys, gateway, signal)),
     ]);
     // A proxy that is down sends no traffic, so it must not hold up starts and stops.
     if (kernel.status === 'fulfilled') {

@@ -1,6 +1,7 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import type { SubnetRecord } from '../../../protocol/schemas/traffic/network.ts';
+import { isDown } from '../../foundation/hosts/core/placed-container.ts';
 import type { HostChanges } from '../../foundation/hosts/host-changes.ts';
 import type { MeshView } from '../../foundation/hosts/mesh-view.ts';
 import { type Controllers, watch } from '../../foundation/lib/controllers/controller.ts';
@@ -16,7 +17,10 @@ const STARTING_CHECK_MS = 500;
 export interface NetworkHostsDeps {
   readonly dataplane: Dataplane;
   readonly subnets: SubnetAllocator;
-  readonly view: Pick<MeshView, 'host' | 'zoneOf' | 'directAddressOf' | 'isWorker' | 'witnessIds'>;
+  readonly view: Pick<
+    MeshView,
+    'host' | 'zoneOf' | 'directAddressOf' | 'isWorker' | 'witnessIds' | 'effectiveStatusOf'
+  >;
   readonly hostId: HostId;
   readonly hostRecordChanged: () => void;
   readonly hostChanges: HostChanges;
@@ -93,8 +97,10 @@ export class NetworkHosts {
     const { view, isTunnelDown } = this.#deps;
     const { hostId } = allocation;
     const [record, isSilent] = [view.host(hostId)?.record, this.#isSilent(hostId)];
+    // A returning host is alive before its new record arrives. The old one lists containers and roles that may have ended.
+    const isOutdated = isSilent || isDown(view.effectiveStatusOf(hostId).hostStatus);
     // A host that has not reported since this agent started keeps its traffic for as long as it responds.
-    const isDegraded = record !== undefined && (isSilent || isTunnelDown(hostId) || record.engine.state !== 'ready');
+    const isDegraded = record !== undefined && (isOutdated || isTunnelDown(hostId) || record.engine.state !== 'ready');
     const condition = isSilent && this.#prober.isUnreachable(hostId) ? 'lost' : isDegraded ? 'standby' : 'up';
     const isWorker = view.isWorker(hostId);
     const address = view.directAddressOf(hostId);

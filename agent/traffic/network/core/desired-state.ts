@@ -53,7 +53,7 @@ export interface NetworkHost {
   readonly address: string | undefined;
   /**
    * - `up`: its containers get traffic.
-   * - `standby`: its agent, engine or tunnel is down, but the host responds. Its containers get traffic only if their app has no others.
+   * - `standby`: its agent, engine or tunnel is down or its record is outdated, but the host responds. Its containers get traffic only if their app has no others.
    * - `lost`: it does not respond, and its containers get no traffic.
    */
   readonly condition: 'up' | 'standby' | 'lost';

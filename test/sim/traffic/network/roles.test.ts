@@ -9,10 +9,12 @@ import { msg, verbatim } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
+import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { begin, deployed, deployOf, drain, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
 import { kindsOn } from '../../health/notifications/alert-scenario.ts';
 import { scenario } from '../../stacks/deploys/stack-scenario.ts';
+import { boot, cutPower } from '../../storage/standbys/scenario.ts';
 
 const roles = [
   { name: 'primary', http: { port: 8008 } },
@@ -161,6 +163,40 @@ describe('the name of a role', () => {
       expect(leadsTo([next])).toBe(true);
       expect(conflicts()).toEqual([]);
     }),
+  );
+
+  it.each([0, 200])('stays with the new primary while the old host boots, and is alone for %i ms', (aloneMs) =>
+    withDatabase(async ({ on, promote, primaries, leadsTo }, mesh) => {
+      await mesh.run(1, { kind: 'app.put', ...db, onHostLoss: { replace: 'never', afterMs: 0 } });
+      await mesh.run(1, { kind: 'route.put', ...db, host: 'db.test', targetPort: 80 });
+      const [host, next] = [mesh.host(3), on(2)];
+      await promote(on(3));
+      cutPower(mesh, host);
+      primaries.clear();
+      primaries.add(next.address);
+      await mesh.advance(30_000);
+      // The runtime directories are in memory.
+      host.dataplane.model = undefined;
+      host.proxy.state = undefined;
+
+      const faults = new Set<string>();
+      const proxiedBy = ({ proxy }: MemoryHost) => proxy.state?.routes[0]?.backend.endpoints;
+      const stop = mesh.clock.every(2, () => {
+        if (!leadsTo([next], [1, 2])) faults.add('the role has moved');
+        const isRunning = host.engine.containers.some(({ state }) => state === 'running');
+        for (const each of mesh.hosts) {
+          if (proxiedBy(each)?.length === 0) faults.add(`${each.name} serves the route without endpoints`);
+          if (proxiedBy(each)?.length === 3 && !isRunning) faults.add(`${each.name} routes to a dead container`);
+        }
+      });
+      if (aloneMs > 0) mesh.partition([3], [1, 2]);
+      await boot(mesh, host);
+      await mesh.advance(aloneMs);
+      mesh.heal();
+      await mesh.until('all replicas', () => mesh.hosts.every((each) => proxiedBy(each)?.length === 3));
+      stop();
+      expect([...faults]).toEqual([]);
+    })(),
   );
 
   it(
