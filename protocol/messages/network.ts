@@ -1,6 +1,7 @@
 /** English templates for the messages of `agent/traffic/network`. */
 export const network = {
   'network.starting': 'The container network is starting.',
+  'network.slow': 'A change to the container network takes too long. Check the load and the disk of this host.',
   'network.lan-on-worker':
     'A worker host cannot join the macvlan network "{network}". Deploy the app to a cluster of full members.',
   'network.lan-exhausted':

@@ -112,7 +112,7 @@ export class NetworkController implements NetworkHandle {
     return this.#applied;
   }
 
-  /** Why the last failed round failed. */
+  /** Why the last round failed. After one that succeeded, only a round that hangs can be the problem. */
   get problem(): Message {
     return this.#problem;
   }
@@ -237,6 +237,7 @@ export class NetworkController implements NetworkHandle {
     this.#failingSinceMs ??= this.#deps.clock.monotonicMs();
     try {
       await this.#reconcile(signal);
+      this.#problem = msg('network.slow');
       if (this.#lacksEndpoints) return { requeueAfterMs: RETRY_MS };
       return { requeueAfterMs: Math.ceil(this.#statusDueMs - this.#deps.clock.monotonicMs()) };
     } catch (error) {

@@ -48,14 +48,14 @@ export async function signIn(site: Site, origin: string): Promise<string[]> {
   return cookies;
 }
 
-/** Places an order twice a second, without waiting for the one before. A failed order has no id. */
+/** Places an order twice a second, without waiting for the one before. A failed order has no id, and is printed. */
 export function keepOrdering(site: Site) {
   const orders: { readonly sentAtMs: number; readonly endedAtMs: number; readonly id: string | undefined }[] = [];
   const pending = new Set<Promise<unknown>>();
   const timer = setInterval(() => {
     const sentAtMs = Date.now();
     const sent: Promise<unknown> = order(site)
-      .catch(() => undefined)
+      .catch((error: unknown) => void console.log(new Date(sentAtMs), String(error).replace(/\s+/g, ' ').slice(-160)))
       .then((id) => pending.delete(sent) && orders.push({ sentAtMs, endedAtMs: Date.now(), id }));
     pending.add(sent);
   }, ORDER_INTERVAL_MS);

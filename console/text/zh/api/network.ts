@@ -2,6 +2,7 @@ import type { network as english } from '../../../../protocol/messages/network.t
 
 export const network: Record<keyof typeof english, string> = {
   'network.starting': '容器网络正在启动。',
+  'network.slow': '容器网络的变更耗时过长。请检查此主机的负载和磁盘。',
   'network.lan-on-worker': '工作主机无法加入 macvlan 网络“{network}”。请将应用部署到由完整成员组成的集群。',
   'network.lan-exhausted': '网络“{network}”在 {range} 中没有空闲地址。请移除其中的容器，或使用更大的范围重新创建它。',
   'network.lan-slice-exhausted':
