@@ -1,4 +1,5 @@
 import { clearCache } from '../store/resource.ts';
+import { replaceUrl } from '../store/router.ts';
 import { signIn, signOut } from '../store/session.ts';
 import { t } from '../text/text.ts';
 import { call, open } from './client.ts';
@@ -51,8 +52,7 @@ export async function finishOidc(): Promise<void> {
   const { flow = '', hash } = JSON.parse(sessionStorage.getItem(OIDC_KEY) ?? '{}');
   const query = location.search;
   sessionStorage.removeItem(OIDC_KEY);
-  history.replaceState(null, '', '/');
-  location.replace(hash || '#/');
+  replaceUrl(`/${hash || '#/'}`);
   adoptToken(await call('finishOidcSignIn', { body: { flow, query } }));
 }
 

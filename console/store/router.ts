@@ -11,9 +11,14 @@ export function goTo(link: string): void {
   location.hash = link;
 }
 
+/** Changes the URL and the route in one step, without a navigation or a history entry. */
+export function replaceUrl(url: string): void {
+  history.replaceState(null, '', url);
+  route.value = parseRoute(location.hash);
+}
+
 /** Updates the query of the current URL without adding a history entry. */
 export function setQuery(changes: Readonly<Record<string, string | undefined>>): void {
   const { parts, query } = route.peek();
-  history.replaceState(null, '', linkTo(parts, { ...Object.fromEntries(query), ...changes }));
-  route.value = parseRoute(location.hash);
+  replaceUrl(linkTo(parts, { ...Object.fromEntries(query), ...changes }));
 }

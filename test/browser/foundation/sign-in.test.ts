@@ -5,7 +5,7 @@ import Provider from 'oidc-provider';
 import { TOTP } from 'otpauth';
 import type { Page } from 'playwright-core';
 import ssh2 from 'ssh2';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { createApi } from '../../../agent/daemon/api.ts';
 import { listConsoleFiles } from '../../../agent/daemon/console-files.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
@@ -67,6 +67,12 @@ beforeAll(async () => {
   url = await api.listen({ port: 0, host: '127.0.0.1' });
   await startProvider();
   ({ page, errors } = await openPage(cleanup.use(await openBrowser())));
+});
+
+// A timeout names only what the test waited for. What the page shows instead tells which step of a sign-in has failed.
+afterEach(async ({ task }) => {
+  if (task.result?.state === 'fail')
+    process.stderr.write(`${page.url()}\n${await page.locator('body').innerText()}\n${errors}\n`);
 });
 
 afterAll(() => cleanup.disposeAsync());
