@@ -18,16 +18,25 @@ const LEAD_IN = /(,? with:?|, run:?|, use:?) $/;
 /** A long text is cut in different places in a message and in its parameter, so only its start is searched. */
 const START_LENGTH = 40;
 
+/** A command is run, but a link is used. */
+const beforeLink = (text: string): string =>
+  text
+    .replace(/\brun(?=:? $)/, 'use')
+    .replace(/\bRun(?=:? $)/, 'Use')
+    .replace(/运行(?=[： ]?$)/, '使用');
+
 function proseParts(text: string): MessagePart[] {
   const parts: MessagePart[] = [];
   let end = 0;
   for (const { 0: match, index, groups: { quoted, bare, noun = '', id = '' } = {} } of text.matchAll(TOKEN)) {
     const before = text.slice(end, index);
     end = index + match.length;
+    // Chinese has spaces around an ID, but none between its own words.
+    if (id !== '' && /^\p{sc=Han}+ \p{sc=Han}/u.test(noun + text.slice(end))) end += 1;
     const command = quoted ?? bare;
     const link = command && commandLink(command);
     const isLast = /^(\.|\n|$)/.test(text.slice(end));
-    parts.push({ type: 'text', text: link && isLast ? before.replace(LEAD_IN, ': ') : before });
+    parts.push({ type: 'text', text: link ? beforeLink(isLast ? before.replace(LEAD_IN, ': ') : before) : before });
     if (command === undefined) parts.push({ type: 'id', text: noun, id });
     else parts.push(link ? { type: 'link', text: command, link } : { type: 'code', text: command });
   }

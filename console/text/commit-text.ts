@@ -7,6 +7,9 @@ const en = {
   image: 'Image',
   imageHint: 'REPOSITORY:TAG in the mesh. An existing tag is moved to the new image.',
   saved: 'Saved so far:',
+  uploadDescription: 'Replaces a file of the same name. Only a file in a volume outlasts the container.',
+  path: 'Path in the container',
+  pathHint: 'A directory, or the full name of the file, such as /www/uploads/logo.svg.',
 };
 
 const zh: typeof en = {
@@ -15,7 +18,10 @@ const zh: typeof en = {
   image: '镜像',
   imageHint: '网格中的 REPOSITORY:TAG。已有的标签会指向新镜像。',
   saved: '已保存：',
+  uploadDescription: '同名文件会被替换。只有卷中的文件在容器被替换后仍会保留。',
+  path: '容器内的路径',
+  pathHint: '目录，或文件的完整路径，例如 /www/uploads/logo.svg。',
 };
 
-/** Works like `t`, for the dialog that saves a container as an image, which is not part of the first load. */
+/** Works like `t`, for the dialogs that save a container as an image and upload a file to it, which are not part of the first load. */
 export const commitText = (key: keyof typeof en): string => ({ en, zh })[language.value][key];

@@ -98,7 +98,7 @@ const zh: typeof en = {
   noDeploys: '尚未部署任何内容',
   hasOverrides: '在来源之外更改的设置：{count} 项',
   current: '当前',
-  by: '由 {user}',
+  by: '由 {user} 发起',
   took: '耗时 {time}',
   changes: '变更',
   noChanges: '此次部署没有更改来源。',

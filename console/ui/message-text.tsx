@@ -5,7 +5,9 @@ import { type MessagePart, messageParts } from '../format/message-parts.ts';
 import { linkTo } from '../store/link.ts';
 import { detailText, t } from '../text/text.ts';
 
-export const linkLabel = ({ label, name = '' }: CommandLink): string => t(label, { name });
+/** Names a link after its page, and after the control to use there: `shop/db › Import dump`. */
+export const linkLabel = ({ label, name = '', control }: CommandLink): string =>
+  control === undefined ? t(label, { name }) : `${name || t(label)} › ${t(control)}`;
 
 function viewOf(part: MessagePart) {
   switch (part.type) {

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import type { Problem } from '../../protocol/schemas/foundation/common.ts';
+import { formatField } from '../format/name.ts';
 import type { MessageKey } from '../text/messages.ts';
 import { t, titleOf } from '../text/text.ts';
 import { Icon } from './icon.tsx';
@@ -37,6 +38,10 @@ const steps: Readonly<Record<string, MessageKey>> = {
 const nextStep = ({ code, retryable }: Problem): MessageKey =>
   steps[code] ?? (retryable ? 'next.retry' : 'next.agentLog');
 
+/** The detail of a failed schema validation only lists the errors again, by their JSON pointers. */
+const repeatsErrors = ({ codedDetail, errors }: Problem): boolean =>
+  errors !== undefined && /^http\.invalid-(body|path|query)$/.test(codedDetail?.code ?? '');
+
 /** Shows an error with its details and a suggested next step. The request's ID is shown only as the thing to search a log for. */
 export function ProblemBox({ problem, children }: ProblemBoxProps) {
   const step = nextStep(problem);
@@ -45,14 +50,16 @@ export function ProblemBox({ problem, children }: ProblemBoxProps) {
       <Icon name="warning" />
       <div class="grow">
         <strong title={[problem.code, problem.instance].join(' ').trim()}>{titleOf(problem)}</strong>
-        <p class="lines">
-          <MessageText of={problem} />
-        </p>
+        {!repeatsErrors(problem) && (
+          <p class="lines">
+            <MessageText of={problem} />
+          </p>
+        )}
         {problem.errors !== undefined && (
           <ul>
             {problem.errors.map((error) => (
               <li key={error.pointer}>
-                <code>{error.pointer}</code> <MessageText of={error} />
+                <b title={error.pointer}>{formatField(error.pointer)}</b> <MessageText of={error} />
               </li>
             ))}
           </ul>

@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+import { buffer } from 'node:stream/consumers';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createApi } from '../../../agent/daemon/api.ts';
@@ -6,7 +8,15 @@ import type { Api } from '../../../agent/foundation/http/typed.ts';
 import { silentLog } from '../../../agent/foundation/lib/log.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import { brokenRules, chooseInUserMenu, openBrowser, openPage, signIn, type Theme } from '../../framework/browser.ts';
+import {
+  brokenRules,
+  chooseAction,
+  chooseInUserMenu,
+  openBrowser,
+  openPage,
+  signIn,
+  type Theme,
+} from '../../framework/browser.ts';
 import { fakeProblem } from '../../framework/fake-problem.ts';
 import { ADMIN_TOKEN } from '../../framework/platform-fake.ts';
 import { fillRows } from '../../framework/rows.ts';
@@ -594,6 +604,29 @@ it('saves a container as an image, and shows why that failed', async () => {
   await page.close();
 });
 
+it('uploads a file to a container, as an archive that tar reads', async () => {
+  const name = `${'徽标'.repeat(20)}.svg`;
+  let received: string[] = [];
+  mesh.containerFiles.upload = async (_container, { path }, file) => {
+    const input = await buffer(file);
+    received = [path, execFileSync('tar', ['-xzOf', '-', name], { input, encoding: 'utf8' })];
+    return { files: 1, sizeBytes: 6 };
+  };
+  const { page, visit, errors } = await openSignedIn();
+  await visit('containers/CONTAINER/events');
+  await chooseAction(page, 'Upload a file');
+  const dialog = page.getByRole('dialog');
+  await dialog
+    .getByLabel('File', { exact: true })
+    .setInputFiles({ name, mimeType: 'image/svg+xml', buffer: Buffer.from('<svg/>') });
+  await dialog.getByLabel('Path in the container').fill('/www/uploads');
+  await dialog.getByRole('button', { name: 'Upload' }).click();
+  await dialog.waitFor({ state: 'hidden' });
+  expect(received).toEqual(['/www/uploads', '<svg/>']);
+  expect(errors).toEqual([]);
+  await page.close();
+});
+
 it('searches, exports and verifies the audit log', async () => {
   mesh.audit.record({ actor: 'ann', action: 'deleteApp', target: '/old-shop', result: 'succeeded' });
   mesh.audit.record({ actor: 'mallory', action: 'deleteApp', target: '/old-shop', result: 'denied' });
@@ -929,7 +962,7 @@ it('shows and focuses an invalid field on submit, even in a collapsed section', 
   const fold = page.locator('summary').filter({ hasText: 'Placement' });
   await fold.click();
   await page.locator('[name=maxPerHost]').fill('many');
-  await page.getByText('/spec/maxPerHost').waitFor();
+  await page.getByText('max per host', { exact: true }).waitFor();
   await fold.click();
   await page.getByRole('button', { name: 'Deploy', exact: true }).click();
   await expect.poll(() => page.evaluate('document.activeElement.name')).toBe('maxPerHost');

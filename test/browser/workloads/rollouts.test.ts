@@ -91,7 +91,7 @@ it('pauses and aborts a rollout, which restores the previous version', async () 
 
 it('rolls back to the previous version', async () => {
   await page.goto(`${proxy.url}/#/apps/shop/web`);
-  await region(/ v2 /).waitFor();
+  await region(/^v2 · /).waitFor();
   await page.getByRole('button', { name: 'Roll back' }).click();
   const dialog = page.getByRole('dialog');
   expect(await dialog.getByLabel('Version').locator('option').first().textContent()).toBe('v1');

@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
 import { commandLink } from '../../../console/format/command-link.ts';
 import { messageParts } from '../../../console/format/message-parts.ts';
+import { formatField } from '../../../console/format/name.ts';
 import { translate } from '../../../console/text/zh/index.ts';
 import { formatMessage, type Message, msg, toDetail, verbatim } from '../../../protocol/messages/message.ts';
 import { problemKinds } from '../../../protocol/problem-kinds.ts';
+import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 
 const id = `op_${'0'.repeat(26)}`;
 
@@ -21,11 +23,12 @@ it.each([
     `Operation ${id} is running. Wait for it with "shoal op watch ${id}".`,
     `[id Operation] is running. Wait for it: [#/operations/${id}].`,
   ],
-  [`操作 ${id} 正在运行。请用“shoal op ls”查看。`, '[id 操作] 正在运行。请用[#/operations]查看。'],
+  [`操作 ${id} 正在运行。请用“shoal op ls”查看。`, '[id 操作]正在运行。请用[#/operations]查看。'],
   ['Remove the link first with: shoal db unlink shop/db shop', 'Remove the link first: [#/apps/shop/db]'],
   ['It is failing (see shoal logs shop/web): no', 'It is failing (see [#/apps/shop/web/logs]): no'],
   ['To delete it, run: shoal stack rm shop --purge', 'To delete it, run: [code shoal stack rm shop --purge]'],
   ['Run `shoal db show STACK/NAME`.', 'Run [code shoal db show STACK/NAME].'],
+  ['Run `shoal db ha shop/db --off`, and try again.', 'Use [#/apps/shop/db], and try again.'],
   ['Check it with shoal doctor or remove it.', 'Check it with [code shoal doctor] or remove it.'],
   ['Put x-shoal under a service.', 'Put x-shoal under a service.'],
 ])('shows %s', (text, shown) => expect(show(text)).toBe(shown));
@@ -48,3 +51,36 @@ it('has a screen for the next step of each problem, unless it needs a terminal',
   const steps = Object.values(problemKinds).map(([, next]) => next.replace('{}', 'shop/web'));
   expect(steps.filter((next) => !commandLink(next) && !/^(ssh|shoal (adopt|doctor)) /.test(next))).toEqual([]);
 });
+
+it.each([
+  ['db ha shop/db', '#/apps/shop/db', 'link.haOn'],
+  ['db ha shop/db --off --force', '#/apps/shop/db', 'link.haOff'],
+  ['db import', '#/apps?tab=databases', 'link.import'],
+  ['volume rm STACK/VOLUME', '#/volumes', 'volume.delete'],
+  ['restart shop', '#/stacks/shop', 'kind.restart'],
+  ['stack env rm shop NAME', '#/stacks/shop/variables', 'link.variables'],
+  ['stack deploy shop --git URL', '#/deploy-stack/shop', 'link.redeploy'],
+  ['setting set smtp --ca-file', '#/settings?tab=notifications', undefined],
+])('links shoal %s to its control', (command, href, control) => {
+  const link = commandLink(`shoal ${command}`);
+  expect([link?.href, link?.control]).toEqual([href, control]);
+});
+
+it.each([
+  ['a flag that the console lacks', 'stack transfer --force'],
+  ['a value that the user needs', 'restore shop --only db --at 12:00'],
+  ['files of the client', 'stack deploy'],
+])('keeps a command with %s', (_, command) => expect(commandLink(`shoal ${command}`)).toBeUndefined());
+
+it('has a page for each declared resource', () => {
+  const commands = resourceKinds.map(
+    ({ name, collection }) => `shoal ${collection ? `${collection.command} ls` : `setting show ${name}`}`,
+  );
+  expect(commands.filter((command) => !commandLink(command))).toEqual([]);
+});
+
+it.each([
+  ['/spec/memoryReservationBytes', 'memory reservation'],
+  ['/spec/ports/0/hostPort', 'ports › #1 › host port'],
+  ['/spec/env/apiKeyMs', 'env › apiKeyMs'],
+])('names the field %s', (pointer, name) => expect(formatField(pointer)).toBe(name));

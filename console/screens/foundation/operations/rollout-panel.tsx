@@ -11,6 +11,7 @@ import { MessageText } from '../../../ui/message-text.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { Badge } from '../../../ui/status.tsx';
+import { useVersionName } from '../../workloads/apps/use-app-data.ts';
 import { type RolloutProps, TrafficDialog } from './traffic-dialog.tsx';
 
 const tones: Readonly<Record<RolloutView['phase'], Tone>> = {
@@ -24,6 +25,8 @@ const tones: Readonly<Record<RolloutView['phase'], Tone>> = {
 export function RolloutPanel(props: RolloutProps) {
   const { stack, app, cluster, operationId, rollout } = props;
   const { phase, from, to, strategy, batch, open, proven, paused, stopFirst, codedStopFirst, reverting } = rollout;
+  const nameOfVersion = useVersionName({ stack, name: app });
+  const names = { from: nameOfVersion(from.version), to: nameOfVersion(to) };
   const actions: readonly RolloutAction[] =
     phase === 'holding'
       ? ['continue', 'abort']
@@ -40,13 +43,13 @@ export function RolloutPanel(props: RolloutProps) {
         isDanger={action === 'abort'}
         onSubmit={() => call('actOnRollout', { params: { stack, app, action }, body: { cluster, operationId } })}
       >
-        <p>{t(`rollout.${action}Description`, { from: from.version, to })}</p>
+        <p>{t(`rollout.${action}Description`, names)}</p>
       </ActionDialog>
     ));
   };
   return (
     <Panel
-      title={t('rollout.title', { from: from.version, to })}
+      title={t('rollout.title', names)}
       actions={
         <>
           <Badge tone={tones[phase]}>{t(`rollout.phase.${phase}`)}</Badge>
@@ -86,18 +89,18 @@ export function RolloutPanel(props: RolloutProps) {
           [t('rollout.batch'), batch],
           [t('rollout.open'), open],
           [t('rollout.proven'), proven],
-          ...trafficFacts(rollout),
+          ...trafficFacts(rollout, names.to),
         ]}
       />
     </Panel>
   );
 }
 
-function trafficFacts(rollout: RolloutView): readonly (readonly [string, string])[] {
+function trafficFacts(rollout: RolloutView, to: string): readonly (readonly [string, string])[] {
   const percent = newVersionPercent(rollout);
   const matches = (['header', 'cookie'] as const)
     .filter((kind) => rollout.traffic?.[kind] !== undefined)
     .map((kind) => [t(`traffic.${kind}`), writeMatch(rollout.traffic?.[kind])] as const);
   const share = percent === undefined ? t('traffic.equal') : `${percent}%`;
-  return [[t('traffic.title', { to: rollout.to }), share], ...matches];
+  return [[t('traffic.title', { to }), share], ...matches];
 }

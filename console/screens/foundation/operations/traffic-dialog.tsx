@@ -6,6 +6,7 @@ import { parseMatch, parsePercent, writeMatch } from '../../../format/traffic.ts
 import { t } from '../../../text/text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
+import { useVersionName } from '../../workloads/apps/use-app-data.ts';
 import { PairRows } from '../../workloads/fields/common-rows.tsx';
 
 /** Identifies a rollout, and holds its state. */
@@ -22,6 +23,7 @@ export function TrafficDialog({ stack, app, cluster, operationId, rollout }: Rol
   const [percent, setPercent] = useState(String(rollout.traffic?.weight ?? ''));
   const [header, setHeader] = useState(writeMatch(rollout.traffic?.header));
   const [cookie, setCookie] = useState(writeMatch(rollout.traffic?.cookie));
+  const nameOfVersion = useVersionName({ stack, name: app });
   const weight = parsePercent(percent);
   const isValid = weight !== undefined || percent.trim() === '';
   const traffic = {
@@ -31,7 +33,7 @@ export function TrafficDialog({ stack, app, cluster, operationId, rollout }: Rol
   };
   return (
     <ActionDialog
-      title={t('traffic.title', { to: rollout.to })}
+      title={t('traffic.title', { to: nameOfVersion(rollout.to) })}
       action={t('action.save')}
       canSubmit={isValid}
       onSubmit={() =>

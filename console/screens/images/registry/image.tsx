@@ -1,6 +1,7 @@
 import { isDigest } from '../../../../protocol/digest.ts';
 import type { BlobLocation, ImageDetail } from '../../../../protocol/schemas/images/image.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
+import { formatRepository } from '../../../format/image.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useItem } from '../../../store/resource.ts';
 import { storageText } from '../../../text/storage-text.ts';
@@ -33,7 +34,7 @@ export function ImageScreen({ repository, reference }: ImageScreenProps) {
         crumbs={
           <>
             <a href={linkTo(['images'])}>{t('nav.images')}</a> /{' '}
-            <a href={linkTo(['images', repository])}>{repository}</a>
+            <a href={linkTo(['images', repository])}>{formatRepository(repository)}</a>
           </>
         }
         title={tag ?? (image.value?.tags.join(', ') || reference.slice(0, 19))}

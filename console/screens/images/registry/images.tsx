@@ -1,5 +1,6 @@
 import type { Repository } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
+import { formatRepository } from '../../../format/image.ts';
 import { SectionHead } from '../../../shell/section-head.tsx';
 import { linkTo } from '../../../store/link.ts';
 import { canReadMesh } from '../../../store/permissions.ts';
@@ -50,7 +51,9 @@ function RepositoryList({ search }: { readonly search: string }) {
   return (
     <ResourceView of={result}>
       {(repositories) => {
-        const found = repositories.filter(({ name }) => name.toLowerCase().includes(search));
+        const found = repositories
+          .filter(({ name }) => name.toLowerCase().includes(search))
+          .sort((a, b) => formatRepository(a.name).localeCompare(formatRepository(b.name)));
         return (
           <Panel title={t('images.repositories')} isFlush>
             {found.length > 0 && (
@@ -77,7 +80,7 @@ const columns = (): readonly Column<Repository>[] => [
     label: t('images.repository'),
     cell: ({ name, isBase }) => (
       <span class="row">
-        <a href={linkTo(['images', name])}>{name}</a>
+        <a href={linkTo(['images', name])}>{formatRepository(name)}</a>
         {isBase && <BaseBadge />}
       </span>
     ),

@@ -1,6 +1,7 @@
 import type { Image } from '../../../../protocol/schemas/images/image.ts';
 import type { Repository } from '../../../../protocol/schemas/images/registry-storage.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
+import { formatRepository } from '../../../format/image.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useItem, useList } from '../../../store/resource.ts';
 import { lineageText } from '../../../text/lineage-text.ts';
@@ -23,7 +24,7 @@ export function RepositoryScreen({ name }: { readonly name: string }) {
     <>
       <PageHead
         crumbs={<a href={linkTo(['images'])}>{t('nav.images')}</a>}
-        title={name}
+        title={formatRepository(name)}
         subtitle={repository.value && summaryOf(repository.value)}
         actions={repository.value !== undefined && <RepositoryActions repository={repository.value} />}
       />

@@ -1,4 +1,5 @@
 import { useCallback, useEffect, useLayoutEffect, useReducer, useRef, useState } from 'preact/hooks';
+import type { AppName } from '../../../store/lists.ts';
 import type { LogStream } from '../../../store/log-stream.ts';
 import { language, t } from '../../../text/text.ts';
 import { LogRowView } from './log-row.tsx';
@@ -14,13 +15,14 @@ interface LogListProps {
   readonly stream: LogStream;
   readonly hasTimes: boolean;
   readonly hasNames: boolean;
+  readonly ofApp?: AppName | undefined;
   readonly merged?: MergedApps | undefined;
   readonly isFollowed: boolean;
   readonly onFollow: (isFollowed: boolean) => void;
 }
 
 /** A virtualized log list. It follows the end until the user scrolls up, and then counts the new lines. */
-export function LogList({ stream, hasTimes, hasNames, merged, isFollowed, onFollow }: LogListProps) {
+export function LogList({ stream, hasTimes, hasNames, ofApp, merged, isFollowed, onFollow }: LogListProps) {
   void stream.version.value;
   const { rows, evicted, total } = stream.buffer;
   const ref = useRef<HTMLDivElement>(null);
@@ -90,6 +92,7 @@ export function LogList({ stream, hasTimes, hasNames, merged, isFollowed, onFoll
                 row={row}
                 hasTimes={hasTimes}
                 hasNames={hasNames}
+                ofApp={ofApp}
                 merged={merged}
                 isOpen={opened.px.has(row.seq)}
                 onToggle={opened.toggle}

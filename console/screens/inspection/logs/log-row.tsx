@@ -2,9 +2,11 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { extraNameIn } from '../../../../protocol/extra-containers.ts';
 import type { LogLine, LogMissing } from '../../../../protocol/schemas/inspection/logs.ts';
 import { formatDateTime } from '../../../format/time.ts';
+import type { AppName } from '../../../store/lists.ts';
 import type { LogRow } from '../../../store/log-buffer.ts';
 import { language, t } from '../../../text/text.ts';
 import { MessageText } from '../../../ui/message-text.tsx';
+import { VersionName } from '../../workloads/apps/use-app-data.ts';
 import { Coloured } from './coloured.tsx';
 import { appLabel, asJson, dayAndTime, looksLikeJson, type MergedApps, replicaColour, rowPart } from './row-text.ts';
 
@@ -13,6 +15,8 @@ interface LogRowProps {
   readonly hasTimes: boolean;
   /** Prefixes each line with its replica and host, for logs of several containers. */
   readonly hasNames: boolean;
+  /** The app of all lines. Without it, they do not name their version. */
+  readonly ofApp?: AppName | undefined;
   /** Prefixes each line with its app. */
   readonly merged?: MergedApps | undefined;
   readonly isOpen: boolean;
@@ -43,7 +47,7 @@ function MissingRow({ missing: { container, hostName, code, at, ...reason } }: {
 
 type LineRowProps = LogRowProps & { readonly seq: number; readonly line: LogLine };
 
-function LineRow({ seq, line, hasTimes, hasNames, merged, isOpen, onToggle, onMeasure }: LineRowProps) {
+function LineRow({ seq, line, hasTimes, hasNames, ofApp, merged, isOpen, onToggle, onMeasure }: LineRowProps) {
   const { at, text, stream, replica, version, hostName, isCut } = line;
   const origin = line.source ?? (stream === 'stderr' ? stream : undefined);
   const app = merged && appLabel(line, merged);
@@ -64,8 +68,8 @@ function LineRow({ seq, line, hasTimes, hasNames, merged, isOpen, onToggle, onMe
         {app && <span class={`source source-${app.colour}`}>{app.text}</span>}
         {hasNames && (
           <span class={`source source-${replicaColour(line)}`}>
-            #{replica} {version !== undefined && `v${version} `}
-            {hostName} {extraNameIn(line.container)}
+            #{replica} {ofApp && version !== undefined && <VersionName {...ofApp} version={version} />} {hostName}{' '}
+            {extraNameIn(line.container)}
           </span>
         )}
         {origin !== undefined && <span class="origin">{origin}</span>}

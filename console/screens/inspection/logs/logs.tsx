@@ -78,6 +78,7 @@ export function LogsView({ source, name, replicas, hasExtras = false }: LogsView
             stream={stream}
             hasTimes={hasTimes}
             hasNames={replicas !== undefined || hasExtras}
+            ofApp={'app' in source ? source : undefined}
             merged={'apps' in source ? source : undefined}
             isFollowed={isFollowed}
             onFollow={setFollowed}

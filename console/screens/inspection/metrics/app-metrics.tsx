@@ -8,6 +8,7 @@ import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
 import { Empty } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
+import { useVersionName } from '../../workloads/apps/use-app-data.ts';
 import { UsageCharts } from './metrics.tsx';
 import { chosenRange, Limitations, RangeChoice } from './range-choice.tsx';
 import { ReplicaMetrics } from './replica-metrics.tsx';
@@ -24,13 +25,14 @@ export function AppMetricsView({ app, containers }: { readonly app: App; readonl
   const result = useItem('getAppMetrics', { params, query: range.query, pollMs: range.pollMs });
   const { value: routes = [] } = useRoutes(params);
   const { value: operations = [] } = useOperations({ ...params, limit: OPERATIONS_MAX });
+  const nameOfVersion = useVersionName(app);
   const deploys = operations.flatMap((operation) => {
     const { id, kind, createdAt } = operation;
     const atMs = Date.parse(createdAt);
     const isShown =
       deployKinds.includes(kind) && atMs > range.sinceMs && (range.preset !== undefined || atMs < range.untilMs);
-    return isShown && 'appUid' in operation && operation.appUid === app.uid
-      ? [{ id, createdAt, atMs, label: `v${operation.version}` }]
+    return isShown && 'appUid' in operation && operation.appUid === app.uid && operation.version !== undefined
+      ? [{ id, createdAt, atMs, label: nameOfVersion(operation.version) }]
       : [];
   });
   return (

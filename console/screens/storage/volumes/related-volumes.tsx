@@ -3,6 +3,7 @@ import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import type { AppName } from '../../../store/lists.ts';
 import { detailText, t } from '../../../text/text.ts';
 import { Icon } from '../../../ui/icon.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import { stillRespondsWarning } from './still-responds-warning.ts';
 import { useVolumes, volumeName } from './use-volumes.ts';
@@ -21,7 +22,7 @@ export function VolumeProblem({ volume }: { readonly volume: Volume }) {
       <Icon name="warning" />
       <div class="grow">
         <strong>{volumeLink(volume)}</strong>
-        <p class="lines">{detailText(volume) || t(`volume.status.${status}`)}</p>
+        <p class="lines">{detailText(volume) ? <MessageText of={volume} /> : t(`volume.status.${status}`)}</p>
       </div>
     </div>
   );

@@ -1,5 +1,6 @@
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { AppAddress } from '../../../../protocol/schemas/traffic/network.ts';
+import { formatNetwork } from '../../../format/name.ts';
 import type { AppName } from '../../../store/lists.ts';
 import { useItem } from '../../../store/resource.ts';
 import { t } from '../../../text/text.ts';
@@ -30,6 +31,7 @@ export function AppNetwork({ app, containers }: { readonly app: AppName; readonl
             {hasHttp && <LazyAccessLog app={app} />}
             <AddressPanel appAddress={appAddress} containers={containers} />
             <EndpointsPanel
+              {...app}
               endpoints={appAddress.endpoints.map((one) => ({
                 ...one,
                 hostName: hostNames.get(one.hostId) ?? one.hostId,
@@ -67,7 +69,7 @@ function AddressPanel({
                 ({ name, endpoints }) => [`${name}.${app}`, holdersOf(endpoints) || t('replicaRole.noHolder')] as const,
               ),
               [t('deploy.endpointMode'), t(`deploy.endpointMode.${appAddress.endpointMode ?? 'vip'}`)],
-              [t('network.tab.networks'), networks.map(({ name }) => name).join(', ')],
+              [t('network.tab.networks'), networks.map(({ name }) => formatNetwork(name)).join(', ')],
             ]}
           />
           <p class="muted small wrap">{t('appAddress.namesHint', { app })}</p>

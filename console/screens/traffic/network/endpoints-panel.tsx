@@ -2,15 +2,18 @@ import { localShareOf } from '../../../../protocol/local-share.ts';
 import type { AppEndpoint } from '../../../../protocol/schemas/traffic/network.ts';
 import type { RouteEndpoint } from '../../../../protocol/schemas/traffic/route.ts';
 import { linkTo } from '../../../store/link.ts';
+import type { AppName } from '../../../store/lists.ts';
 import { t } from '../../../text/text.ts';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
+import { useVersionName } from '../../workloads/apps/use-app-data.ts';
 
 const breakerTones = { closed: 'ok', 'half-open': 'warn', open: 'bad' } as const;
 
 /** Lists the replicas that receive the traffic of an app or a route. */
-export function EndpointsPanel({ endpoints }: { readonly endpoints: readonly RouteEndpoint[] }) {
+export function EndpointsPanel({ stack, app, endpoints }: AppName & { readonly endpoints: readonly RouteEndpoint[] }) {
+  const nameOfVersion = useVersionName({ stack, name: app });
   const totalWeight = endpoints.reduce((sum, { weight }) => sum + weight, 0);
   const share = ({ weight }: AppEndpoint): string => `${Number(((100 * weight) / (totalWeight || 1)).toFixed(1))}%`;
   const breakerColumn: Column<RouteEndpoint> = {
@@ -30,7 +33,7 @@ export function EndpointsPanel({ endpoints }: { readonly endpoints: readonly Rou
     { label: t('column.address'), cell: ({ address }) => <span class="mono">{address}</span> },
     {
       label: t('column.version'),
-      cell: ({ version, isCanary }) => `v${version}${isCanary ? ` · ${t('endpoint.canary')}` : ''}`,
+      cell: ({ version, isCanary }) => `${nameOfVersion(version)}${isCanary ? ` · ${t('endpoint.canary')}` : ''}`,
     },
     { label: t('endpoint.share'), isNumber: true, cell: share },
     ...(endpoints.some(({ localWeight }) => localWeight !== undefined) ? zoneColumns : []),

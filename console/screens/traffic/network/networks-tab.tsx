@@ -1,5 +1,6 @@
 import type { Network } from '../../../../protocol/schemas/traffic/network.ts';
 import { call } from '../../../api/client.ts';
+import { formatNetwork } from '../../../format/name.ts';
 import { linkTo } from '../../../store/link.ts';
 import { refresh, useList } from '../../../store/resource.ts';
 import { egressText } from '../../../text/egress-text.ts';
@@ -62,7 +63,7 @@ const AppLinks = ({ apps }: Pick<Network, 'apps'>) => (
 );
 
 const columns = (): readonly Column<Network>[] => [
-  { label: t('form.name'), cell: (network) => <strong>{nameOf(network)}</strong> },
+  { label: t('form.name'), cell: (network) => <strong title={network.name}>{formatNetwork(nameOf(network))}</strong> },
   { label: t('network.kind'), cell: kindOf },
   { label: egressText('egress'), isOptional: true, cell: (network) => network.allowList && <AllowList of={network} /> },
   { label: t('nav.apps'), cell: ({ apps }) => (apps.length === 0 ? '–' : <AppLinks apps={apps} />) },

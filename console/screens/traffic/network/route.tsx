@@ -74,7 +74,7 @@ export function RouteScreen({ stack, app, id }: AppName & { readonly id: string 
             </div>
             {route.protocol === 'http' && <LazyRouteMetrics route={route} />}
             {route.protocol === 'http' && <PoliciesPanel route={route} />}
-            <EndpointsPanel endpoints={route.endpoints} />
+            <EndpointsPanel stack={stack} app={app} endpoints={route.endpoints} />
             {route.protocol === 'http' && <LazyAccessLog app={route} route={route} />}
           </div>
         </>

@@ -152,7 +152,7 @@ function View({ app, containers, view }: ViewProps) {
       {view === 'overview' && <OverviewTab app={app} containers={containers} />}
       {view === 'configuration' && <ConfigurationTab app={app} containers={containers} />}
       {view === 'variables' && <VariablesTab app={app} />}
-      {view === 'shell' && <ShellTab containers={containers} />}
+      {view === 'shell' && <ShellTab app={app} containers={containers} />}
       {view === 'placement' && <PlacementTab app={app} containers={containers} />}
       {view === 'network' && <AppNetwork app={name} containers={containers} />}
       {view === 'logs' && <ContainerChoice replicas={containers} hasAll />}

@@ -6,6 +6,7 @@ import type { HealthSpec, StoredSpec, Version } from '../../../../protocol/schem
 import { call } from '../../../api/client.ts';
 import { formatCpu } from '../../../format/cpu.ts';
 import { memoryText } from '../../../format/memory.ts';
+import { formatNetwork } from '../../../format/name.ts';
 import { writePorts, writeVolume } from '../../../format/rules.ts';
 import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';
@@ -21,6 +22,7 @@ import { SpecFields } from '../deploy/spec-fields.tsx';
 import { AppSettings } from './app-settings.tsx';
 import { ClusterChoice, OverrideNote } from './edit/edit-notes.tsx';
 import { type AppEditor, useAppEdits } from './edit/use-app-edits.ts';
+import { useVersionName } from './use-app-data.ts';
 import { YamlPanel } from './yaml-panel.tsx';
 
 /** Edits the deployed version in place, shows it as YAML, and offers to change the app's policies or to delete it. */
@@ -61,6 +63,7 @@ export function ConfigurationTab({
 
 function Spec({ editor }: { readonly editor: AppEditor }) {
   const { app, version } = editor;
+  const nameOfVersion = useVersionName(app);
   return (
     <>
       <ClusterChoice editor={editor} />
@@ -70,7 +73,7 @@ function Spec({ editor }: { readonly editor: AppEditor }) {
           <SpecFields {...editor} app={{ stack: app.stack, app: app.name }} isEmbedded />
         </>
       ) : (
-        <Panel title={t('version.spec', { version: version.number })}>
+        <Panel title={t('version.spec', { version: nameOfVersion(version.number) })}>
           <Facts facts={fieldsOf(version).filter(([, value]) => value)} />
         </Panel>
       )}
@@ -93,7 +96,7 @@ function fieldsOf(version: Version): readonly (readonly [string, string | undefi
     [t('deploy.health'), healthText(spec.health ?? {})],
     [t('replicaRole.many'), spec.roles?.map((role) => `${role.name}: ${healthText(role)}`).join(', ')],
     [appText('ports'), writePorts(spec.ports ?? [])],
-    [t('network.tab.networks'), spec.networks?.map(({ name }) => name).join(', ')],
+    [t('network.tab.networks'), spec.networks?.map(({ name }) => formatNetwork(name)).join(', ')],
     [t('nav.volumes'), spec.volumes?.map(writeVolume).join(', ')],
     [appText('files'), spec.files?.map(({ path }) => path).join(', ')],
     [logText('sources'), [...(spec.logFiles ?? []), ...(spec.devLog ? [DEV_LOG] : [])].join(', ')],

@@ -53,8 +53,7 @@ export function DeploymentPanel(props: DeploymentPanelProps) {
       )}
       <Panel
         title={t(isGlobal ? 'app.inClusterGlobal' : 'app.inCluster', {
-          cluster,
-          version: nameOfVersion(version),
+          version: cluster === 'default' ? nameOfVersion(version) : `${cluster} · ${nameOfVersion(version)}`,
           replicas,
         })}
         isFlush

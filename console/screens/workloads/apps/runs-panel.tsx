@@ -17,6 +17,7 @@ import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 import { LazyLogs } from '../../inspection/logs/lazy-logs.tsx';
+import { VersionName } from './use-app-data.ts';
 
 const linkToRun = ({ stack, app, id }: Run): string => linkTo(['apps', stack, app], { run: id });
 
@@ -61,7 +62,7 @@ const columns = (): readonly Column<Run>[] => [
   { label: t('run.one'), cell: (run) => <a href={linkToRun(run)}>{run.id}</a> },
   { label: t('column.state'), cell: ({ state }) => <Status tone={runTones[state]}>{t(`run.state.${state}`)}</Status> },
   { label: t('run.exitCode'), isNumber: true, cell: ({ exitCode }) => exitCode ?? '–' },
-  { label: t('column.version'), cell: ({ version }) => `v${version}` },
+  { label: t('column.version'), cell: (run) => <VersionName {...run} /> },
   { label: t('run.attempts'), cell: ({ attempts }) => attempts.map(({ hostName }) => hostName).join(', ') || '–' },
   { label: t('column.created'), cell: ({ createdAt }) => <Age at={createdAt} /> },
   {

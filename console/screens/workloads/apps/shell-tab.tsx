@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { ShellTicket } from '../../../../protocol/schemas/inspection/shell.ts';
+import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { call } from '../../../api/client.ts';
 import { DraftStore } from '../../../store/draft-store.ts';
 import { useAsync } from '../../../store/resource.ts';
@@ -9,6 +10,7 @@ import { appText } from '../../../text/app-text.ts';
 import { Empty, Loading } from '../../../ui/panel.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { ShellView } from '../../inspection/terminal/shell.tsx';
+import { useVersionName } from './use-app-data.ts';
 
 interface OpenedSession {
   readonly sessionId: string;
@@ -19,7 +21,8 @@ interface OpenedSession {
 const sessions = new DraftStore<string>();
 
 /** Opens a shell in a running replica at once. The URL holds the replica, so a rollout does not move the user to another one. */
-export function ShellTab({ containers }: { readonly containers: readonly Container[] }) {
+export function ShellTab({ app, containers }: { readonly app: App; readonly containers: readonly Container[] }) {
+  const nameOfVersion = useVersionName(app);
   const running = containers
     .filter(({ phase }) => phase === 'running')
     .sort((a, b) => b.version - a.version || a.replica - b.replica);
@@ -42,7 +45,7 @@ export function ShellTab({ containers }: { readonly containers: readonly Contain
           onChange={({ currentTarget }) => setQuery({ in: currentTarget.value, session: '' })}
         >
           {[...new Set([...running, container])].map(({ id: value, replica, version, hostName }) => (
-            <option key={value} value={value}>{`#${replica} · v${version} · ${hostName}`}</option>
+            <option key={value} value={value}>{`#${replica} · ${nameOfVersion(version)} · ${hostName}`}</option>
           ))}
         </select>
       </label>

@@ -2,7 +2,7 @@ import { deployOfVersion } from '../../../../protocol/deploy-history.ts';
 import type { AppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
-import { useOperations, useStack, useStacks, useVersions } from '../../../store/lists.ts';
+import { type AppName, useOperations, useStack, useStacks, useVersions } from '../../../store/lists.ts';
 import { stackPageText } from '../../../text/stack-page-text.ts';
 import { isAppOperation } from '../../foundation/operations/subject.tsx';
 
@@ -20,7 +20,7 @@ export function useCurrentVersions({ stack, name, deployments, latestVersion }: 
 }
 
 /** Names each version of an app after the deploy of its stack that made it, such as `Deploy 7`. Any other is `v3`. */
-export function useVersionName({ stack, name }: App): (version: number) => string {
+export function useVersionName({ stack, name }: Pick<App, 'stack' | 'name'>): (version: number) => string {
   const { value: versions = [] } = useVersions({ stack, app: name });
   const deploys = useStack(stack).value?.deploys ?? [];
   return (number) => {
@@ -29,6 +29,10 @@ export function useVersionName({ stack, name }: App): (version: number) => strin
     return deploy ? stackPageText('deploy', { number: deploy.number }) : `v${number}`;
   };
 }
+
+/** Shows the name of one version. */
+export const VersionName = ({ stack, app, version }: AppName & { readonly version: number }): string =>
+  useVersionName({ stack, name: app })(version);
 
 /** Checks whether the source of the app's stack has created the app. */
 export function useIsFromSource({ stack, name }: App): boolean {

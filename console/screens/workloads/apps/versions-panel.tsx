@@ -57,6 +57,7 @@ export function VersionsPanel({ app }: { readonly app: App }) {
                     key={version.number}
                     name={name}
                     to={version.number}
+                    nameOf={nameOfVersion}
                     others={versions.map(({ number }) => number).filter((number) => number !== version.number)}
                   />
                 )}
@@ -116,14 +117,14 @@ function columns(
               {t('version.deploy')}
             </a>
           </IfAllowed>
-          {!deployed.has(number) && <DeleteVersion app={app} number={number} />}
+          {!deployed.has(number) && <DeleteVersion app={app} number={number} name={nameOf(number)} />}
         </span>
       ),
     },
   ];
 }
 
-function DeleteVersion({ app, number }: { readonly app: App; readonly number: number }) {
+function DeleteVersion({ app, number, name }: { readonly app: App; readonly number: number; readonly name: string }) {
   const onDelete = async (): Promise<void> => {
     await call('deleteVersion', { params: { stack: app.stack, app: app.name, number } });
     refresh('listVersions');
@@ -131,7 +132,7 @@ function DeleteVersion({ app, number }: { readonly app: App; readonly number: nu
   return (
     <DeleteButton
       deletes="version.delete"
-      title={t('version.deleteTitle', { version: number })}
+      title={t('version.deleteTitle', { version: name })}
       description={t('version.deleteDescription')}
       onDelete={onDelete}
     />
@@ -144,10 +145,11 @@ interface DiffProps {
   readonly name: { readonly stack: string; readonly app: string };
   readonly to: number;
   readonly others: readonly number[];
+  readonly nameOf: (version: number) => string;
 }
 
 /** Compares a version with another one, by default the previous version. */
-function Diff({ name, to, others }: DiffProps) {
+function Diff({ name, to, others, nameOf }: DiffProps) {
   const chosen = Number(route.value.query.get('against') ?? to - 1);
   const from = others.find((number) => number === chosen) ?? others[0] ?? to;
   const result = useItem('diffVersions', { params: { ...name, from, to }, topics: ['apps'] });
@@ -160,7 +162,7 @@ function Diff({ name, to, others }: DiffProps) {
   const hasVariables = result.value?.changes.some((change) => ENV_PATH.test(JSON.stringify(change)));
   return (
     <Panel
-      title={t('version.diff', { from, to })}
+      title={t('version.diff', { from: nameOf(from), to: nameOf(to) })}
       actions={
         <>
           {hasVariables && <ShowValues isShown={isShown} onChange={setShown} />}
@@ -172,7 +174,7 @@ function Diff({ name, to, others }: DiffProps) {
             >
               {others.map((number) => (
                 <option key={number} value={String(number)}>
-                  {`${t('version.against')} v${number}`}
+                  {`${t('version.against')} ${nameOf(number)}`}
                 </option>
               ))}
             </select>

@@ -6,16 +6,18 @@ import { Panel } from '../../../ui/panel.tsx';
 import { writeYaml } from '../deploy/yaml.ts';
 import { ShowValues } from './show-values.tsx';
 import { MASK, specDocument } from './spec-document.ts';
+import { useVersionName } from './use-app-data.ts';
 
 /** Shows a version as the YAML that `shoal deploy -f` takes. */
 export function YamlPanel({ app, version }: { readonly app: App; readonly version: Version }) {
   const [isShown, setShown] = useState(false);
+  const nameOfVersion = useVersionName(app);
   const cluster = app.deployments.find((one) => one.version === version.number)?.cluster;
   const yaml = writeYaml({ ...specDocument(version.spec, isShown), cluster });
   const isMasked = !isShown && yaml.includes(MASK);
   return (
     <Panel
-      title={`YAML (v${version.number})`}
+      title={`YAML (${nameOfVersion(version.number)})`}
       actions={(isShown || isMasked) && <ShowValues isShown={isShown} onChange={setShown} />}
     >
       <div class="column">

@@ -18,6 +18,7 @@ import { Badge } from '../../../ui/status.tsx';
 import { Tabs } from '../../../ui/tabs.tsx';
 import { LazyLogs } from '../../inspection/logs/lazy-logs.tsx';
 import { LazyContainerMetrics } from '../../inspection/metrics/lazy-metrics.tsx';
+import { VersionName } from '../apps/use-app-data.ts';
 import { containerMenu } from '../topology/menus.tsx';
 import { ContainerAddress } from './container-address.tsx';
 import { ContainerChoice, ExtrasPanel } from './extra-containers.tsx';
@@ -68,7 +69,10 @@ function ContainerView({ container, section, isRemoved }: ContainerViewProps) {
         crumbs={
           <>
             <a href={linkTo(['apps', stack, app])}>{`${stack}/${app}`}</a>
-            <span>v{version}</span>·<a href={linkTo(['hosts', hostId])}>{hostName}</a>
+            <span>
+              <VersionName stack={stack} app={app} version={version} />
+            </span>
+            ·<a href={linkTo(['hosts', hostId])}>{hostName}</a>
             {container.address !== undefined && <span>· {container.address}</span>}
           </>
         }

@@ -1,3 +1,4 @@
+import { formatField } from '../../../format/name.ts';
 import { t } from '../../../text/text.ts';
 import { Panel } from '../../../ui/panel.tsx';
 import { Status } from '../../../ui/status.tsx';
@@ -29,8 +30,8 @@ export function PlanPanel({ planned, errors, yamlError, unparsed, wasSubmitted }
           <ul class="column-tight">
             {[...shown].map(([pointer, text]) => (
               <li key={pointer} class="wrap">
-                <Status tone="bad">
-                  <code>{pointer === '' ? '/' : pointer}</code>
+                <Status tone="bad" title={pointer}>
+                  {formatField(pointer)}
                 </Status>{' '}
                 {text}
               </li>

@@ -15,6 +15,7 @@ import { AddContainerDialog } from './add-container-dialog.tsx';
 import { KillDialog } from './kill-dialog.tsx';
 
 const CommitDialog = lazy(async () => (await import('../containers/commit-dialog.tsx')).CommitDialog);
+const UploadDialog = lazy(async () => (await import('../containers/upload-dialog.tsx')).UploadDialog);
 
 interface GuardedItem extends MenuItem {
   readonly permission: AccessAction;
@@ -96,6 +97,12 @@ export function containerMenu(container: Container): readonly MenuItem[] {
     open('metrics'),
     open('events'),
     ...(wanted === 'stopped' ? [act('start')] : [act('restart'), act('stop'), kill]),
+    {
+      label: t('container.upload'),
+      permission: 'shell.open',
+      isDisabled: !isReachable || container.phase !== 'running',
+      onChoose: () => openDialog(() => <UploadDialog container={container} />),
+    },
     {
       label: t('container.commit'),
       permission: 'shell.open',

@@ -1,5 +1,4 @@
 import { useState } from 'preact/hooks';
-import { changedAppsOf } from '../../../../../protocol/deploy-history.ts';
 import type { Deploy } from '../../../../../protocol/schemas/stacks/deploy.ts';
 import type { Stack } from '../../../../../protocol/schemas/stacks/stack.ts';
 import type { FileChange } from '../../../../../protocol/schemas/stacks/stack-review.ts';
@@ -42,7 +41,7 @@ export function DeployRow({ stack, deploy, isLatest }: Props) {
     isTitled ? cause : subject,
     deploy.author,
     createdBy && text('by', { user: createdBy }),
-    changedAppsOf(deploy).join(', '),
+    deploy.apps?.map((app) => (app.version === undefined ? `-${app.name}` : app.name)).join(', '),
     finishedAt && text('took', { time: formatElapsed(Date.parse(finishedAt) - Date.parse(createdAt)) }),
   ];
   // A failed deploy can leave changes or a failed job behind. Repeating the current deploy repairs that.
@@ -93,7 +92,11 @@ export function DeployRow({ stack, deploy, isLatest }: Props) {
           </p>
         </div>
       )}
-      {problem && !isLatest && <p class="muted small wrap">{problem.split('\n')[0]}</p>}
+      {problem && !isLatest && (
+        <p class="muted small wrap">
+          <MessageText of={{ detail: problem.replace(/\n.*/s, '') }} />
+        </p>
+      )}
       {rollbackTo !== undefined && <Notices of={deploy.notices} />}
       {isOpen && (
         <div class="deploy-changes column-tight">
