@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import type { OwnedKind, Ownership } from '../../../../protocol/schemas/tenancy/team.ts';
 import { acquirableKinds, ownedKinds } from '../../../../protocol/team-values.ts';
 import { call } from '../../../api/client.ts';
+import { formatNetwork } from '../../../format/name.ts';
 import { useList } from '../../../store/resource.ts';
 import { teamText } from '../../../text/team-text.ts';
 import { t } from '../../../text/text.ts';
@@ -39,7 +40,7 @@ export function OwnedPanel({ team }: TeamProps) {
         )
       }
       columns={[
-        { label: t('form.name'), cell: ({ name }) => name },
+        { label: t('form.name'), cell: ({ kind, name }) => (kind === 'network' ? formatNetwork(name) : name) },
         { label: teamText('kind'), cell: ({ kind }) => teamText(`kind.${kind}`) },
       ]}
       rowActions={(owned) => (

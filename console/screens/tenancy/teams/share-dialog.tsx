@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { call } from '../../../api/client.ts';
+import { formatNetwork } from '../../../format/name.ts';
 import { useAsync } from '../../../store/resource.ts';
 import { teamText } from '../../../text/team-text.ts';
 import { ActionDialog } from '../../../ui/dialog.tsx';
@@ -49,7 +50,9 @@ export function ShareDialog({ stack }: { readonly stack: string }) {
         <ul aria-label={teamText('moves')}>
           <li>{teamText('movesAlways')}</li>
           {plan.moves.map(({ kind, name }) => (
-            <li key={`${kind}/${name}`}>{`${teamText(`kind.${kind}`)} ${name}`}</li>
+            <li
+              key={`${kind}/${name}`}
+            >{`${teamText(`kind.${kind}`)} ${kind === 'network' ? formatNetwork(name) : name}`}</li>
           ))}
         </ul>
       )}
