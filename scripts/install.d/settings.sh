@@ -62,7 +62,7 @@ check_ports() {
       $4 == own || own ~ /^(0\.0\.0\.0|\[::\])$/ || $4 ~ /^(0\.0\.0\.0|\*|\[::\])$/ { taken = 1 }
       END { exit !taken }' || continue
     die "another program listens on port $port, which the agent needs ($name)" \
-      "stop that program, or choose another port: sudo $name=${listen%:*}:PORT ./install.sh"
+      "stop that program, or choose another port in a root shell: export $name=${listen%:*}:PORT. Then run the same command again"
   done
 }
 
@@ -79,7 +79,7 @@ check_network_settings() {
   has ss && ! ip link show shoalwg >/dev/null 2>&1 || return 0
   port=$(tunnel_port)
   [ -z "$(ss -Hlun "sport = :$port")" ] || die "another program uses UDP port $port, which WireGuard needs (SHOAL_NETWORK_PORT)" \
-    'stop that program, or choose another port: sudo SHOAL_NETWORK_PORT=PORT ./install.sh'
+    'stop that program, or choose another port in a root shell: export SHOAL_NETWORK_PORT=PORT. Then run the same command again'
 }
 
 tunnel_port() { setting SHOAL_NETWORK_PORT 7423; }

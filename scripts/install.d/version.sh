@@ -117,7 +117,10 @@ build() (
     ln -s "$(realpath "$INSTALL_SHOAL_NODE_MODULES")" "$work/node_modules"
   else
     say '  downloading Node.js and the dependencies (about a minute)'
-    quietly "$work/scripts/install.d/npm-ci" "$work" "$work/.tools"
+    if ! output=$("$work/scripts/install.d/npm-ci" "$work" "$work/.tools" 2>&1); then
+      note "$output"
+      die 'cannot download what a build from a checkout needs' 'check that this machine reaches the internet, or install a release instead'
+    fi
   fi
   say '  compiling and packing'
   cd "$work" || exit 1
