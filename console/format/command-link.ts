@@ -191,6 +191,18 @@ function controlLink(command: string): CommandLink | undefined {
   return undefined;
 }
 
+const RESTORE = new RegExp(
+  `^shoal restore ${NAME}(?: --only ${NAME}(?: --at (latest))?| --backup (bk_\\w+)( --allow-shared)?)$`,
+);
+
+/** Opens the restore dialog with the values of the command. The stack's Data tab reads them from the URL. */
+function restoreLink(command: string): CommandLink | undefined {
+  const [, name, only, at, restore = 'latest', shared] = RESTORE.exec(command) ?? [];
+  if (name === undefined) return undefined;
+  const href = linkTo(['stacks', name, 'data'], { restore, only, at, shared: shared && 'true' });
+  return { href, label: 'link.open', name, control: 'link.restore' };
+}
+
 function resourceLink(command: string): CommandLink | undefined {
   const [, setting, collection] =
     /^shoal (?:setting (?:set|show) (\S+)|(.+?) (?:ls|show|set|rm)\b)/.exec(command) ?? [];
@@ -203,5 +215,5 @@ export function commandLink(command: string): CommandLink | undefined {
     const match = pattern.exec(command);
     if (match) return target((match.slice(1).find(Boolean) ?? '').split('/'));
   }
-  return controlLink(command) ?? resourceLink(command);
+  return restoreLink(command) ?? controlLink(command) ?? resourceLink(command);
 }

@@ -118,6 +118,7 @@ const texts = {
   },
   allowShared: { en: 'Also restore databases that other stacks use', zh: '同时恢复其他堆栈使用的数据库' },
   skipBackup: { en: 'Do not back up the current data first', zh: '不先备份当前数据' },
+  skipLog: { en: 'Do not add later commits to a lost database', zh: '不为丢失的数据库补上之后的提交' },
   options: { en: 'More options', zh: '更多选项' },
   place: { en: 'Read from', zh: '读取位置' },
   loses: { en: 'Loses all changes since {time}', zh: '丢失 {time} 之后的所有更改' },

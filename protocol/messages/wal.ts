@@ -19,6 +19,10 @@ export const wal = {
   'wal.other-version':
     '{database} was upgraded or imported between the backup and that time. Restore it alone with "shoal restore {stack} --only {name} --at {at}".',
   'wal.replays': '{database} gets all commits up to {at} from its log archive.',
+  'wal.later-commits':
+    'The log archive of {stack}/{name} reaches to {at}. This restore leaves out its commits since the backup.',
+  'wal.lost-commits':
+    'This restore loses the commits of {stack}/{name} since the backup, although its log archive has them up to {at}. To keep them, run: shoal restore {stack} --only {name} --at latest',
   'wal.incomplete':
     'A part of the log archive of {database} is missing. Choose another time, or restore a backup by its id.',
   'wal.replay-failed': 'PostgreSQL could not replay the log of {database}: {reason}',

@@ -102,6 +102,14 @@ it('schedules drills, and proves a backup', async () => {
   await shows('Time until healthy');
 });
 
+it('opens the restore that a command in a message links to', async () => {
+  await page.evaluate("location.hash = '#/stacks/shop/data?restore=latest&only=shop%2Fdata'");
+  await dialog().getByRole('heading', { name: 'Restore: shop/data' }).waitFor();
+  await dialog().locator('button[type=submit]').click();
+  await dialog().getByText('Loses all changes since').waitFor();
+  await action('Cancel').click();
+});
+
 it('restores a volume from an uploaded tar file, and deletes the backup of the replaced data', async () => {
   await visit('volumes/shop/data');
   await page.getByRole('table').getByRole('button', { name: 'Actions for' }).first().click();

@@ -17,41 +17,45 @@ import {
   walArchiveOf,
   withReplayServer,
 } from '../wal/core/chains.ts';
+import type { RestoreOptions } from './api.ts';
 import type { SavedStack } from './core/saved-stack.ts';
 import type { RestoreDeps } from './deps.ts';
 
 const RANGES_NAMED_MAX = 4;
 
-/** Makes a request without a time or a backup go to the end of the log, if it restores a database whose volume is lost. */
-export function withLatestIfLost<T extends RestoreRequest>(
-  { records, volumeHost }: RestoreDeps,
-  stack: string,
-  request: T,
-): T {
-  const { at, backup, only, isDrill } = request;
-  if (at || backup || isDrill) return request;
+/** Checks whether some parts of a stack include a database that has a log archive, and whose volume is lost. */
+function hasLostDatabase({ records, volumeHost }: RestoreDeps, stack: string, only: readonly string[] = []): boolean {
   const all = stackDataOf(records, stack).volumes.map(({ volume, ...rest }) => ({ ...volume, ...rest }));
-  const isLost = (only?.length ? selectParts(records, stack, all, only).selected : all).some(
+  return (only.length > 0 ? selectParts(records, stack, all, only).selected : all).some(
     ({ database, copy }) =>
       database && problemOfCopy(copy, volumeHost.stateOf) && walArchiveOf(records, database).chains.length > 0,
   );
-  return isLost ? { ...request, at: 'latest' } : request;
 }
 
-/** Gives a saved PostgreSQL volume the base and the log for a time, or says why it cannot have that time. */
+/** Makes a request without a time or a backup go to the end of the log, if it restores a database whose volume is lost. */
+export function withLatestIfLost<T extends RestoreRequest>(deps: RestoreDeps, stack: string, request: T): T {
+  const { at, backup, only, isDrill } = request;
+  return !at && !backup && !isDrill && hasLostDatabase(deps, stack, only) ? { ...request, at: 'latest' } : request;
+}
+
+/**
+ * Gives a saved PostgreSQL volume the base and the log for a time, or says why it cannot have that time.
+ * Without a time, it goes to the end of the log that is stored already.
+ */
 async function planReplay(
   deps: RestoreDeps,
   saved: SavedStack,
   volume: BackedUpVolume,
-  { at, place }: RestoreRequest,
+  { at: wanted, place }: RestoreRequest,
   signal: AbortSignal,
 ): Promise<[RestoredVolume, StackNotice?]> {
   const [{ records, wal }, { backup, records: old }] = [deps, saved];
-  if (at === undefined || old === undefined || volume.database?.engine !== 'postgres') return [volume];
+  const at = wanted ?? 'latest';
+  if (old === undefined || volume.database?.engine !== 'postgres') return [volume];
   const id = { stack: volume.stack, name: volume.database.name };
   const database = `${id.stack}/${id.name}`;
   const storedMs = walArchiveOf(records, id).chains.at(-1)?.end.completeMs ?? Infinity;
-  if (at === 'latest' || Date.parse(at) + COMMIT_LAG_MS >= storedMs) await wal.flush(id, signal);
+  if (wanted === 'latest' || Date.parse(at) + COMMIT_LAG_MS >= storedMs) await wal.flush(id, signal);
 
   // The caller may read this volume, and so the other backups of its owner.
   const origin = id.stack === backup.stack ? backup : volume;
@@ -79,14 +83,27 @@ async function planReplay(
   ];
 }
 
+/** Says which commits a restore without a time leaves out. A copy of a database that still has them loses nothing. */
+function reportUnreplayed(deps: RestoreDeps, { replay }: RestoredVolume, request: RestoreOptions): StackNotice[] {
+  if (replay === undefined || request.isDrill || request.drill) return [];
+  const { stack, database: name, at } = replay;
+  const params = { stack, name, at };
+  if (hasLostDatabase(deps, stack, [name])) return [notice('warning', msg('wal.lost-commits', params))];
+  return request.as || request.into ? [] : [notice('note', msg('wal.later-commits', params))];
+}
+
 /** Rolls the PostgreSQL databases of a saved stack forward to the time of a request. */
 export async function withReplays(
   deps: RestoreDeps,
   saved: SavedStack,
-  request: RestoreRequest,
+  request: RestoreOptions,
   signal: AbortSignal,
 ): Promise<SavedStack> {
   const planned = await Promise.all(saved.volumes.map((volume) => planReplay(deps, saved, volume, request, signal)));
+  if (request.at === undefined) {
+    const notices = planned.flatMap(([volume]) => reportUnreplayed(deps, volume, request));
+    return { ...saved, notices: [...saved.notices, ...notices] };
+  }
   return {
     ...saved,
     volumes: planned.map(([volume]) => volume),

@@ -34,22 +34,32 @@ const timeoutMs = 330_000;
 
 interface Props {
   readonly stack: string;
-  /** Without a backup or a range, the dialog forks the running stack. */
+  /** Without a backup, the dialog restores the parts in `only` from the latest one. Without both, it forks the running stack. */
   readonly backup?: Backup | undefined;
+  /** No later backup has a database. A lost one then also gets the commits in its log archive, as with `shoal restore`. */
+  readonly isNewest?: boolean | undefined;
+  /** Restores the databases in `only` to the end of their log archive. */
+  readonly at?: 'latest' | undefined;
+  readonly allowShared?: boolean | undefined;
   /** Starts with only the data of these parts selected. */
   readonly only?: readonly string[] | undefined;
   /** Asks for a time to restore the database in `only` to, starting with the end of this range. */
   readonly range?: RecoveryRange | undefined;
 }
 
+const hasNotice = ({ notices }: RestorePlan, code: string): boolean =>
+  notices.some(({ codedDetail }) => codedDetail?.code === code);
+
 /** Asks what to restore and where, shows the plan, and opens the operation. */
-export function RestoreDialog({ stack, backup, only, range }: Props) {
+export function RestoreDialog(props: Props) {
+  const { stack, backup, only, range, at, isNewest, allowShared = false } = props;
   const [time, setTime] = useState(() => localInput(range?.toAt ? Date.parse(range.toAt) : Date.now()));
-  const source = range ? { at: new Date(time).toJSON(), only: [...(only ?? [])] } : { at: 'now' };
+  const source = only ? { at: range ? new Date(time).toJSON() : at, only: [...only] } : { at: 'now' };
   const allParts = backup ? partsOf(backup) : [];
   const [draft, change] = useForm<RestoreDraft>({
     ...blankRestore,
-    to: backup ? 'stack' : 'fork',
+    to: backup || (only && !range) ? 'stack' : 'fork',
+    allowShared,
     parts: only ?? allParts,
     isDataOnly: only !== undefined,
   });
@@ -64,6 +74,7 @@ export function RestoreDialog({ stack, backup, only, range }: Props) {
       acceptedRisks,
       replaceTable: plan?.table?.isReplaced,
       ...(backup ? { backup: backup.id } : source),
+      ...(plan?.backup && { backup: plan.backup, at: plan.at }),
     },
     timeoutMs,
   };
@@ -71,9 +82,13 @@ export function RestoreDialog({ stack, backup, only, range }: Props) {
     ? text('restoreTitle', { stack, time: timeOf(backup.takenAt) })
     : range
       ? text('restoreToTime')
-      : forkText('title', { source: stack });
+      : only
+        ? `${text('restore')}: ${only.join(', ')}`
+        : forkText('title', { source: stack });
   const review = async () => {
-    setPlan(await call('planRestore', request));
+    const planned = await call('planRestore', request);
+    const needsLog = isNewest && !draft.skipLog && hasNotice(planned, 'wal.lost-commits');
+    setPlan(needsLog ? await call('planRestore', { ...request, body: { ...request.body, at: 'latest' } }) : planned);
     // The plan does not have the edits that were made while it loaded.
     change(draft);
     return STAY_OPEN;
@@ -88,9 +103,9 @@ export function RestoreDialog({ stack, backup, only, range }: Props) {
       >
         {range && (
           <Field label={text('recoveryTime')}>
-            {(props) => (
+            {(input) => (
               <input
-                {...props}
+                {...input}
                 type="datetime-local"
                 step={1}
                 value={time}
@@ -99,18 +114,17 @@ export function RestoreDialog({ stack, backup, only, range }: Props) {
             )}
           </Field>
         )}
-        <RestoreFields stack={stack} range={range} backup={backup} draft={draft} change={change} />
+        <RestoreFields {...props} draft={draft} change={change} />
       </ActionDialog>
     );
   const isRefused = plan.notices.some(({ level }) => level === 'error');
   const mustConfirm = (plan.table?.isReplaced ?? draft.to !== 'fork') && !isRefused;
-  const canUndo =
-    !draft.skipBackup && !plan.notices.some(({ codedDetail }) => codedDetail?.code === 'restores.no-undo');
+  const canUndo = !draft.skipBackup && !hasNotice(plan, 'restores.no-undo');
   const name = body?.into?.name ?? stack;
   return (
     <ActionDialog
       title={title}
-      action={backup || range ? text('restore') : forkText('fork')}
+      action={backup || only ? text('restore') : forkText('fork')}
       isDanger={mustConfirm}
       canSubmit={!isRefused && isConfirmed && (!mustConfirm || typed === name)}
       onSubmit={() => follow(call('restoreStack', request))}
@@ -133,14 +147,14 @@ interface FieldsProps extends Props {
   readonly change: (change: Partial<RestoreDraft>) => void;
 }
 
-function RestoreFields({ stack, backup, range, draft, change }: FieldsProps) {
+function RestoreFields({ stack, backup, only, range, isNewest, draft, change }: FieldsProps) {
   const { to, parts, as, ttl } = draft;
   const volumes = useVolumes().value?.map(volumeName) ?? [];
   const field = (key: 'as' | 'ttl' | 'into' | 'table') => ({
     value: draft[key],
     onText: (value: string) => change({ [key]: value }),
   });
-  const flag = (key: 'isDataOnly' | 'allowShared' | 'skipBackup') => (
+  const flag = (key: 'isDataOnly' | 'allowShared' | 'skipBackup' | 'skipLog') => (
     <CheckField label={text(key)} isChecked={draft[key]} onCheck={(isOn) => change({ [key]: isOn })} />
   );
   const stored = backup?.volumes.filter(({ database }) => database?.engine === 'postgres') ?? [];
@@ -156,7 +170,7 @@ function RestoreFields({ stack, backup, range, draft, change }: FieldsProps) {
     .map((value) => ({ value, label: text(`to.${value}`) }));
   return (
     <>
-      {backup || range ? (
+      {backup || only ? (
         <ChoiceField label={text('destination')} value={to} choices={destinations} onChoice={choose} />
       ) : (
         <p>{forkText('description')}</p>
@@ -215,6 +229,7 @@ function RestoreFields({ stack, backup, range, draft, change }: FieldsProps) {
           <DrillFields forkOf={to === 'fork' ? stack : undefined} value={draft} onChange={change} />
           {isInPlace && flag('allowShared')}
           {isInPlace && flag('skipBackup')}
+          {isNewest && databases.length > 0 && flag('skipLog')}
         </div>
       </Collapsible>
     </>

@@ -64,6 +64,8 @@ export const blankRestore = {
   isDataOnly: false,
   allowShared: false,
   skipBackup: false,
+  /** A lost database gets the data of the newest backup, without the commits in its log archive. */
+  skipLog: false,
 };
 export type RestoreDraft = typeof blankRestore;
 

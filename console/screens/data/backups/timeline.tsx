@@ -1,9 +1,11 @@
 import type { ComponentChildren } from 'preact';
+import { useEffect } from 'preact/hooks';
 import type { AccessAction } from '../../../../protocol/actions.ts';
 import type { Backup } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { BackupSchedule } from '../../../../protocol/schemas/data/backups/schedule.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { can } from '../../../store/permissions.ts';
+import { route, setQuery } from '../../../store/router.ts';
 import { backupText as text } from '../../../text/backup-text.ts';
 import { t } from '../../../text/text.ts';
 import { Age } from '../../../ui/age.tsx';
@@ -40,6 +42,7 @@ export function Timeline({ title = t('nav.backups'), ...scope }: Scope & { reado
   const result = useBackups({ stack });
   const { schedule, problem } = useSchedule(stack);
   const backups = result.value?.filter((backup) => part === undefined || partsOf(backup, scope).length > 0) ?? [];
+  useLinkedRestore(stack, result.value);
   const actions = (
     <div class="row">
       <DialogButton permission="backup.add" label={text('upload')}>
@@ -69,7 +72,7 @@ export function Timeline({ title = t('nav.backups'), ...scope }: Scope & { reado
             <LongTable
               rows={BACKUPS_SHOWN}
               caption={title}
-              columns={columnsOf(scope)}
+              columns={columnsOf(scope, backups)}
               items={backups}
               keyOf={backupKey}
             />
@@ -78,6 +81,19 @@ export function Timeline({ title = t('nav.backups'), ...scope }: Scope & { reado
       </ResourceView>
     </Panel>
   );
+}
+
+/** Opens the restore that the URL asks for. A `shoal restore` command in a message links to such a URL. */
+function useLinkedRestore(stack: string | undefined, backups: readonly Backup[] | undefined): void {
+  const { restore, only, at, shared } = Object.fromEntries(route.value.query);
+  const backup = backups?.find(({ id }) => id === restore);
+  const isReady = (backup !== undefined || (restore === 'latest' && only !== undefined)) && can('backup.restore');
+  useEffect(() => {
+    if (!isReady || stack === undefined) return;
+    setQuery({ restore: undefined, only: undefined, at: undefined, shared: undefined });
+    const props = { stack, backup, only: only?.split(','), allowShared: shared !== undefined };
+    openDialog(() => <RestoreDialog {...props} at={at === 'latest' ? at : undefined} />);
+  }, [isReady, stack, backup, only, at, shared]);
 }
 
 function Summary({
@@ -114,7 +130,15 @@ function Summary({
   );
 }
 
-const columnsOf = (scope: Scope): readonly Column<Backup>[] => [
+const isNewestOf = (all: readonly Backup[], { stack, takenAt }: Backup): boolean =>
+  all.find(
+    ({ cause, volumes, ...each }) =>
+      each.stack === stack &&
+      !['restore', 'fork', 'upload'].includes(cause) &&
+      volumes.some(({ database }) => database),
+  )?.takenAt === takenAt;
+
+const columnsOf = (scope: Scope, all: readonly Backup[]): readonly Column<Backup>[] => [
   {
     label: text('time'),
     cell: (backup) => (
@@ -143,7 +167,11 @@ const columnsOf = (scope: Scope): readonly Column<Backup>[] => [
   },
   { label: t('column.state'), cell: Marks },
   { label: t('column.size'), isNumber: true, cell: ({ sizeBytes }) => formatBytes(sizeBytes) },
-  { label: t('column.actions'), isActions: true, cell: (backup) => <Actions {...scope} backup={backup} /> },
+  {
+    label: t('column.actions'),
+    isActions: true,
+    cell: (backup) => <Actions {...scope} backup={backup} isNewest={isNewestOf(all, backup)} />,
+  },
 ];
 
 const Marks = ({ state, provenAt, lastBefore, isOfOtherMesh, isOfMeshBackup }: Backup) => (
@@ -159,7 +187,7 @@ const Marks = ({ state, provenAt, lastBefore, isOfOtherMesh, isOfMeshBackup }: B
   </div>
 );
 
-function Actions({ backup, ...scope }: Scope & { readonly backup: Backup }) {
+function Actions({ backup, isNewest, ...scope }: Scope & { readonly backup: Backup; readonly isNewest: boolean }) {
   const { stack = '' } = backup;
   const props = { backup, stack };
   const parts = partsOf(backup, scope);
@@ -175,7 +203,11 @@ function Actions({ backup, ...scope }: Scope & { readonly backup: Backup }) {
   return (
     <>
       <DialogButton permission="backup.restore" label={text('restore')}>
-        {stack ? <RestoreDialog {...props} only={isWhole ? undefined : parts} /> : <DetailsDialog backup={backup} />}
+        {stack ? (
+          <RestoreDialog {...props} isNewest={isNewest} only={isWhole ? undefined : parts} />
+        ) : (
+          <DetailsDialog backup={backup} />
+        )}
       </DialogButton>
       <MoreMenu
         name={timeOf(backup.takenAt)}

@@ -87,6 +87,25 @@ it(
 );
 
 it(
+  'says which archived commits a named backup leaves out, and adds them on request',
+  withDatabase(async (db, mesh) => {
+    await isArchiving(db);
+    const lost = hostOf(db);
+    const team = restoresOf(mesh, 'team', () => (lost.number % 3) + 1);
+    const backup = await team.backUp();
+    await commit(db, 'last');
+    await mesh.advance(5_000);
+    expect(await team.noticesOf({ only, backup })).toContain('leaves out its commits since the backup');
+    lost.engine.crash();
+    mesh.kill(lost.number);
+    await mesh.advance(60_000);
+    expect(await team.noticesOf({ only, backup })).toMatch(/loses the commits of team\/db .* --only db --at latest/);
+    await team.restore({ only, backup, at: 'latest' });
+    expect(db.rows).toBe('last');
+  }),
+);
+
+it(
   'reports a gap, starts again after it, and drops its slot when backups are turned off',
   withDatabase(async (db, mesh) => {
     await isArchiving(db);
