@@ -25,16 +25,26 @@ const beforeLink = (text: string): string =>
     .replace(/\bRun(?=:? $)/, 'Use')
     .replace(/运行(?=[： ]?$)/, '使用');
 
+/** A link without a control or an action is only the name of a page. */
+const isPage = ({ control, label }: CommandLink): boolean => !control && !/^(link|operation)\./.test(label);
+
+const beforePage = (text: string): string =>
+  text
+    .replace(/\brun:? $/, 'go to ')
+    .replace(/\bRun:? $/, 'Go to ')
+    .replace(/运行[： ]?$/, '前往');
+
 function proseParts(text: string): MessagePart[] {
   const parts: MessagePart[] = [];
   let end = 0;
   for (const { 0: match, index, groups: { quoted, bare, noun = '', id = '' } = {} } of text.matchAll(TOKEN)) {
-    const before = text.slice(end, index);
+    const start = text.slice(end, index);
     end = index + match.length;
     // Chinese has spaces around an ID, but none between its own words.
     if (id !== '' && /^\p{sc=Han}+ \p{sc=Han}/u.test(noun + text.slice(end))) end += 1;
     const command = quoted ?? bare;
     const link = command && commandLink(command);
+    const before = link && isPage(link) ? beforePage(start) : start;
     const isLast = /^(\.|\n|$)/.test(text.slice(end));
     parts.push({ type: 'text', text: link ? beforeLink(isLast ? before.replace(LEAD_IN, ': ') : before) : before });
     if (command === undefined) parts.push({ type: 'id', text: noun, id });

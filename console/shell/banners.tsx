@@ -2,8 +2,9 @@ import { liveness, servedBy } from '../store/changes.ts';
 import { nowMs } from '../store/clock.ts';
 import { useHosts } from '../store/lists.ts';
 import { changeWarnings } from '../store/session.ts';
-import { detailText, t } from '../text/text.ts';
+import { t } from '../text/text.ts';
 import { Icon } from '../ui/icon.tsx';
+import { MessageText } from '../ui/message-text.tsx';
 import { type OtherMember, otherMembers } from './other-members.ts';
 
 /** The banner appears only after the connection has been down this long. */
@@ -56,7 +57,13 @@ function ChangeWarnings() {
   return (
     <div class="banner" role="status">
       <Icon name="warning" />
-      <p>{[...new Set(changeWarnings.value.map((warning) => detailText(warning)))].join(' ')}</p>
+      <p>
+        {[...new Map(changeWarnings.value.map((each) => [each.detail, each]))].map(([text, warning]) => (
+          <span key={text}>
+            <MessageText of={warning} />{' '}
+          </span>
+        ))}
+      </p>
       <button type="button" class="button" onClick={close}>
         {t('action.close')}
       </button>

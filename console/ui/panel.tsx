@@ -99,12 +99,14 @@ const LONG_FACT = 40;
 export function Facts({ facts }: { readonly facts: readonly (readonly [string, ComponentChildren])[] }) {
   return (
     <dl class="facts">
-      {facts.map(([name, value]) => (
-        <div key={name} class={typeof value === 'string' && value.length > LONG_FACT ? 'is-long' : undefined}>
-          <dt>{name}</dt>
-          <dd>{value}</dd>
-        </div>
-      ))}
+      {facts
+        .filter(([, value]) => (value ?? '') !== '')
+        .map(([name, value]) => (
+          <div key={name} class={typeof value === 'string' && value.length > LONG_FACT ? 'is-long' : undefined}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
     </dl>
   );
 }

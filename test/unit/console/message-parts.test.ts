@@ -29,6 +29,10 @@ it.each([
   ['To delete it, run: shoal stack rm shop --purge', 'To delete it, run: [code shoal stack rm shop --purge]'],
   ['Run `shoal db show STACK/NAME`.', 'Run [code shoal db show STACK/NAME].'],
   ['Run `shoal db ha shop/db --off`, and try again.', 'Use [#/apps/shop/db], and try again.'],
+  [
+    'For a trusted one, run `shoal setting set acme --email ADDRESS`.',
+    'For a trusted one, go to [#/network?tab=certificates].',
+  ],
   ['Check it with shoal doctor or remove it.', 'Check it with [code shoal doctor] or remove it.'],
   ['Put x-shoal under a service.', 'Put x-shoal under a service.'],
 ])('shows %s', (text, shown) => expect(show(text)).toBe(shown));

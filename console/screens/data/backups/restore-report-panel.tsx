@@ -3,9 +3,9 @@ import { formatBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { refresh } from '../../../store/resource.ts';
 import { meshRestoreText as text } from '../../../text/mesh-restore-text.ts';
-import { detailText } from '../../../text/text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { openDialog } from '../../../ui/dialog.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Notices } from '../../../ui/notices.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { timeOf } from './display.tsx';
@@ -22,7 +22,7 @@ const ResumeDialog = () => (
 function stateOf(item: UnfinishedItem): string {
   const { state, bytes = 0, totalBytes } = item;
   const progress = totalBytes ? [`${formatBytes(bytes)} / ${formatBytes(totalBytes)}`] : [];
-  return [text(state), detailText(item), ...progress].join(' · ');
+  return [text(state), ...progress].join(' · ');
 }
 
 /** Shows the report of a whole mesh's restore, and ends its pause. */
@@ -45,7 +45,8 @@ export function RestoreReportPanel({ report }: { readonly report: RestoreReport 
         />
         {unfinished.map((item) => (
           <p key={`${item.kind} ${item.name} ${item.detail}`} class="lines">
-            <strong>{item.name}</strong> {stateOf(item)}
+            <strong>{item.name}</strong> {stateOf(item)} {item.detail && '· '}
+            <MessageText of={item} />
           </p>
         ))}
         <Notices of={notes} />

@@ -2,7 +2,8 @@ import type { Database, DatabaseStats } from '../../../../protocol/schemas/data/
 import { formatBytes } from '../../../../protocol/units.ts';
 import { useItem } from '../../../store/resource.ts';
 import { databaseText } from '../../../text/database-text.ts';
-import { detailText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
@@ -19,7 +20,7 @@ export function StatsPanel({ database }: { readonly database: Database }) {
 }
 
 function Stats({ sizeBytes, connections, maxConnections, replicas, problem }: DatabaseStats) {
-  const used = maxConnections ? `${connections} / ${maxConnections}` : problem && detailText(problem);
+  const used = maxConnections ? `${connections} / ${maxConnections}` : problem && <MessageText of={problem} />;
   const columns: Column<(typeof replicas)[number]>[] = [
     { label: t('form.name'), cell: ({ name }) => name },
     { label: t('host.one'), cell: ({ hostName }) => hostName },

@@ -6,9 +6,10 @@ import { isCount } from '../../../format/name.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useHosts, useOperations } from '../../../store/lists.ts';
 import { useItem } from '../../../store/resource.ts';
-import { apiText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Progress } from '../../../ui/meter.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
@@ -125,7 +126,11 @@ const columns = (hosts: readonly Host[]): readonly Column<Move>[] => [
   },
   {
     label: t('rebalance.reason'),
-    cell: ({ why = '', codedWhy }) => <span class="muted wrap">{apiText(why, codedWhy)}</span>,
+    cell: ({ why = '', codedWhy }) => (
+      <span class="muted wrap">
+        <MessageText of={{ detail: why, codedDetail: codedWhy }} />
+      </span>
+    ),
   },
 ];
 

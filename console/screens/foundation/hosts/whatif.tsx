@@ -3,7 +3,7 @@ import type { Loss, LossFinding } from '../../../../protocol/schemas/fleet/whati
 import { call } from '../../../api/client.ts';
 import { commandLink } from '../../../format/command-link.ts';
 import { useAsync, useOnce } from '../../../store/resource.ts';
-import { detailText, language, t } from '../../../text/text.ts';
+import { language, t } from '../../../text/text.ts';
 import { whatIfText } from '../../../text/whatif-text.ts';
 import { Icon } from '../../../ui/icon.tsx';
 import { linkLabel, MessageText } from '../../../ui/message-text.tsx';
@@ -140,7 +140,7 @@ export function HostLoss({ host }: { readonly host: string }) {
   const { value, problem } = useOnce('getWhatIf', { query: { host } });
   const loss = value?.losses[0];
   if (loss === undefined)
-    return <p class="muted">{problem === undefined ? t('state.loading') : detailText(problem)}</p>;
+    return <p class="muted">{problem === undefined ? t('state.loading') : <MessageText of={problem} />}</p>;
   return (
     <div class="whatif">
       <Verdict loss={loss} />

@@ -4,7 +4,7 @@ import type { RolloutView } from '../../../../protocol/schemas/workloads/rollout
 import { call } from '../../../api/client.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { writeMatch } from '../../../format/traffic.ts';
-import { apiText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
@@ -81,7 +81,11 @@ export function RolloutPanel(props: RolloutProps) {
             <MessageText of={paused} />
           </p>
         )}
-        {stopFirst !== undefined && <p class="note">{apiText(stopFirst, codedStopFirst)}</p>}
+        {stopFirst !== undefined && (
+          <p class="note">
+            <MessageText of={{ detail: stopFirst, codedDetail: codedStopFirst }} />
+          </p>
+        )}
       </div>
       <Facts
         facts={[

@@ -6,7 +6,7 @@ import type { ResourceKind, ResourceTypes } from '../../../../protocol/resources
 import { pluralOf } from '../../../../protocol/resources/resource.ts';
 import { formatBytes } from '../../../../protocol/units.ts';
 import { zhCommon } from '../../../text/resource-text.ts';
-import { detailText, language, t } from '../../../text/text.ts';
+import { language, t } from '../../../text/text.ts';
 import { zhResources } from '../../../text/zh/resources.ts';
 import { Age } from '../../../ui/age.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
@@ -25,7 +25,8 @@ export const titleOf = (kind: ResourceKind): string =>
 function cellOf(kind: ResourceKind, column: DisplayColumn, row: AnyValues): ComponentChildren {
   const value = column.value(row) ?? '';
   if (typeof value === 'number') return column.isBytes ? formatBytes(value) : value.toLocaleString(language.value);
-  if (typeof value === 'object') return ('detail' in value ? detailText(value) : value.join(', ')) || undefined;
+  if (typeof value === 'object')
+    return ('detail' in value ? value.detail && <MessageText of={value} /> : value.join(', ')) || undefined;
   const [tone, label = column.labels?.[value]] = column.states?.[value] ?? [];
   const text = label === undefined ? value : textOf(kind, label);
   return tone === undefined ? text || undefined : <Status tone={tone}>{text}</Status>;

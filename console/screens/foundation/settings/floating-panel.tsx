@@ -10,10 +10,11 @@ import { can } from '../../../store/permissions.ts';
 import { refresh, useItem } from '../../../store/resource.ts';
 import { fieldText } from '../../../text/field-text.ts';
 import { floatingText } from '../../../text/floating-text.ts';
-import { detailText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { EditAndDelete } from '../../../ui/edit-and-delete.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
@@ -69,7 +70,14 @@ const columns = (): readonly Column<FloatingAddress>[] => [
   { label: floatingText('holder'), cell: ({ holders }) => holders.join(', ') || '–' },
   {
     label: t('ingress.problem'),
-    cell: ({ problems }) => <span class="wrap">{problems.map((each) => detailText(each)).join(' ') || '–'}</span>,
+    cell: ({ problems }) =>
+      problems.length === 0
+        ? '–'
+        : problems.map((each) => (
+            <p key={each.detail} class="wrap">
+              <MessageText of={each} />
+            </p>
+          )),
   },
   { label: t('column.actions'), isActions: true, cell: (item) => <Actions item={item} /> },
 ];

@@ -6,7 +6,8 @@ import { linkTo } from '../../../store/link.ts';
 import { canReadMesh } from '../../../store/permissions.ts';
 import { useItem } from '../../../store/resource.ts';
 import { routeText } from '../../../text/route-text.ts';
-import { detailText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Status } from '../../../ui/status.tsx';
@@ -73,5 +74,8 @@ const columns = (): readonly Column<IngressHost>[] => [
   { label: t('column.address'), cell: ({ address }) => <span class="mono">{address ?? '–'}</span> },
   { label: t('ingress.serves'), cell: ({ selected }) => t(selected ? 'ingress.selected' : 'ingress.notSelected') },
   { label: t('column.state'), cell: ({ state }) => <Status tone={tones[state]}>{t(`ingress.state.${state}`)}</Status> },
-  { label: t('ingress.problem'), cell: (host) => <span class="wrap">{detailText(host) || '–'}</span> },
+  {
+    label: t('ingress.problem'),
+    cell: (host) => <span class="wrap">{host.detail ? <MessageText of={host} /> : '–'}</span>,
+  },
 ];

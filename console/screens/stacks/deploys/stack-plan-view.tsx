@@ -3,7 +3,8 @@ import { isJob } from '../../../../protocol/run-state.ts';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import { formatImage } from '../../../format/image.ts';
 import { stackText } from '../../../text/stack-text.ts';
-import { detailText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { FieldChanges } from './field-changes.tsx';
 
@@ -36,7 +37,9 @@ export function StackPlanView({ plan }: { readonly plan: StackPlan }) {
           </div>
           <div class="wrap">
             {at !== undefined && <code>{`${at.file}${at.line > 0 ? `:${at.line}` : ''} ${at.key}`}</code>}
-            <p>{detailText(notice)}</p>
+            <p>
+              <MessageText of={notice} />
+            </p>
           </div>
         </li>
       ))}

@@ -1,8 +1,8 @@
 import { useState } from 'preact/hooks';
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import { stackText } from '../../../text/stack-text.ts';
-import { detailText } from '../../../text/text.ts';
 import { CheckField } from '../../../ui/check-field.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 
 /** Asks before a plan removes something. Render `field`, and send `acceptedRisks` once `isConfirmed` is true. */
 export function usePlanConfirmation(plan: StackPlan | undefined) {
@@ -13,7 +13,7 @@ export function usePlanConfirmation(plan: StackPlan | undefined) {
     <div class="note column-tight">
       {losses.map((loss) => (
         <p key={loss.id} class="wrap">
-          {detailText(loss)}
+          <MessageText of={loss} />
         </p>
       ))}
       <CheckField

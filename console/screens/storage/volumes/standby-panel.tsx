@@ -6,9 +6,10 @@ import { linkTo } from '../../../store/link.ts';
 import { can } from '../../../store/permissions.ts';
 import { refresh } from '../../../store/resource.ts';
 import { goTo } from '../../../store/router.ts';
-import { detailText, language, t } from '../../../text/text.ts';
+import { language, t } from '../../../text/text.ts';
 import { ConfirmDialog } from '../../../ui/confirm-dialog.tsx';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Facts, Panel } from '../../../ui/panel.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { stillRespondsWarning } from './still-responds-warning.ts';
@@ -34,7 +35,7 @@ export function StandbyPanel({ volume, standby }: Props) {
   );
   const facts = [
     [t('column.state'), standbyOf(volume)],
-    [t('column.detail'), detailText(standby) || undefined],
+    [t('column.detail'), standby.detail ? <MessageText key="detail" of={standby} /> : undefined],
     [t('standby.interval'), writeDuration(standby.intervalMs)],
     [t('standby.lastPause'), standby.pausedMs === undefined ? undefined : `${standby.pausedMs} ms`],
     [t('volume.onHostLoss'), t(standby.autoFailover ? 'standby.automatic' : 'standby.manual')],

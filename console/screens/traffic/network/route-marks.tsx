@@ -1,8 +1,9 @@
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import type { accessRules, RoutePolicy } from '../../../../protocol/schemas/traffic/route-policy.ts';
 import { routeText } from '../../../text/route-text.ts';
-import { detailText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
 import { Icon } from '../../../ui/icon.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Badge } from '../../../ui/status.tsx';
 
 /** Importing the value would load the schemas with every list of routes. The type keeps the two equal. */
@@ -45,15 +46,17 @@ export function RouteMarks({ route }: { readonly route: Route }) {
 /** Lists the ways around the access policies of routes. */
 export function RouteWarnings({ routes }: { readonly routes: readonly Route[] }) {
   // Both routes of a bypass have the same warning.
-  const texts = new Set(routes.flatMap(({ warnings = [] }) => warnings.map(detailText)));
-  if (texts.size === 0) return null;
+  const byText = new Map(routes.flatMap(({ warnings = [] }) => warnings).map((each) => [each.detail, each]));
+  if (byText.size === 0) return null;
   return (
     <div class="problem" role="status">
       <Icon name="warning" />
       <div class="grow">
         <strong>{routeText('bypassTitle')}</strong>
-        {[...texts].map((text) => (
-          <p key={text}>{text}</p>
+        {[...byText].map(([text, warning]) => (
+          <p key={text}>
+            <MessageText of={warning} />
+          </p>
         ))}
       </div>
     </div>

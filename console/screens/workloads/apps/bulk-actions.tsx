@@ -14,9 +14,10 @@ import { useAsync } from '../../../store/resource.ts';
 import { setQuery } from '../../../store/router.ts';
 import { bulkText } from '../../../text/bulk-text.ts';
 import { fieldText } from '../../../text/field-text.ts';
-import { detailText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
 import { ActionDialog, closeDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
@@ -164,9 +165,11 @@ function Results({ results }: { readonly results: readonly AppResult[] }) {
       label: t('column.detail'),
       cell: ({ reason, image, toImage, toVersion }) => (
         <span class="small wrap">
-          {reason
-            ? detailText(reason)
-            : [image, ...(toImage ? [toImage] : [])].map((each) => formatImage(each)).join(' → ')}
+          {reason ? (
+            <MessageText of={reason} />
+          ) : (
+            [image, ...(toImage ? [toImage] : [])].map((each) => formatImage(each)).join(' → ')
+          )}
           {!reason && toVersion && ` (v${toVersion})`}
         </span>
       ),

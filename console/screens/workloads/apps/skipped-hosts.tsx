@@ -1,5 +1,6 @@
 import type { SkippedHost } from '../../../../protocol/schemas/foundation/operation.ts';
-import { apiText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Panel } from '../../../ui/panel.tsx';
 import { type Column, Table } from '../../../ui/table.tsx';
 
@@ -8,7 +9,10 @@ export function SkippedHosts({ skipped = [] }: { readonly skipped: readonly Skip
   if (skipped.length === 0) return null;
   const columns: readonly Column<SkippedHost>[] = [
     { label: t('host.one'), cell: ({ hostName }) => hostName },
-    { label: t('app.skippedWhy'), cell: ({ rule, detail = rule, codedDetail }) => apiText(detail, codedDetail) },
+    {
+      label: t('app.skippedWhy'),
+      cell: ({ rule, detail = rule, codedDetail }) => <MessageText of={{ detail, codedDetail }} />,
+    },
   ];
   return (
     <Panel title={t('app.skipped')} isFlush>

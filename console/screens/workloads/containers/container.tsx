@@ -12,6 +12,7 @@ import { EventList } from '../../../ui/event-list.tsx';
 import { Icon } from '../../../ui/icon.tsx';
 import { lazy } from '../../../ui/lazy.tsx';
 import { openMenu } from '../../../ui/menu.tsx';
+import { MessageText } from '../../../ui/message-text.tsx';
 import { Facts, PageHead, Panel } from '../../../ui/panel.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { Badge } from '../../../ui/status.tsx';
@@ -135,7 +136,7 @@ function AboutContainer({ container }: { readonly container: Container }) {
           [t('container.hostname'), container.hostname ?? '–'],
           [t('column.ports'), writePublished(ports)],
           [t('container.exitCode'), exitCode ?? '–'],
-          [t('container.reason'), reason === undefined ? '–' : detailText(reason)],
+          [t('container.reason'), reason === undefined ? '–' : <MessageText key="reason" of={reason} />],
           [
             t('operation.one'),
             <a key="operation" href={linkTo(['operations', operationId])}>

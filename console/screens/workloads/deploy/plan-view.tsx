@@ -1,7 +1,7 @@
 import { mainUrl } from '../../../../protocol/main-url.ts';
 import type { OfferView, Refusal } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { DeploymentPlan, PlannedAuction, PlannedRollout } from '../../../../protocol/schemas/workloads/plan.ts';
-import { apiText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
 import { MessageText } from '../../../ui/message-text.tsx';
 import { Notices } from '../../../ui/notices.tsx';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
@@ -73,7 +73,7 @@ function RolloutOrder({
       <ul class="muted small">
         {why.map((text, index) => (
           <li key={text} class="wrap">
-            {apiText(text, codedWhy?.[index])}
+            <MessageText of={{ detail: text, codedDetail: codedWhy?.[index] }} />
           </li>
         ))}
       </ul>
@@ -119,7 +119,10 @@ const Refused = ({ refusal: { hostName, rule, detail, codedDetail } }: { readonl
     <strong>{hostName}</strong>
     <span>
       <Status tone={rule === 'lower-score' ? 'idle' : 'warn'}>{rule}</Status>
-      <span class="muted small wrap"> {apiText(detail, codedDetail)}</span>
+      <span class="muted small wrap">
+        {' '}
+        <MessageText of={{ detail, codedDetail }} />
+      </span>
     </span>
   </li>
 );

@@ -4,9 +4,10 @@ import { call } from '../../../../api/client.ts';
 import { useItem } from '../../../../store/resource.ts';
 import { buildText } from '../../../../text/build-text.ts';
 import { previewText } from '../../../../text/preview-text.ts';
-import { detailText, t } from '../../../../text/text.ts';
+import { t } from '../../../../text/text.ts';
 import { CheckField } from '../../../../ui/check-field.tsx';
 import { ActionDialog } from '../../../../ui/dialog.tsx';
+import { MessageText } from '../../../../ui/message-text.tsx';
 import { Panel } from '../../../../ui/panel.tsx';
 import { ResourceView } from '../../../../ui/resource-view.tsx';
 import { ChoiceField, TextField } from '../../../../ui/text-field.tsx';
@@ -40,7 +41,11 @@ export function ForgePanel(params: Params) {
             <p class="muted">{previewText('noToken')}</p>
           ) : (
             <p class={forge.problem ? 'note wrap' : 'muted'}>
-              {detailText(forge.problem) || previewText(forge.statuses === false ? 'statusesOff' : 'statusesOn')}
+              {forge.problem ? (
+                <MessageText of={forge.problem} />
+              ) : (
+                previewText(forge.statuses === false ? 'statusesOff' : 'statusesOn')
+              )}
             </p>
           )}
         </Panel>

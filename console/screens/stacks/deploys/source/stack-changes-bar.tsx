@@ -9,8 +9,8 @@ import { linkTo, parseRoute } from '../../../../store/link.ts';
 import { refresh } from '../../../../store/resource.ts';
 import { editText } from '../../../../text/edit-text.ts';
 import { sourceText } from '../../../../text/source-text.ts';
-import { detailText } from '../../../../text/text.ts';
 import { openDialog } from '../../../../ui/dialog.tsx';
+import { MessageText } from '../../../../ui/message-text.tsx';
 import { ChangesBar } from '../../changes/changes-bar.tsx';
 import { type Review, reviewHead, reviewSource } from '../review.ts';
 import { ReviewDialog } from '../review-dialog.tsx';
@@ -78,7 +78,7 @@ function EditsBar({ stack, edits }: { readonly stack: Stack; readonly edits: Sta
     refresh('getStackSource');
   };
   const error = compose ? (
-    failure?.edits === edits && detailText(failure.problem)
+    failure?.edits === edits && failure.problem && <MessageText of={failure.problem} />
   ) : (
     <a href={linkTo(['stacks', name, 'variables'])}>
       {editText(edits.variables.importText ? 'finishImport' : 'fixVariables')}
