@@ -1,3 +1,4 @@
+import { withoutRepeats } from '../../../protocol/crash-loop.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { fromDetail, type Message, msg, verbatim } from '../../../protocol/messages/message.ts';
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
@@ -52,5 +53,5 @@ export async function readOutput(
         if ('text' in entry && isWanted(entry)) output = lastLines(`${output}\n${entry.text}`);
   };
   await failureOf(read());
-  return output.trim();
+  return withoutRepeats(output);
 }

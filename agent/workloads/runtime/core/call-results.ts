@@ -1,3 +1,4 @@
+import { withoutRepeats } from '../../../../protocol/crash-loop.ts';
 import { formatMessage, type Message, msg, verbatim } from '../../../../protocol/messages/message.ts';
 import type { Context } from '../../../foundation/lib/core/context.ts';
 import { FAILURES_AFTER_READY_MAX, type ManagedContainer, NO_CALL, type Reason, runsOnce } from './container.ts';
@@ -156,7 +157,7 @@ function truncate(message: Message, maxLength: number): Message {
 
 /** Appends the container's last output to the reason. If the output is too long, its end is kept. */
 function withOutput(reason: Reason, output: string): Reason {
-  const text = output.trim();
+  const text = withoutRepeats(output);
   if (text === '') return reason;
   const available = DETAIL_MAX - formatMessage(reason.detail).length;
   return {
