@@ -99,9 +99,9 @@ export const apps = {
   'apps.continue-not-holding': 'The rollout is not waiting for approval, so there is nothing to continue.',
   'apps.paused-by': 'paused by {actor}',
   'apps.aborted-by': 'Aborted by {actor}.',
-  'apps.rolled-back': 'Rolled back to version {version}.',
+  'apps.rolled-back': 'Rolled back to the previous version.',
   'apps.rollback-failed':
-    'Rolling back to version {version} did not help: {reason}\nThe app stays on version {version}. Fix the cause, or deploy another version.',
+    'Rolling back did not help: {reason}\nThe app stays on the previous version. Fix the cause, or deploy another version.',
   'apps.not-ready-in-time':
     '{name} was not ready within {deadline}: {reason}\nIf it needs longer to start, use: shoal stack deploy --healthy-deadline DURATION',
   'apps.healthy-deadline': '{count} of {open} new {open|replica|replicas} did not become ready within {deadline}.',

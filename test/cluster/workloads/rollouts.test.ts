@@ -101,7 +101,7 @@ describe('an upgrade', () => {
     const spec = { image: 'shoal-test:2', memoryBytes: 32 * 1024 ** 2, health: broken };
     const operation = await ended(two, await upgrade(one, 'team/bad', { spec, rollout: { healthyDeadlineMs: 5_000 } }));
     expect(operation).toMatchObject({ state: 'failed', problem: { code: 'container-unhealthy' } });
-    expect(operation.problem?.detail).toMatch(/ECONNREFUSED.*Rolled back to version 1/s);
+    expect(operation.problem?.detail).toMatch(/ECONNREFUSED.*Rolled back to the previous version/s);
     expect(await watched()).toBe(3);
     await runs('team/bad', [1, 1, 1]);
     const versions = await itemsOf<Version>(two, `${pathOf('team/bad')}/versions`);

@@ -147,11 +147,18 @@ describe('upgrade', () => {
 });
 
 test('a successful abort exits with 0', async () => {
-  const problem = { title: 'Cancelled', detail: 'Aborted by admin. Rolled back to version 1.', code: 'cancelled' };
+  const problem = {
+    title: 'Cancelled',
+    detail: 'Aborted by admin. Rolled back to the previous version.',
+    code: 'cancelled',
+  };
   api.json('POST /v1/stacks/shop/apps/web/rollout/abort', {}, 202, accepted);
   api.operation(OP, [deployOf([], { state: 'cancelled', problem: problem as never })]);
   const aborted = await shoal(api.url, ['rollout', 'abort', 'shop/web']);
-  expect(aborted).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('Rolled back to version 1.') });
+  expect(aborted).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringContaining('Rolled back to the previous version.'),
+  });
   expect((await shoal(api.url, ['op', 'watch', OP])).exitCode).toBe(1);
 });
 

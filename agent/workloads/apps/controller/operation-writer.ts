@@ -168,12 +168,11 @@ export class OperationWriter {
       );
       return [{ key: appKey(app), value: { ...current, deployments, updatedAt: this.#now() } }];
     };
-    const version = app.deployments.find((d) => d.operationId === operation.id)?.version;
-    const outcome = (version: number) =>
-      failure === undefined
-        ? msg('apps.rolled-back', { version })
-        : msg('apps.rollback-failed', { version, reason: fromDetail(failure) });
-    const lines = [fromDetail(problem), ...(version === undefined ? [] : [outcome(version)])];
+    const isDeployed = app.deployments.some((d) => d.operationId === operation.id);
+    // The version has no number here, because that would be mistaken for the number of a stack's deploy.
+    const outcome =
+      failure === undefined ? msg('apps.rolled-back') : msg('apps.rollback-failed', { reason: fromDetail(failure) });
+    const lines = [fromDetail(problem), ...(isDeployed ? [outcome] : [])];
     const reverted = problemOf((failure ?? problem).code, msg('common.lines', { lines }), problem.instance);
     await this.#finish(app, operation, reverted, writes);
   }

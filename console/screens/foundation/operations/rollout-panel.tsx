@@ -25,7 +25,7 @@ const tones: Readonly<Record<RolloutView['phase'], Tone>> = {
 export function RolloutPanel(props: RolloutProps) {
   const { stack, app, cluster, operationId, rollout } = props;
   const { phase, from, to, strategy, batch, open, proven, paused, stopFirst, codedStopFirst, reverting } = rollout;
-  const nameOfVersion = useVersionName({ stack, name: app });
+  const nameOfVersion = useVersionName({ stack, name: app }, [from.version, to]);
   const names = { from: nameOfVersion(from.version), to: nameOfVersion(to) };
   const actions: readonly RolloutAction[] =
     phase === 'holding'

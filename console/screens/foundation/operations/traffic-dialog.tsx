@@ -23,7 +23,7 @@ export function TrafficDialog({ stack, app, cluster, operationId, rollout }: Rol
   const [percent, setPercent] = useState(String(rollout.traffic?.weight ?? ''));
   const [header, setHeader] = useState(writeMatch(rollout.traffic?.header));
   const [cookie, setCookie] = useState(writeMatch(rollout.traffic?.cookie));
-  const nameOfVersion = useVersionName({ stack, name: app });
+  const nameOfVersion = useVersionName({ stack, name: app }, [rollout.from.version, rollout.to]);
   const weight = parsePercent(percent);
   const isValid = weight !== undefined || percent.trim() === '';
   const traffic = {

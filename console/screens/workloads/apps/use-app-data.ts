@@ -19,13 +19,22 @@ export function useCurrentVersions({ stack, name, deployments, latestVersion }: 
   return value.filter(({ number }) => numbers.includes(number));
 }
 
-/** Names each version of an app after the deploy of its stack that made it, such as `Deploy 7`. Any other is `v3`. */
-export function useVersionName({ stack, name }: Pick<App, 'stack' | 'name'>): (version: number) => string {
+/**
+ * Names each version of an app after the deploy of its stack that made it, such as `Deploy 7`. Any other is `v3`.
+ * The versions in `compared` are read side by side, so they are named after deploys only if all of them can be.
+ */
+export function useVersionName(
+  { stack, name }: Pick<App, 'stack' | 'name'>,
+  compared: readonly number[] = [],
+): (version: number) => string {
   const { value: versions = [] } = useVersions({ stack, app: name });
   const deploys = useStack(stack).value?.deploys ?? [];
-  return (number) => {
+  const deployOf = (number: number) => {
     const version = versions.find((each) => each.number === number);
-    const deploy = version && deployOfVersion(deploys, name, version);
+    return version && deployOfVersion(deploys, name, version);
+  };
+  return (number) => {
+    const deploy = compared.every(deployOf) && deployOf(number);
     return deploy ? stackPageText('deploy', { number: deploy.number }) : `v${number}`;
   };
 }

@@ -84,9 +84,8 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.continue-not-holding': '发布并未等待批准，无需继续。',
   'apps.paused-by': '由 {actor} 暂停',
   'apps.aborted-by': '已由 {actor} 中止。',
-  'apps.rolled-back': '已回滚到版本 {version}。',
-  'apps.rollback-failed':
-    '回滚到版本 {version} 未能解决问题：{reason}\n应用将保持在版本 {version}。请排除原因，或部署其他版本。',
+  'apps.rolled-back': '已回滚到之前的版本。',
+  'apps.rollback-failed': '回滚未能解决问题：{reason}\n应用将保持在之前的版本。请排除原因，或部署其他版本。',
   'apps.not-ready-in-time':
     '{name} 未在 {deadline} 内就绪：{reason}\n如果启动需要更长时间，请使用：shoal stack deploy --healthy-deadline DURATION',
   'apps.healthy-deadline': '{open} 个新副本中有 {count} 个未在 {deadline} 内就绪。',

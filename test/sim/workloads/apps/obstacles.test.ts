@@ -166,7 +166,7 @@ describe('a replica that waits for its lost host', () => {
       const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id), 900_000);
       expect(operation(mesh, 1, id)).toMatchObject({ state: 'failed', problem: { code: 'timeout' } });
       expect(operation(mesh, 1, id).problem?.detail).toMatch(
-        /1 replica is waiting for a lost host\.\nRolled back to version 1/,
+        /1 replica is waiting for a lost host\.\nRolled back to the previous version/,
       );
       expect(seen.minReady).toBe(2);
     });
@@ -295,7 +295,7 @@ describe('a rollback', () => {
       isBroken = true;
       const { state, problem } = await mesh.finished(1, await begin(mesh, 1, upgradeOf(1, { volumes })), 300_000);
       expect(state).toBe('failed');
-      expect(problem?.detail).toMatch(/Rolling back to version 1 did not help: .*the database is gone/);
+      expect(problem?.detail).toMatch(/Rolling back did not help: .*the database is gone/);
       isBroken = false;
       await mesh.until('the previous version', () => versions(mesh).join() === 'v1', 300_000);
     });
@@ -312,7 +312,7 @@ describe('a rollback', () => {
         return create(container, signal);
       };
       const { problem } = await mesh.finished(1, await begin(mesh, 1, upgradeOf(3, { volumes })), 300_000);
-      expect(problem?.detail).toMatch(/Rolling back to version 1 did not help/);
+      expect(problem?.detail).toMatch(/Rolling back did not help/);
       // The missing replica uses up `maxUnavailable`, so the one that was upgraded must not stop yet.
       await mesh.advance(120_000);
       expect(versions(mesh)).toEqual(['v2', 'v1']);

@@ -193,7 +193,7 @@ describe('a broken version', () => {
           );
           const seen = await watching(mesh, 'web', 'the end', isOver(mesh, 1, id), 400_000);
           expect(operation(mesh, 1, id), `seed ${seed}`).toMatchObject({ state: 'failed', problem: { code } });
-          expect(operation(mesh, 1, id).problem?.detail).toMatch(/Rolled back to version 1/);
+          expect(operation(mesh, 1, id).problem?.detail).toMatch(/Rolled back to the previous version/);
           expect(seen.minReady).toBe(6);
           await mesh.advance(15_000);
           expect(onEngines(mesh, 'web')).toEqual(before);
