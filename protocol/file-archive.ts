@@ -62,7 +62,8 @@ export async function unpackFiles(
   destination: string,
   file: AsyncIterable<Uint8Array>,
 ): Promise<CopyResult> {
-  const isInto = kindOf(await tree.stat(destination)) === 'directory';
+  const existing = await tree.stat(destination);
+  const isInto = kindOf(existing) === 'directory';
   const unpacker = new Unpacker(tree, destination);
   const entries = extract();
   const gunzip = createGunzip();
@@ -72,6 +73,7 @@ export async function unpackFiles(
   for await (const entry of checked(entries)) {
     const { name, type, size } = entry.header;
     const [first = '', ...rest] = name.split('/');
+    if (root === undefined && existing === undefined) await checkDirectory(tree, destination, type === 'directory');
     root ??= first;
     if (first === '' || [first, ...rest].includes('..')) throw unsupported(name);
     const parts = (isInto ? [first, ...rest] : rest).filter((part) => part !== '' && part !== '.');
@@ -84,6 +86,13 @@ export async function unpackFiles(
   }
   await unpacker.leave(0);
   return result;
+}
+
+/** Checks the directory in which a new destination is created. For a file, a final slash makes that the destination itself. */
+async function checkDirectory(tree: FileTree, destination: string, isDirectory: boolean): Promise<void> {
+  const path = destination.endsWith('/') && !isDirectory ? destination : posix.dirname(destination);
+  if ((await tree.stat(path)) === undefined)
+    throw new ShoalError('invalid-request', msg('files.no-directory', { path }));
 }
 
 class Unpacker {

@@ -5,6 +5,7 @@ export const files = {
   'files.failed': 'Cannot access {path}: {reason}.',
   'files.exists': '{path} already exists.',
   'files.not-a-directory': '{path} is not a directory. Choose another destination.',
+  'files.no-directory': 'The directory {path} does not exist. Create it first, or choose another destination.',
   'files.shrank': '{path} became shorter while it was copied. Try again.',
   'files.bad-path': 'A path must have at most 4,096 characters and no line break.',
   'files.bad-archive': 'The archive is incomplete or is not a .tar.gz file.',

@@ -6,6 +6,7 @@ export const files: Record<keyof typeof english, string> = {
   'files.failed': '无法访问 {path}：{reason}。',
   'files.exists': '{path} 已存在。',
   'files.not-a-directory': '{path} 不是目录。请选择其他目标位置。',
+  'files.no-directory': '目录 {path} 不存在。请先创建它，或选择其他目标位置。',
   'files.shrank': '{path} 在复制过程中变短了。请重试。',
   'files.bad-path': '路径不能超过 4096 个字符，也不能包含换行符。',
   'files.bad-archive': '归档不完整，或不是 .tar.gz 文件。',

@@ -136,6 +136,15 @@ describe('unpacking', () => {
     expect(fs.existsSync(at('escaped'))).toBe(false);
   });
 
+  it.each([
+    ['source/new/', 'source/new/'],
+    ['nope/dir/', 'nope/dir/'],
+    ['nope/file', 'nope'],
+  ])('names the missing directory of %s', async (destination, directory) => {
+    const file = packFiles(localTree, at('source/sub/large'));
+    await expect(unpackFiles(await connect(), destination, file)).rejects.toThrow(`${directory} does not exist`);
+  });
+
   it('removes the incomplete file of a truncated upload', async () => {
     const file = (await buffer(packFiles(localTree, at('source/sub/large')))).subarray(0, -1_000);
     await expect(unpackFiles(await connect(), 'copy', Readable.from([file]))).rejects.toThrow('incomplete');
