@@ -49,6 +49,15 @@ export function problemOf(error: unknown): Problem {
   return localProblem('console-failed', 0, t('problem.console'), detail, false);
 }
 
+/** Like `problemOf`, for a form that creates a stack. The API hides the stack of another team, whose name is not free all the same. */
+export function problemOfNew(error: unknown): Problem {
+  const problem = problemOf(error);
+  const { code, params } = problem.codedDetail ?? {};
+  if (code !== 'access.not-found' || params?.kind !== 'stack') return problem;
+  const detail = t('problem.nameUnavailableDescription', { name: String(params.name) });
+  return localProblem('name-taken', 0, t('problem.nameUnavailable'), detail, false);
+}
+
 export function isProblem(value: unknown): value is Problem {
   return (
     typeof value === 'object' &&

@@ -930,6 +930,8 @@ export const en = {
   'problem.edited': 'Edit conflict',
   'problem.editedDescription':
     'Another user changed the same setting while you were editing, so nothing was saved. Close this dialog and make your change again.',
+  'problem.nameUnavailable': 'The name is not available',
+  'problem.nameUnavailableDescription': 'You cannot use {name} as the name of a stack. Choose another name.',
   'problem.nameTaken': 'The name is in use',
   'problem.nameTakenDescription': '{name} exists already, and was not changed. Choose another name.',
   'problem.noConnection': 'Could not connect.',

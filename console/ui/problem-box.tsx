@@ -22,6 +22,7 @@ const steps: Readonly<Record<string, MessageKey>> = {
   'code-required': 'next.fix',
   forbidden: 'next.forbidden',
   'invalid-request': 'next.fix',
+  'name-taken': 'next.fix',
   unplaceable: 'next.unplaceable',
   'image-not-found': 'next.image',
   'container-exited': 'next.exited',

@@ -913,6 +913,8 @@ export const zh: Messages = {
   'problem.console': '控制台出错',
   'problem.edited': '编辑冲突',
   'problem.editedDescription': '自您开始编辑以来，同一内容已被更改，因此未保存。请关闭此窗口，查看后重新更改。',
+  'problem.nameUnavailable': '名称不可用',
+  'problem.nameUnavailableDescription': '您不能将 {name} 用作堆栈名称。请选择其他名称。',
   'problem.nameTaken': '名称已被使用',
   'problem.nameTakenDescription': '{name} 已存在，且未被更改。请选择其他名称。',
   'problem.noConnection': '无法连接。',

@@ -4,7 +4,7 @@ import type { Problem } from '../../../../protocol/schemas/foundation/common.ts'
 import type { StackPlan } from '../../../../protocol/schemas/stacks/stack.ts';
 import { isDeployedFromSource } from '../../../../protocol/stack-parts.ts';
 import { call } from '../../../api/client.ts';
-import { nameTaken, problemOf, unlessMissing } from '../../../api/problem.ts';
+import { nameTaken, problemOf, problemOfNew, unlessMissing } from '../../../api/problem.ts';
 import { useStacks } from '../../../store/lists.ts';
 import { goTo } from '../../../store/router.ts';
 import { newText } from '../../../text/new-text.ts';
@@ -84,7 +84,7 @@ export function useLaunch({ input, newName, isFirst, isValid, action, load, onSt
     event.preventDefault();
     setBusy('planning');
     work()
-      .catch((error: unknown) => setResult({ input, problem: problemOf(error) }))
+      .catch((error: unknown) => setResult({ input, problem: newName ? problemOfNew(error) : problemOf(error) }))
       .finally(() => setBusy(undefined));
   };
   const deploy = run(() => (ready ? start(ready, acceptedRisks) : plan(isFirst)));

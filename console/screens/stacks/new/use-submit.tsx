@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
-import { problemOf } from '../../../api/problem.ts';
+import { problemOfNew } from '../../../api/problem.ts';
 import { goTo } from '../../../store/router.ts';
 import { newText } from '../../../text/new-text.ts';
 import { ProblemBox } from '../../../ui/problem-box.tsx';
@@ -15,7 +15,7 @@ export function useSubmit(action: string, isValid: boolean, start: () => Promise
     setBusy(true);
     setProblem(undefined);
     start()
-      .then(goTo, (error: unknown) => setProblem(problemOf(error)))
+      .then(goTo, (error: unknown) => setProblem(problemOfNew(error)))
       .finally(() => setBusy(false));
   };
   const footer = (
