@@ -12,7 +12,7 @@ import { ActionDialog, closeDialog } from '../../../ui/dialog.tsx';
 import { ResourceView } from '../../../ui/resource-view.tsx';
 import { TextField } from '../../../ui/text-field.tsx';
 import { CopyField } from '../../stacks/builds/copy-field.tsx';
-import { nameOf, paramsOf } from './display.tsx';
+import { nameOf, paramsOf, targetOf, useLinks } from './display.tsx';
 
 type Props = { readonly database: Database };
 
@@ -36,7 +36,11 @@ export function RestoreDialog({ database }: Props) {
       linkTo(['operations', (await call('createDatabase', { params: { stack }, body: { name, engine, image } })).id]),
     );
   return (
-    <ActionDialog title={nameOf(database)} action={databaseText('restore')} onSubmit={restore}>
+    <ActionDialog
+      title={`${databaseText('restore')}: ${nameOf(database)}`}
+      action={databaseText('restore')}
+      onSubmit={restore}
+    >
       <p>{databaseText('restoreHint')}</p>
     </ActionDialog>
   );
@@ -47,7 +51,12 @@ export function UpgradeDialog({ database }: Props) {
   const upgrade = async () =>
     goTo(linkTo(['operations', (await call('upgradeDatabase', { params: paramsOf(database), body })).id]));
   return (
-    <ActionDialog title={nameOf(database)} action={databaseText('upgrade')} canSubmit={isSet} onSubmit={upgrade}>
+    <ActionDialog
+      title={`${databaseText('upgrade')}: ${nameOf(database)}`}
+      action={databaseText('upgrade')}
+      canSubmit={isSet}
+      onSubmit={upgrade}
+    >
       <p>{databaseText('upgradeHint', { version: database.version })}</p>
       {fields}
     </ActionDialog>
@@ -58,7 +67,11 @@ export function RotateDialog({ database }: Props) {
   const rotate = async () =>
     goTo(linkTo(['operations', (await call('rotateDatabasePassword', { params: paramsOf(database), body: {} })).id]));
   return (
-    <ActionDialog title={nameOf(database)} action={databaseText('rotate')} onSubmit={rotate}>
+    <ActionDialog
+      title={`${databaseText('rotate')}: ${nameOf(database)}`}
+      action={databaseText('rotate')}
+      onSubmit={rotate}
+    >
       <p>{databaseText('rotateHint')}</p>
     </ActionDialog>
   );
@@ -73,7 +86,7 @@ export function ConvertDialog({ database }: Props) {
     );
   return (
     <ActionDialog
-      title={nameOf(database)}
+      title={`${databaseText(ha ? 'haOn' : 'haOff')}: ${nameOf(database)}`}
       action={databaseText(ha ? 'haOn' : 'haOff')}
       isDanger={!ha}
       onSubmit={convert}
@@ -86,16 +99,19 @@ export function ConvertDialog({ database }: Props) {
 
 export function RemoveDialog({ database }: Props) {
   const [volumes, setVolumes] = useState(database.status === 'removed');
+  const links = useLinks().value?.filter((link) => nameOf(link.database) === nameOf(database)) ?? [];
+  const linked = [...new Set(links.map(targetOf))].join(', ');
   const remove = async () =>
     goTo(linkTo(['operations', (await call('deleteDatabase', { params: paramsOf(database), query: { volumes } })).id]));
   return (
     <ConfirmDialog
-      title={nameOf(database)}
+      title={`${databaseText('remove')}: ${nameOf(database)}`}
       action={databaseText('remove')}
       description={databaseText('removeHint')}
       name={database.name}
       onSubmit={remove}
     >
+      {linked && <p class="note wrap">{databaseText('removeLinked', { names: linked })}</p>}
       <CheckField label={databaseText('removeVolumes')} isChecked={volumes} onCheck={setVolumes} />
     </ConfirmDialog>
   );

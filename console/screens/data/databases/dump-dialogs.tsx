@@ -24,7 +24,11 @@ export function DumpDialog({ database }: Props) {
     saveFile(dump, `${stack}-${name}-${new Date().toISOString().slice(0, 10)}.${databaseEngines[engine].extension}.gz`);
   };
   return (
-    <ActionDialog title={nameOf(database)} action={databaseText('dump')} onSubmit={download}>
+    <ActionDialog
+      title={`${databaseText('dump')}: ${nameOf(database)}`}
+      action={databaseText('dump')}
+      onSubmit={download}
+    >
       <p>{databaseText('dumpHint', { name: nameOf(database) })}</p>
     </ActionDialog>
   );
@@ -57,7 +61,7 @@ export function ImportDialog({ database }: Props) {
   const start = async () => file && goTo(linkTo(['operations', await importDump(database, await compressed(file))]));
   return (
     <ActionDialog
-      title={nameOf(database)}
+      title={`${databaseText('import')}: ${nameOf(database)}`}
       action={databaseText('import')}
       isDanger
       canSubmit={file !== undefined && typed === name}

@@ -97,7 +97,12 @@ export function UnlinkDialog({ link }: { readonly link: DatabaseLink }) {
   const unlink = async () =>
     showResult(await call('unlinkDatabase', { params: paramsOf(database), body: { stack, app, env, restart } }));
   return (
-    <ActionDialog title={nameOf(database)} action={databaseText('unlink')} isDanger onSubmit={unlink}>
+    <ActionDialog
+      title={`${databaseText('unlink')}: ${nameOf(database)}`}
+      action={databaseText('unlink')}
+      isDanger
+      onSubmit={unlink}
+    >
       <p>{databaseText('unlinkHint', { target: targetOf(link), env })}</p>
       <CheckField label={databaseText('restart')} isChecked={restart} onCheck={setRestart} />
     </ActionDialog>

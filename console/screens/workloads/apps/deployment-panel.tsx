@@ -9,6 +9,7 @@ import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { lazy } from '../../../ui/lazy.tsx';
 import { Empty, Panel } from '../../../ui/panel.tsx';
+import { useDatabases } from '../../data/databases/display.tsx';
 import { RolloutPanel } from '../../foundation/operations/rollout-panel.tsx';
 import { Steps } from '../../foundation/operations/steps.tsx';
 import { isAppOperation } from '../../foundation/operations/subject.tsx';
@@ -33,6 +34,8 @@ interface DeploymentPanelProps {
 export function DeploymentPanel(props: DeploymentPanelProps) {
   const { name, deployment, nameOfVersion, isGlobal, isAsleep, containers } = props;
   const { cluster, version, replicas, operationId, reached = [], autoscale } = deployment;
+  // A database has a fixed number of replicas, and its own way to be removed.
+  const isDatabase = useDatabases().value?.some((each) => each.stack === name.stack && each.name === name.app);
   const { value: operation } = useOperation(operationId);
   const appOperation = operation !== undefined && isAppOperation(operation) ? operation : undefined;
   const inOrder = containers.toSorted((a, b) => a.replica - b.replica || a.version - b.version);
@@ -59,7 +62,7 @@ export function DeploymentPanel(props: DeploymentPanelProps) {
         isFlush
         actions={
           <>
-            {!isGlobal && (
+            {!isGlobal && (!isDatabase || replicas === 0) && (
               <IfAllowed permission="app.scale">
                 <button
                   type="button"
@@ -71,7 +74,7 @@ export function DeploymentPanel(props: DeploymentPanelProps) {
                 </button>
               </IfAllowed>
             )}
-            {!isGlobal && autoscale === undefined && (
+            {!isGlobal && !isDatabase && autoscale === undefined && (
               <AutoscaleButton name={name} cluster={cluster} replicas={replicas} />
             )}
             {earlier.length > 0 && (
@@ -88,15 +91,17 @@ export function DeploymentPanel(props: DeploymentPanelProps) {
                 </button>
               </IfAllowed>
             )}
-            <IfAllowed permission="app.undeploy">
-              <button
-                type="button"
-                class="quiet"
-                onClick={() => openDialog(() => <Undeploy name={name} cluster={cluster} />)}
-              >
-                {t('undeploy.action')}
-              </button>
-            </IfAllowed>
+            {!isDatabase && (
+              <IfAllowed permission="app.undeploy">
+                <button
+                  type="button"
+                  class="quiet"
+                  onClick={() => openDialog(() => <Undeploy name={name} cluster={cluster} />)}
+                >
+                  {t('undeploy.action')}
+                </button>
+              </IfAllowed>
+            )}
           </>
         }
       >
