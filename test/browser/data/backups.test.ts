@@ -103,7 +103,7 @@ it('schedules drills, and proves a backup', async () => {
 });
 
 it('opens the restore that a command in a message links to', async () => {
-  await page.evaluate("location.hash = '#/stacks/shop/data?restore=latest&only=shop%2Fdata'");
+  await visit('stacks/shop/data?restore=latest&only=shop%2Fdata');
   await dialog().getByRole('heading', { name: 'Restore: shop/data' }).waitFor();
   await dialog().locator('button[type=submit]').click();
   await dialog().getByText('Loses all changes since').waitFor();

@@ -106,7 +106,9 @@ it.for([{}, { only: ['db'] }])('restores into a new cluster, and undoes that fro
     await site.backUp();
     await site.writeElsewhere('newest');
     const before = site.patroni.replicas.map(({ files }) => files);
-    expect(await site.noticesOf(request)).toMatch(/^Database team.db starts on the restored data[^\n]*$/);
+    expect(await site.noticesOf(request)).toMatch(
+      /^The log archive of team.db reaches[^\n]*\nDatabase team.db starts on the restored data[^\n]*$/,
+    );
     expect(await site.noticesOf({ into: { stack: 'team', name: 'db-data-1@1' } })).toContain('belongs to one replica');
     const undo = await site.restore(request);
     site.expectReplicas('old');
