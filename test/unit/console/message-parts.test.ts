@@ -29,6 +29,10 @@ it.each([
   ['To delete it, run: shoal stack rm shop --purge', 'To delete it, run: [code shoal stack rm shop --purge]'],
   ['Run `shoal db show STACK/NAME`.', 'Run [code shoal db show STACK/NAME].'],
   ['Run `shoal db ha shop/db --off`, and try again.', 'Use [#/apps/shop/db], and try again.'],
+  [
+    'For a trusted one, run `shoal setting set acme --email ADDRESS`.',
+    'For a trusted one, go to [#/network?tab=certificates].',
+  ],
   ['Check it with shoal doctor or remove it.', 'Check it with [code shoal doctor] or remove it.'],
   ['Put x-shoal under a service.', 'Put x-shoal under a service.'],
 ])('shows %s', (text, shown) => expect(show(text)).toBe(shown));
@@ -57,6 +61,9 @@ it.each([
   ['db ha shop/db --off --force', '#/apps/shop/db', 'link.haOff'],
   ['db import', '#/apps?tab=databases', 'link.import'],
   ['volume rm STACK/VOLUME', '#/volumes', 'volume.delete'],
+  ['restore shop --only shop/db-data-1', '#/stacks/shop/data?restore=latest&only=shop%2Fdb-data-1', 'link.restore'],
+  ['restore shop --only db --at latest', '#/stacks/shop/data?restore=latest&only=db&at=latest', 'link.restore'],
+  ['restore shop --backup bk_01 --allow-shared', '#/stacks/shop/data?restore=bk_01&shared=true', 'link.restore'],
   ['restart shop', '#/stacks/shop', 'kind.restart'],
   ['stack env rm shop NAME', '#/stacks/shop/variables', 'link.variables'],
   ['stack deploy shop --git URL', '#/deploy-stack/shop', 'link.redeploy'],

@@ -4,7 +4,7 @@ import type { RolloutView } from '../../../../protocol/schemas/workloads/rollout
 import { call } from '../../../api/client.ts';
 import type { Tone } from '../../../format/tone.ts';
 import { writeMatch } from '../../../format/traffic.ts';
-import { apiText, t } from '../../../text/text.ts';
+import { t } from '../../../text/text.ts';
 import { ActionDialog, openDialog } from '../../../ui/dialog.tsx';
 import { IfAllowed } from '../../../ui/if-allowed.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
@@ -25,7 +25,7 @@ const tones: Readonly<Record<RolloutView['phase'], Tone>> = {
 export function RolloutPanel(props: RolloutProps) {
   const { stack, app, cluster, operationId, rollout } = props;
   const { phase, from, to, strategy, batch, open, proven, paused, stopFirst, codedStopFirst, reverting } = rollout;
-  const nameOfVersion = useVersionName({ stack, name: app });
+  const nameOfVersion = useVersionName({ stack, name: app }, [from.version, to]);
   const names = { from: nameOfVersion(from.version), to: nameOfVersion(to) };
   const actions: readonly RolloutAction[] =
     phase === 'holding'
@@ -81,7 +81,11 @@ export function RolloutPanel(props: RolloutProps) {
             <MessageText of={paused} />
           </p>
         )}
-        {stopFirst !== undefined && <p class="note">{apiText(stopFirst, codedStopFirst)}</p>}
+        {stopFirst !== undefined && (
+          <p class="note">
+            <MessageText of={{ detail: stopFirst, codedDetail: codedStopFirst }} />
+          </p>
+        )}
       </div>
       <Facts
         facts={[
