@@ -91,6 +91,16 @@ describe('overrides', () => {
   );
 
   it(
+    'do not include the version of a restarted app that a later deploy has kept',
+    scenario(async (stack, mesh) => {
+      await stack.up({ web: '', other: 'environment: [A=1]' });
+      await deployed(mesh, 1, { kind: 'app.restart', ...web });
+      await stack.up({ web: '', other: 'environment: [A=2]' });
+      expect(stack.overrides()).toEqual([]);
+    }),
+  );
+
+  it(
     'show an image or the rollback of an app only as its version, and not what a new spec leaves out',
     scenario(async (stack, mesh) => {
       await stack.up({ web: 'environment: [A=1]' });

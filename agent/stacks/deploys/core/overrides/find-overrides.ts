@@ -65,9 +65,14 @@ const isExplained = ({ path, to }: Change, causes: readonly Change[]): boolean =
       isSame(valueAt(cause.to === undefined ? {} : { to: cause.to }, ['to', ...path.slice(cause.path.length)]), to),
   );
 
-/** A rollback of one app brings back an earlier source's settings with its image. Like the image, they hold until the next deploy. */
+/**
+ * A rollback of one app brings back an earlier source's settings with its image. Like the image, they hold until the next deploy.
+ * The baseline's own version is no rollback, although it is the copy of an earlier one if a deploy has kept a restarted app.
+ */
 const isRolledBack = ({ app, version }: LiveApp, baseline: Baseline): boolean =>
-  (version.restartOf ?? version.number) < baseline.version && baseline.version <= app.latestVersion;
+  version.number !== baseline.version &&
+  (version.restartOf ?? version.number) < baseline.version &&
+  baseline.version <= app.latestVersion;
 
 /** Compares the version that an app runs with the one that its stack has given it. */
 function versionOverrideOf(view: CatalogView, live: LiveApp, baseline: Baseline): Change | undefined {
