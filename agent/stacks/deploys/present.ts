@@ -17,7 +17,7 @@ import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
 import { presentBin } from './core/bin.ts';
 import { union } from './core/inventory.ts';
-import { otherAppsOf } from './core/others.ts';
+import { databasesOf, otherAppsOf } from './core/others.ts';
 import { deploysOf, withGit } from './core/push-states.ts';
 import { hasReleaseCommandJob, releaseCommandJobOf } from './core/release-command-jobs.ts';
 import { stackHealthOf } from './core/stack-health.ts';
@@ -118,6 +118,8 @@ export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
       ...(dependsOn && { dependsOn }),
     };
   });
+  const databases = databasesOf(records, stack).flatMap((name) => readApp(records, stack, name) ?? []);
+  const databaseHealths = databases.map((app) => platform.appHealth(app).health);
   const running = runningOperationOf(records, stack);
   const current = deploys?.isRemoved && running === undefined ? undefined : deploys;
   const isEmpty = records.list(appRecords.prefix(stack)).length === 0;
@@ -135,7 +137,7 @@ export function presentStack(deps: StacksDeps, record: StackRecord): Stack {
     ...(current && { operationId: current.operationId }),
     ...(current?.expiresAt && { expiresAt: current.expiresAt }),
     ...(last && { lastDeploy: last.state }),
-    health: stackHealthOf(apps),
+    health: stackHealthOf(apps, databaseHealths),
     status: running?.kind === 'stack-remove' ? 'removing' : settled,
     // Only the URLs of routes count for its health.
     apps: apps.map((app) => ({ ...app, urls: [...app.urls, ...hostUrlsOf(deps, stack, app.name)] })),

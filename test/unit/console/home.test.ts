@@ -89,7 +89,7 @@ it('shows each thing on Home once, failing ones first, with previews under their
     app('shop', 'tool'),
     app('pay', 'api', 1),
   ];
-  const databases = [database('shop'), database('shop-pr-7'), database('shared')];
+  const databases = [{ ...database('shop'), health: 'down' as const }, database('shop-pr-7'), database('shared')];
   const workloads = workloadsOf({ stacks, apps, databases, routes: [] }, () => undefined);
   expect(workloads.map(({ kind, name }) => `${kind} ${name}`)).toEqual([
     'app pay/api',

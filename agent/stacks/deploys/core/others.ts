@@ -27,7 +27,7 @@ export function otherAppsOf(view: CatalogView, stack: string): string[] {
     );
 }
 
-const databasesOf = (view: CatalogView, stack: string): string[] =>
+export const databasesOf = (view: CatalogView, stack: string): string[] =>
   view.list(databaseRecords.prefix(stack)).map(({ value }) => value.name);
 
 /** Lists the apps and the databases of a stack that its source did not create. */

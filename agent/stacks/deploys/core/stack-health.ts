@@ -3,11 +3,19 @@ import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 
 const WORST_FIRST = ['degraded', 'unknown', 'starting', 'healthy', 'sleeping'] as const;
 
-/** Returns the worst state of a stack's apps. It is down only if all apps with a route are, or all apps if none has one. */
-export function stackHealthOf(apps: readonly Pick<Stack['apps'][number], 'health' | 'urls'>[]): Health {
-  const awake = apps.filter(({ health }) => health !== 'stopped' && health !== 'sleeping');
+/**
+ * Returns the worst state of a stack's apps and databases. It is down only if all apps with a route are, or all apps if none has one.
+ * What a user has stopped is no fault. A healthy database does not make a stack healthy whose apps are stopped, asleep or down.
+ */
+export function stackHealthOf(
+  apps: readonly Pick<Stack['apps'][number], 'health' | 'urls'>[],
+  databases: readonly Health[] = [],
+): Health {
+  const counted = databases.filter((health) => health !== 'healthy' || apps.length === 0);
+  const parts = [...apps, ...counted.map((health) => ({ health, urls: [] }))];
+  const awake = parts.filter(({ health }) => health !== 'stopped' && health !== 'sleeping');
   const routed = awake.filter(({ urls }) => urls.length > 0);
   if (awake.some(({ health }) => health === 'down'))
     return (routed.length > 0 ? routed : awake).every(({ health }) => health === 'down') ? 'down' : 'degraded';
-  return WORST_FIRST.find((state) => apps.some(({ health }) => health === state)) ?? 'stopped';
+  return WORST_FIRST.find((state) => parts.some(({ health }) => health === state)) ?? 'stopped';
 }

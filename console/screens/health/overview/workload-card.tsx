@@ -18,11 +18,15 @@ import { canOpen } from '../../traffic/network/display.ts';
 import { TrafficChart } from './traffic-chart.tsx';
 import { stackSeverity, urlsOfStack, type Workload } from './workloads.ts';
 
-/** Shows whether a stack serves and, beside that, how its last deploy ended unless it succeeded. */
+/** Shows whether a stack serves and, beside that, how many of its apps are stopped, and how its last deploy ended unless it succeeded. */
 export function StackStatus({ stack, isBadge }: { readonly stack: Stack; readonly isBadge?: boolean }) {
   const status = deployStatusOf(stack);
+  const count = stack.apps.filter(
+    (app) => app.health === 'stopped' && app.replicas > (app.finished ?? 0) && !isJob(app),
+  ).length;
   return (
     <HealthStatus of={stack} isBadge={isBadge}>
+      {count > 0 && stack.health !== 'stopped' && <span class="badge">{homeText('stoppedApps', { count })}</span>}
       {status !== 'deployed' && <Badge tone={stackTones[status]}>{stackText(`status.${status}`)}</Badge>}
     </HealthStatus>
   );

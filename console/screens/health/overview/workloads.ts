@@ -56,7 +56,7 @@ export const stackWorkload = (stack: Stack, previews: readonly Stack[] = []): Wo
 
 /**
  * Returns the stacks that have a source, the apps that no source has created, and the databases, failing ones first. A preview is
- * part of its parent's card, and so are its databases. A database is part of its stack's card, unless it is failing.
+ * part of its parent's card, and so are its databases. A database is part of its stack's card.
  */
 export function workloadsOf(
   { stacks: all, apps, databases, routes }: Inventory,
@@ -89,8 +89,7 @@ export function workloadsOf(
     ...(byParent.get('') ?? []).map((stack) => stackWorkload(stack, byParent.get(stack.name))),
     ...apps.filter((app) => !covered.has(fullName(app)) && !previews.has(app.stack)).map(ofApp),
     ...databases
-      .filter(({ stack, status }) => status !== 'removed' && !previews.has(stack))
-      .filter((database) => !names.has(database.stack) || severityOf(healthState(database).tone) > 0)
+      .filter(({ stack, status }) => status !== 'removed' && !names.has(stack))
       .map(
         (database): Workload => ({ kind: 'database', name: fullName(database), urls: [], servingApps: [], database }),
       ),

@@ -49,6 +49,23 @@ describe('a stack without a source', () => {
     }));
 });
 
+it('is degraded while the host of its database is lost', () =>
+  onMesh(options, async (mesh) => {
+    await stackOn(mesh).up({ web: '' });
+    await linksOn(mesh).create('shop/db');
+    const [database] = mesh.host(1).platform.containers({ app: 'db' });
+    const lost = [1, 2, 3].find((number) => mesh.host(number).id === database?.hostId) ?? expect.unreachable();
+    const via = (lost % 3) + 1;
+    await mesh.until('a healthy stack', () => shown(mesh, via)?.health === 'healthy');
+    mesh.partition(
+      [lost],
+      [1, 2, 3].filter((number) => number !== lost),
+    );
+    await mesh.until('the loss', () => shown(mesh, via)?.health === 'degraded');
+    await mesh.advance(60_000);
+    expect(shown(mesh, via)).toMatchObject({ health: 'degraded', apps: [{ name: 'web', health: 'healthy' }] });
+  }));
+
 it('says that a removed stack stays for the host of a data path, until its volumes are removed too', () =>
   onMesh(options, async (mesh) => {
     const web = { name: 'web', spec: { image: 'test:1', binds: ['/srv/web:/data'] }, dataPaths: ['/srv/web'] };

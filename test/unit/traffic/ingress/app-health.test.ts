@@ -49,3 +49,14 @@ it.each<[Health, Health, Health]>([
     ]),
   ).toBe(health);
 });
+
+it.each<[Health, Health[], Health]>([
+  ['degraded', ['healthy'], 'down'],
+  ['down', ['down'], 'healthy'],
+  ['stopped', ['stopped'], 'healthy'],
+  ['healthy', [], 'healthy'],
+  ['down', [], 'down'],
+])('a stack is %s if its apps are %j and its database is %s', (health, apps, database) => {
+  const described = apps.map((each) => ({ health: each, urls: [] }));
+  expect(stackHealthOf(described, [database])).toBe(health);
+});
