@@ -67,9 +67,10 @@ const en = {
   wholeStack: 'Whole stack',
   variablesOfApps: 'Select an app to see its own variables.',
   database: '{name} (database)',
-  startHint: 'The stopped containers start again on their hosts.',
+  startHint: 'The stopped containers start again on their hosts. If a host is lost, use Restart instead.',
   restartHint: 'The containers are replaced batch by batch, with the same image and settings.',
-  stopHint: 'The containers stay stopped until you start them again. Their data is kept, and jobs still run.',
+  stopHint:
+    'The containers stay stopped until you start them, or replace them with a deploy, a restart or a restore. Their data is kept, and jobs still run.',
 };
 
 const zh: typeof en = {
@@ -138,9 +139,9 @@ const zh: typeof en = {
   wholeStack: '整个堆栈',
   variablesOfApps: '选择一个应用以查看它自己的变量。',
   database: '{name}（数据库）',
-  startHint: '已停止的容器将在各自的主机上重新启动。',
+  startHint: '已停止的容器将在各自的主机上重新启动。如果主机已失联，请改用“重启”。',
   restartHint: '容器将分批替换，镜像和设置保持不变。',
-  stopHint: '容器将保持停止，直到你再次启动。数据会保留，任务仍会运行。',
+  stopHint: '容器将保持停止，直到你再次启动，或通过部署、重启或恢复替换它们。数据会保留，任务仍会运行。',
 };
 
 /** Works like `t`, for the page of a stack. */

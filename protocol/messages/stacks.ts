@@ -116,6 +116,7 @@ export const stacks = {
   'stacks.stops-first': '{name} stops first and is down until its replacement is ready, because {reason}.',
   'stacks.replicas-stop-first':
     'The replicas of {name} stop before their replacements start, {max} at a time, because {reason}.',
+  'stacks.starts-stopped': '{name} has stopped containers. They are replaced, and the new ones start.',
   'stacks.stop-for-order': 'its update order is stop-first',
   'stacks.stop-for-other': 'another app takes over its data or host port',
   'stacks.stop-for-recreation': 'it is deleted and created again, without its earlier versions',

@@ -8,6 +8,7 @@ import { type Fleet, whyNotBesideOld } from './plan-hosts.ts';
 
 /**
  * Reports each running app that a deploy stops before its replacement starts. It is a warning if no replica serves meanwhile.
+ * Also warns of each stopped app that the deploy starts.
  *
  * @param blocking the removed apps that hold something which another app needs
  */
@@ -18,6 +19,7 @@ export function reportStops(
   blocking: readonly string[],
 ): void {
   const running = fleet.containers.filter((each) => each.stack === stack && each.phase === 'running');
+  const stopped = fleet.containers.filter((each) => each.stack === stack && each.wanted === 'stopped');
   const outage = (name: string, reason: Message) => msg('stacks.stops-first', { name, reason });
   for (const name of blocking)
     if (running.some(({ app }) => app === name)) draft.report('warning', outage(name, msg('stacks.stop-for-other')));
@@ -25,6 +27,9 @@ export function reportStops(
     const { app, deployment, version, definition, change } = drafted;
     const { name, at } = definition;
     const { rollout: policy, cluster } = deployment;
+    const isStopped = stopped.some((each) => each.app === name && each.cluster === cluster);
+    if (isStopped && !isJob(app) && (change === 'recreate' || (change === 'update' && policy !== undefined)))
+      draft.report('warning', msg('stacks.starts-stopped', { name }), at);
     const containers = running.filter((each) => each.app === name);
     if (containers.length === 0 || change === 'unchanged' || isJob(app)) continue;
     if (change === 'recreate') draft.report('warning', outage(name, msg('stacks.stop-for-recreation')), at);

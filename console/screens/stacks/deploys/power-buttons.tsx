@@ -1,6 +1,7 @@
 import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
 import { DEFAULT_PARALLEL } from '../../../../protocol/bulk-action.ts';
+import { staleReason } from '../../../../protocol/container-status.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { Problem } from '../../../../protocol/schemas/foundation/common.ts';
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
@@ -31,6 +32,8 @@ interface Target {
 }
 
 const isStopped = ({ wanted }: Container): boolean => wanted === 'stopped';
+/** Only a restart replaces a stopped container whose host is lost. */
+const canStart = (container: Container): boolean => isStopped(container) && staleReason(container) === undefined;
 
 /** Offers to start, restart and stop a stack, or one of its apps. A button appears only if it has something to act on. */
 export function PowerButtons({ stack, app }: { readonly stack: string; readonly app?: string }) {
@@ -56,7 +59,7 @@ export function PowerButtons({ stack, app }: { readonly stack: string; readonly 
     );
   const targets: Record<Verb, readonly Target[]> = {
     start: all.filter(({ containers }) => containers.some(isStopped)),
-    restart: all.filter(({ containers }) => containers.length === 0 || !containers.every(isStopped)),
+    restart: all.filter(({ containers }) => containers.length === 0 || !containers.every(canStart)),
     stop: all.filter(({ containers }) => !containers.every(isStopped)),
   };
   return (

@@ -93,6 +93,7 @@ export const stacks = {
   'stacks.awaiting-job': '正在等待任务完成',
   'stacks.stops-first': '{name} 会先停止，在替代容器就绪前不可用，因为{reason}。',
   'stacks.replicas-stop-first': '{name} 的副本会在替代容器启动前停止，每次 {max} 个，因为{reason}。',
+  'stacks.starts-stopped': '{name} 有已停止的容器。它们会被替换，新容器将会启动。',
   'stacks.stop-for-order': '其更新顺序为 stop-first',
   'stacks.stop-for-other': '另一个应用将接管其数据或主机端口',
   'stacks.stop-for-recreation': '它会被删除并重新创建，之前的版本不会保留',

@@ -7,6 +7,18 @@ const volume = 'volumes: ["one:/data"]';
 const hostPort = 'ports: [{ target: 80, published: 8080, mode: host }]';
 const web = (keys: string, port = 8_000) => `${volume}, ${routed('', `a.test:${port}`)}, ${keys}`;
 
+it(
+  'warns that a deploy starts a stopped app, but only if it replaces its containers',
+  scenario(async (stack, mesh) => {
+    await stack.up({ web: '' });
+    for (const { id } of mesh.host(1).platform.containers({ app: 'web' }))
+      await mesh.run(1, { kind: 'container.power', stack: 'shop', app: 'web', containerId: id, action: 'stop' });
+    await mesh.advance(2_000);
+    const warns = async (web: string) => JSON.stringify((await stack.plan({ web })).notices).includes('starts-stopped');
+    expect([await warns(''), await warns('environment: [A=1]')]).toEqual([false, true]);
+  }),
+);
+
 describe('a plan', () => {
   const stopsIn = async (stack: TestStack, services: Record<string, string>) =>
     (await stack.plan(services)).notices.flatMap(({ level, detail }) =>

@@ -406,6 +406,26 @@ describe('a drain during a rollout', () => {
 });
 
 describe('a container that a user stopped', () => {
+  it('is not replaced when its host is lost, until the app is restarted', async () => {
+    await onMesh(hosts(3), async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', 3));
+      const power = { kind: 'container.power', stack: 'team', app: 'web', action: 'stop' } as const;
+      for (const { id } of mesh.host(1).platform.containers({ app: 'web' }))
+        await mesh.run(1, { ...power, containerId: id });
+      await mesh.until('their end', () => onEngines(mesh, 'web').length === 0);
+      await mesh.advance(2_000);
+      mesh.kill(3);
+      await mesh.advance(120_000);
+      expect(onEngines(mesh, 'web')).toEqual([]);
+      await mesh.stopAgent(1);
+      await mesh.restart(1);
+      await mesh.advance(120_000);
+      expect(onEngines(mesh, 'web')).toEqual([]);
+      await deployed(mesh, 1, { kind: 'app.restart', ...inDefault });
+      expect(onEngines(mesh, 'web')).toHaveLength(3);
+    });
+  });
+
   it('is stopped on its new host too when its host is drained', async () => {
     await onMesh(hosts(3), async (mesh) => {
       await deployed(mesh, 1, deployOf('web', 3));

@@ -118,8 +118,12 @@ export function planDeployment(input: PlanInput): Plan {
   const isMisplaced = (c: PlacedContainer): boolean => (volumeHostOf(c) ?? c.hostId) !== c.hostId;
   const isNew = (c: PlacedContainer): boolean => isOfDeployed(input, c);
   const mustMove = (c: PlacedContainer): boolean => conditions.mustLeave(c) && !isOnVolumeHost(c);
+  // A replacement would run, so a stopped container waits for its lost host, until a user deploys the app or drains that host.
+  const staysStopped = (c: PlacedContainer): boolean =>
+    c.wanted === 'stopped' && isNew(c) && rollout === undefined && !conditions.mustLeave(c);
   const live = containers.filter(
-    (c) => !isGone(c) && !isMisplaced(c) && (isOnVolumeHost(c) || !canReplace(c, policy, conditions)),
+    (c) =>
+      !isGone(c) && !isMisplaced(c) && (isOnVolumeHost(c) || staysStopped(c) || !canReplace(c, policy, conditions)),
   );
   const reached = new Set(live.filter(isReachable).map(({ replica }) => replica));
   // If a replica has containers on both a lost and a reachable host, continue with the reachable one.
