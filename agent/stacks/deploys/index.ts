@@ -9,7 +9,7 @@ import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import { imageUses } from '../../images/registry/extension-points.ts';
-import { stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
+import { outputMask, stackEmptyCheck } from '../../workloads/apps/extension-points.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import type { StacksApi } from './api.ts';
 import { binOperation, undeleteOperation } from './bin-operations.ts';
@@ -21,7 +21,7 @@ import { asStackRun, stackOperationType } from './core/operation-types.ts';
 import { othersOf } from './core/others.ts';
 import { performDeploy, planDeploy, stackSequence } from './deploy-stack.ts';
 import type { DeploysModuleDeps, StacksDeps } from './deps.ts';
-import { knownValuesOf } from './known-values.ts';
+import { knownValuesOf, maskOutput } from './known-values.ts';
 import { diffDeploy, diffStacks, listOverrides } from './overrides.ts';
 import { dependenciesOf, presentDeploys, presentStack } from './present.ts';
 import { chunkRecords, settingsRecords } from './records.ts';
@@ -46,6 +46,7 @@ export const deploysModule = {
     traps: commandReview(...reviewedCommands),
     stackNotDeploying: commandPreparation,
     stackHasNoSavedSettings: stackEmptyCheck,
+    outputMask,
     retainedImages: imageUses,
     deploy: operationKind('stack-deploy'),
     rollback: operationKind('stack-rollback'),
@@ -100,6 +101,7 @@ export function createDeploysModule(base: DeploysModuleDeps) {
       if (deps.records.get(settingsRecords.key(stack)) !== undefined)
         throw new ShoalError('conflict', msg('sources.stack-not-empty', { stack }));
     },
+    outputMask: (stack, message) => maskOutput(deps, stack, message),
     retainedImages: retainedImages(deps),
     deploy: defineStackOperation(deps, planner, 'stack-deploy'),
     rollback: defineStackOperation(deps, planner, 'stack-rollback'),

@@ -1,13 +1,18 @@
+import { ShoalError } from '../../../protocol/errors.ts';
 import { fromAllContainers } from '../../../protocol/extra-containers.ts';
-import type { Values } from '../../../protocol/mask-text.ts';
+import { textMaskOf, type Values } from '../../../protocol/mask-text.ts';
+import type { Message } from '../../../protocol/messages/message.ts';
+import { HIDDEN, mapFreeText } from '../../foundation/access/core/hide-config.ts';
 import { databaseRecords } from '../../storage/volumes/records.ts';
 import { linksOf } from '../../traffic/network/core/database-links.ts';
 import { versionRecords } from '../../workloads/apps/records.ts';
 import { secretVersionRecords } from '../../workloads/secrets/records.ts';
 import { SECRET_NAME } from './core/review/mask.ts';
+import { runningOperationOf } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
+import { chunkRecords } from './records.ts';
 import { currentChanges, savedSettings } from './source/stored-source.ts';
-import { latestChanges } from './stored-changes.ts';
+import { latestChanges, readChanges } from './stored-changes.ts';
 
 /** A shorter line of a longer value, such as `}` in a JSON key file, says nothing about it. */
 const LINE_LENGTH_MIN = 12;
@@ -29,7 +34,11 @@ export function knownValuesOf(deps: StacksDeps, stack: string): Values {
     return found ? secretsOf(database.stack, found.passwordSecret) : [];
   });
   const { set = {}, keptVariables = [] } = savedSettings(deps, stack).settings;
-  const variables = [latestChanges(deps, stack), currentChanges(deps, stack)]
+  // The containers of a running deploy already have its variables.
+  const { id = '' } = runningOperationOf(records, stack) ?? {};
+  const isStored = id !== '' && records.list(chunkRecords.prefix(stack, id)).length > 0;
+  const running = isStored ? [readChanges(deps, stack, id)] : [];
+  const variables = [latestChanges(deps, stack), currentChanges(deps, stack), ...running]
     .flatMap((changes) => changes?.source?.variables ?? keptVariables)
     .flatMap(
       ({ name, value = '', fileValue = '' }): Values => [
@@ -52,4 +61,18 @@ export function knownValuesOf(deps: StacksDeps, stack: string): Values {
   );
   names.delete(stack);
   return [...names].map(([value, name]) => [name, value]);
+}
+
+/** Masks a stack's known values in the output that a message quotes. Call it before the message is stored, while the values still exist. */
+export function maskOutput(deps: StacksDeps, stack: string, message: Message): Message {
+  return mapFreeText(message, (text, name) => {
+    if (name !== 'output') return text;
+    try {
+      return textMaskOf(knownValuesOf(deps, stack))(text);
+    } catch (error) {
+      // This member cannot decrypt the stack's values yet.
+      if (error instanceof ShoalError) return HIDDEN;
+      throw error;
+    }
+  });
 }

@@ -3,6 +3,7 @@ import { fromDetail, type Message, msg, verbatim } from '../../../protocol/messa
 import type { LogEntry } from '../../../protocol/schemas/inspection/logs.ts';
 import type { Run } from '../../../protocol/schemas/workloads/run.ts';
 import { failureOf } from '../../foundation/operations/steps.ts';
+import { maskOutput } from './known-values.ts';
 import type { StackStep } from './stack-step.ts';
 
 const LOG_OPTIONS = { follow: false, tail: 20 };
@@ -11,18 +12,19 @@ const OUTPUT_LENGTH = 2_000;
 type Logs = AsyncIterable<readonly LogEntry[]>;
 
 /** Returns the error of a failed job, with its last output. */
-export async function jobFailure({ deps, signal }: StackStep, job: Run): Promise<ShoalError> {
+export async function jobFailure({ deps, stack, signal }: StackStep, job: Run): Promise<ShoalError> {
   const reason = job.detail === undefined ? verbatim(job.state) : fromDetail({ ...job, detail: job.detail });
   const output = await readOutput(() => deps.platform.runLogs(job, LOG_OPTIONS, signal));
-  return new ShoalError('container-exited', joined(reason, output));
+  return new ShoalError('container-exited', maskOutput(deps, stack, joined(reason, output)));
 }
 
 /** Adds the last output of the container that a failure names. A rollout can give up before the host has reported that output. */
 export async function withLastOutput(
-  { deps: { platform }, stack, signal }: Pick<StackStep, 'deps' | 'stack' | 'signal'>,
+  { deps, stack, signal }: Pick<StackStep, 'deps' | 'stack' | 'signal'>,
   app: string,
   failure: ShoalError,
 ): Promise<ShoalError> {
+  const { platform } = deps;
   const { code, codedMessage, message } = failure;
   if (!code.startsWith('container-') || JSON.stringify(codedMessage).includes('runtime.with-last-output'))
     return failure;
@@ -30,7 +32,7 @@ export async function withLastOutput(
   const output =
     (await readOutput(() => platform.logs({ stack, app }, LOG_OPTIONS, signal), isNamed)) ||
     (await readOutput(() => platform.previousLogs({ stack, app }, LOG_OPTIONS, signal), isNamed));
-  return new ShoalError(code, joined(codedMessage, output));
+  return new ShoalError(code, maskOutput(deps, stack, joined(codedMessage, output)));
 }
 
 const joined = (reason: Message, output: string): Message =>

@@ -104,11 +104,11 @@ function messagesOf(object: Fields): Fields {
 }
 
 /** Changes the parameters of a message that can quote a user or a program. Names, ids and numbers stay. */
-export function mapFreeText({ code, params }: Message, change: (text: string) => string): Message {
+export function mapFreeText({ code, params }: Message, change: (text: string, name: string) => string): Message {
   const shown = Object.entries(params).map(([name, param]) => {
     const view = (item: string | number | Message) => {
       if (typeof item === 'object') return mapFreeText(item, change);
-      return typeof item === 'number' || isGuestParam(code, name) ? item : change(item);
+      return typeof item === 'number' || isGuestParam(code, name) ? item : change(item, name);
     };
     return [name, typeof param !== 'object' || 'code' in param ? view(param) : param.map(view)];
   });

@@ -1,4 +1,5 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
+import { fromDetail, toDetail } from '../../../../protocol/messages/message.ts';
 import { isJob } from '../../../../protocol/run-state.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
@@ -6,6 +7,7 @@ import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { isGone, type PlacedContainer } from '../../../foundation/hosts/core/placed-container.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
+import type { WithExtensions } from '../../../foundation/lib/extensions.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
@@ -14,6 +16,7 @@ import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { controlledAmong } from '../core/restore-pause.ts';
 import { isAppStopped } from '../core/stopped-stacks.ts';
 import type { CronScheduler } from '../cron/cron-scheduler.ts';
+import { outputMask } from '../extension-points.ts';
 import { appRecords } from '../records.ts';
 import type { StepContext } from './define-per-app.ts';
 import { DeploymentDriver } from './deployment-driver.ts';
@@ -23,7 +26,7 @@ import { ReadyTimes } from './ready-times.ts';
 import { Removals } from './removals.ts';
 import { type Stuck, StuckReporter, type StuckReporterDeps } from './stuck-reporter.ts';
 
-export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithVolumePlacement {
+export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithExtensions, WithVolumePlacement {
   readonly catalog: Catalog;
   readonly view: Pick<
     MeshView,
@@ -39,6 +42,7 @@ export interface AppControllerDeps extends StepContext, StuckReporterDeps, WithV
 
 /** How long to wait for records that explain unexpected containers. The catalog converges within this time after a partition heals. */
 const ORPHAN_GRACE_MS = 10_000;
+const REASON_LENGTH = 4_096;
 
 /**
  * Reconciles the containers of one app with its desired state. All durable state is in the catalog and the host records, so a new
@@ -116,10 +120,19 @@ export class AppController {
     for (const cluster of this.#drivers.keys()) if (!deployed.has(cluster)) this.#drivers.delete(cluster);
     const stuck: Stuck[] = [];
     for (const deployment of deployments) {
-      const inCluster = own.filter((c) => c.cluster === deployment.cluster);
+      const inCluster = own.filter((c) => c.cluster === deployment.cluster).map((c) => this.#masked(c));
       stuck.push(...(await this.#driverOf(deployment.cluster).step(app, deployment, inCluster)));
     }
     return stuck;
+  }
+
+  /** Masks the output in a container's reason, which operations, rollouts and events then store. */
+  #masked(container: PlacedContainer): PlacedContainer {
+    const { reason } = container;
+    if (reason?.codedDetail === undefined || !JSON.stringify(reason.codedDetail).includes('"output":'))
+      return container;
+    const masked = this.#deps.extensions.one(outputMask)(this.#stack, fromDetail(reason));
+    return { ...container, reason: { code: reason.code, ...toDetail(masked, REASON_LENGTH) } };
   }
 
   /**

@@ -216,3 +216,23 @@ describe('a git stack', () => {
       expect(shop.stack()?.deploy).toMatchObject({ number: 25, commit: first, subject: 'Open the shop' });
     }, 1));
 });
+
+it.for([
+  ['a first deploy', false, 'restart: always'],
+  ['an update', true, 'restart: always'],
+  ['a release command', true, 'x-shoal: { releaseCommand: [sh, -c, "echo token $TOKEN; exit 1"] }'],
+] as const)('masks a secret in the output that the error of %s quotes', ([, isUpdate, keys]) =>
+  scenario(async (stack, mesh) => {
+    const { platform } = mesh.host(1);
+    if (isUpdate) await stack.up({ web: '' });
+    const files = {
+      'compose.yaml': `services: { web: { image: "test:1", command: [sh, -c, "echo token $TOKEN; exit 1"], ${keys} } }`,
+    };
+    const request = { compose: { files, set: { TOKEN: 'hunter2-token' } } };
+    const id = await begin(mesh, 1, await mesh.settle(platform.stacks.deployCommand('shop', request, context)));
+    const { problem } = await mesh.finished(1, id, 240_000);
+    await mesh.advance(1_000);
+    expect(problem?.detail).toMatch(/token \$\{TOKEN\}/);
+    expect(JSON.stringify([stackOf(mesh), platform.operations({})])).not.toContain('hunter2');
+  })(),
+);
