@@ -23,8 +23,12 @@ const schedules: Omit<Kind<Settings>, 'noun' | 'path' | 'schema' | 'read'> = {
   resets: { isEnabled: true, only: [], hostPaths: [] },
   needs: 'backup.schedule',
   routes: ['setBackupSchedule'],
-  async review({ values, change, before }) {
+  isAlwaysReviewed: true,
+  async review({ names: [stack], values, change, written, before }, mesh) {
     if (before === undefined) return {};
+    // A choice that equals the default is stored too, so that it is exported, and outlasts a change of the default.
+    const live = (await mesh.list('listBackupSchedules')).find((each) => each.stack === stack);
+    if (live && entryOf(live).only) return { changed: Object.keys(written) };
     // The numbers that `keep` omits stay as they are.
     const isKeepSame = isSameSetting({ ...before.keep, ...values.keep }, before.keep);
     return { changed: Object.keys(change).filter((name) => name !== 'keep' || !isKeepSame) };

@@ -189,3 +189,11 @@ it('keeps a team until its stack has left the bin', async () => {
   await prune();
   expect(await second.cli('team ls -q')).not.toContain('red');
 }, 120_000);
+
+it('stores a backup schedule that equals the default', async () => {
+  const input = 'backups: {isEnabled: false}';
+  await second.cli('backup schedule --reset --yes');
+  await second.cli('apply -f - --yes', { input });
+  expect((await second.attempt('export')).stdout).toContain('backups:\n  isEnabled: false');
+  expect(await second.cli('apply -f - --dry-run', { input })).toContain('nothing to change');
+});
