@@ -41,7 +41,7 @@ export function t(key: MessageKey, values: Readonly<Record<string, string | numb
 }
 
 /** Returns a text of the API in the user's language, or the API's English text if it has no known code. */
-export const apiText = (text: string, coded: Message | undefined): string => texts.value.translate(coded) ?? text;
+const apiText = (text: string, coded: Message | undefined): string => texts.value.translate(coded) ?? text;
 
 /** Returns the `detail` of a problem, refusal, step or reason in the user's language. */
 export const detailText = (

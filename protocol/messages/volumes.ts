@@ -98,6 +98,8 @@ export const volumes = {
     'Container {container} writes to the volume, and Shoal does not manage it. Stop it first.',
   'volumes.pause-too-short':
     'The latest changes to the volume could not be copied within a pause of {seconds} s. The app is running again. Try again when it writes less.',
+  'volumes.not-resumed':
+    'Docker has not resumed container {container} after its volume was copied. Shoal keeps trying. If it stays paused, end any process named "runc exec" on its host, or restart Docker there.',
   'volumes.pause-disturbed':
     'Container {container} was started, stopped or resumed while the volume was copied, so the copy was discarded. Try again.',
   'volumes.other-copy-failed': 'The copy was discarded, because the copy of the other volumes on {host} failed.',

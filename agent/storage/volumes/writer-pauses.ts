@@ -2,7 +2,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
-import type { VolumeUser } from '../../foundation/docker/engine.ts';
+import { isLost, type VolumeUser } from '../../foundation/docker/engine.ts';
 import { KeyedQueue } from '../../foundation/lib/keyed-queue.ts';
 import type { VolumesContext } from './context.ts';
 import type { LocalCopies } from './local-copies.ts';
@@ -138,7 +138,11 @@ export class WriterPauses {
       }),
     );
     onResumed(clock.monotonicMs() - startMs);
-    const [failure] = resumes.flatMap((resume): unknown[] => (resume.status === 'rejected' ? [resume.reason] : []));
+    const failures = resumes.flatMap((resume): unknown[] => (resume.status === 'rejected' ? [resume.reason] : []));
+    // The other errors say that the app is running again.
+    const stuck = failures.find((error) => error instanceof ShoalError && isLost(error));
+    if (stuck !== undefined) throw stuck;
+    const [failure] = failures;
     if (failure === undefined) await watchdog?.disarm();
     const result = await outcome;
     if (failure !== undefined) throw limit.signal.reason ?? failure;
@@ -161,7 +165,9 @@ export class WriterPauses {
   /** Docker refuses this if the container is no longer paused, which proves that it may have written. */
   async #resume(writer: VolumeUser): Promise<void> {
     await this.#context.engine.unpause(writer.engineId, NEVER).catch((error: unknown) => {
-      throw error instanceof ShoalError && ['conflict', 'not-found'].includes(error.code) ? disturbedBy(writer) : error;
+      if (!(error instanceof ShoalError)) throw error;
+      if (isLost(error)) throw new ShoalError(error.code, msg('volumes.not-resumed', { container: writer.name }));
+      throw ['conflict', 'not-found'].includes(error.code) ? disturbedBy(writer) : error;
     });
   }
 }

@@ -76,6 +76,8 @@ async function deploy(migration: string) {
 
 /** It does not wait, because a restore is done only when the apps serve the data. */
 async function expectFirstBackup(): Promise<void> {
+  // A restored database is backed up at once. The queries use `docker exec`, which does not wait for the end of its pause.
+  await waitFor('the backup', async () => (await site.run('shoal op ls --json')).trim() === '[]', 120_000);
   const restored = await rows();
   expect(restored).toBeGreaterThanOrEqual(first.rowsMin);
   expect(restored).toBeLessThanOrEqual(first.rowsMax);

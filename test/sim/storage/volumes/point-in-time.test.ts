@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import type { TakeOptions } from '../../../../agent/storage/volumes/point-in-time.ts';
+import { ShoalError } from '../../../../protocol/errors.ts';
+import { msg } from '../../../../protocol/messages/message.ts';
 import type { MemoryHost } from '../../../framework/memory-host.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
 import { deployed, deployOf, onMesh, settledAt } from '../../framework/agent-scenario.ts';
@@ -70,6 +72,13 @@ it('ends a pause within 10 s if the last pass is slow, and leaves nothing behind
     expect(await failureOf(mesh, take(host))).toMatchObject({ code: 'timeout' });
     expect([pausesMs.length, Math.max(...pausesMs) <= 10_000, isPaused(host)]).toEqual([1, true, false]);
     expect(dockerVolumes(mesh)).toHaveLength(2);
+  }));
+
+it('does not say that the app runs if Docker does not resume it', () =>
+  withApp(async (mesh, host) => {
+    host.volumeFiles.cloneMs.final = 60_000;
+    host.engine.unpause = () => Promise.reject(new ShoalError('timeout', msg('docker.timeout', { seconds: 10 })));
+    expect(await failureOf(mesh, take(host))).toMatchObject({ codedMessage: { code: 'volumes.not-resumed' } });
   }));
 
 it('lets the app run between the pauses of concurrent copies', () =>
