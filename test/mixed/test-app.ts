@@ -11,6 +11,8 @@ export const MiB = 1024 ** 2;
 export const REPOSITORY = 'base/app';
 export const DOMAIN = 'apps.test';
 export const DATABASE = 'pg';
+/** The volume of the app `pg` while it is an ordinary app, which `shoal db adopt` can turn into a database. */
+export const ADOPTABLE_VOLUME = `${DATABASE}-old`;
 export const SECRET = 'key';
 export const TARGET = 'main';
 export const NETWORK = 'lan';

@@ -1,5 +1,5 @@
 import { isAccepted } from '../client.ts';
-import { DATABASE, filesOf, HEALTHY_DEADLINE_MS, MiB, VALUE_MARK } from '../test-app.ts';
+import { ADOPTABLE_VOLUME, DATABASE, filesOf, HEALTHY_DEADLINE_MS, MiB, VALUE_MARK } from '../test-app.ts';
 import { type Action, sends, type Turn } from './action.ts';
 
 const adoptions = { features: ['adoptions'], isForAdmins: true } as const;
@@ -60,7 +60,7 @@ export const adoptionActions: Readonly<Record<string, Action>> = {
   'deploy-postgres': sends('deploy', { ...ofDatabases, weight: 1, isOpening: true }, async (turn) => {
     const params = { stack: turn.stackName(), app: DATABASE };
     if (await turn.client.get('getApp', { params })) return;
-    const volumes = [{ name: `${DATABASE}-old-${turn.release.name}`, target: '/var/lib/postgresql/data' }];
+    const volumes = [{ name: ADOPTABLE_VOLUME, target: '/var/lib/postgresql/data' }];
     const body = { spec: { image: 'postgres:17', memoryBytes: 256 * MiB, volumes }, replicas: 1 };
     const path = `${params.stack}/${DATABASE}`;
     return { command: `deploy ${path} --image postgres:17`, request: { params, body }, stops: [path] };

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { isSequential } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Client } from '../client.ts';
-import { DATABASE, MiB } from '../test-app.ts';
+import { ADOPTABLE_VOLUME, DATABASE, MiB } from '../test-app.ts';
 import { type Action, flags, sends, type Turn } from './action.ts';
 
 const databases = { features: ['databases'] } as const;
@@ -27,9 +27,16 @@ async function uploadDump(
   }
 }
 
+/** Checks whether the rows of `pg` are those of an ordinary app. A new database of that name starts without them. */
+async function hasRowsOfApp({ client, layout }: Turn, stack: string): Promise<boolean> {
+  if (!layout.features.includes('adoptions')) return false;
+  if (await client.get('getDatabase', { params: { stack, database: DATABASE } })) return false;
+  return (await client.get('getVolume', { params: { stack, volume: ADOPTABLE_VOLUME } })) !== undefined;
+}
+
 /** One-step databases and their links. */
 export const databaseActions: Readonly<Record<string, Action>> = {
-  'create-database': sends('createDatabase', { ...databases, weight: 1.5, isOpening: true }, (turn) => {
+  'create-database': sends('createDatabase', { ...databases, weight: 1.5, isOpening: true }, async (turn) => {
     const stack = turn.stackName();
     const standbyIntervalMs = turn.layout.features.includes('standbys')
       ? turn.maybe('standby', 10_000, 0.6)
@@ -44,6 +51,7 @@ export const databaseActions: Readonly<Record<string, Action>> = {
     return {
       command: `db create ${stack}/${DATABASE} --engine postgres --version 17${flags({ standby: standbyIntervalMs && '10s' })}`,
       request: { params: { stack }, body },
+      discards: (await hasRowsOfApp(turn, stack)) ? [`${stack}/${DATABASE}`] : [],
       async after(_, client) {
         const connection = await client.get('getDatabaseConnection', { params: { stack, database: DATABASE } });
         if (connection?.password) turn.run.journal.secrets.add(connection.password);

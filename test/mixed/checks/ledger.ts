@@ -1,6 +1,6 @@
 import { primaryVolumeOf } from '../../../agent/storage/volumes/core/database-owners.ts';
 import type { Run } from '../run.ts';
-import { DATABASE, storeOf } from '../test-app.ts';
+import { ADOPTABLE_VOLUME, DATABASE, storeOf } from '../test-app.ts';
 
 /** A volume that was created this shortly before a fault may be unknown on the other side of it. */
 const SPREAD_MS = 3_000;
@@ -62,8 +62,9 @@ export class Ledger {
     const [stack = '', own = ''] = name.split('/');
     const admin = this.#run.admin();
     const database = own === DATABASE && (await admin.get('getDatabase', { params: { stack, database: own } }));
+    const ofApp = own === DATABASE ? ADOPTABLE_VOLUME : own;
     const volume = await admin.get('getVolume', {
-      params: { stack, volume: database ? primaryVolumeOf(database) : own },
+      params: { stack, volume: database ? primaryVolumeOf(database) : ofApp },
     });
     const copies = await this.#run.world.volumes();
     return copies.find(({ host, name }) => host === volume?.hostName && name === volume.dockerName)?.rows;
