@@ -29,7 +29,7 @@ it('predicts which apps a power cut stops, and which of them come back', async (
     replicas: 2,
     spec: { constraints: [{ label: 'host', op: '!=', values: ['h2'] }] },
   });
-  await cluster.host(3).exec('docker', 'tag', 'shoal-test:2', 'other:1');
+  await Promise.all(cluster.hosts.map((host) => host.exec('docker', 'tag', 'shoal-test:2', 'other:1')));
   await cordon(true);
   await Promise.all([
     deployed(h1, 'team/single', { spec: { ports: [{ container: 80, host: 8099 }] } }),

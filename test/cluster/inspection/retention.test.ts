@@ -192,7 +192,7 @@ describe('shell sessions and log retention', () => {
       return shown.includes('connected') && shown.every((of) => of === 'connected' || of === 'idle');
     });
     const { out } = await runInCluster(cluster, 'h3', ['shoal', 'mesh', 'log-forward', 'ls']);
-    expect(out).toMatch(/http .*team\/count +connected/);
+    expect(out).toMatch(/http .* team +count +connected/);
     await cluster.host(1).exec('shoal', 'mesh', 'log-forward', 'rm', '-y', 'http');
     await cluster.host(1).exec('shoal', 'mesh', 'log-forward', 'rm', '-y', 'syslog');
     collector.kill();

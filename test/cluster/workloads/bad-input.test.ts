@@ -96,7 +96,7 @@ const deploys: readonly BadRequest[] = [
 const others: readonly BadRequest[] = [
   { name: 'a body of 10 MiB', body: `{"replicas":1,"junk":"${'x'.repeat(10 * MiB)}"}`, code: 'too-large' },
   { name: 'half a document', body: '{"replicas": 1, "spec": {', code: 'invalid-request' },
-  { name: 'half a million brackets', body: '['.repeat(512 * 1024), code: 'invalid-request' },
+  { name: 'half a million brackets', body: '['.repeat(512 * 1024), code: 'too-large' },
   { name: 'a prototype', body: '{"replicas":1,"__proto__":{"admin":true}}', code: 'invalid-request' },
   { name: 'a list', body: '[]', code: 'invalid-request' },
   {

@@ -61,7 +61,7 @@ it('builds with a secret, and runs the image on both hosts', async () => {
   const step = 'head -c 20000000 /dev/urandom >/bulk; wc -c </run/secrets/key >/www/size';
   await on('h1', 'shoal host set h1 --label builds=off; printf hunter2 | shoal secret set shop/key');
   await on('h1', `mkdir src; printf 'FROM web:1\\nRUN --mount=type=secret,id=key ${step}' >src/Dockerfile`);
-  const log = await on('h1', 'shoal build src --tag shop/app:1 --secret key --disk 1000g --allow-workers 2>&1');
+  const log = await on('h1', 'shoal build src --tag shop/app:1 --secret key --build-disk 1000g --allow-workers 2>&1');
   expect(log).toMatch(/Building on edge.*Pushed shop\/app:1/s);
   await on('h1', 'shoal deploy shop/app --image shop/app:1 --mode global --allow-workers');
   const read = 'docker exec $(docker ps -qf label=shoal.app=app) cat /www/size';
