@@ -13,7 +13,7 @@ while not os.path.exists('/tmp/stop'):
     number += 1
     try:
         if cursor is None:
-            connection = psycopg2.connect(host=address, user='postgres')
+            connection = psycopg2.connect(host=address, user='postgres', connect_timeout=2)
             connection.autocommit = True
             cursor = connection.cursor()
         cursor.execute('INSERT INTO writes SELECT %s FROM pg_sleep(0.5)', [number])

@@ -60,7 +60,7 @@ services:
     command: [sleep, infinity]
     environment:
       PGPASSWORD: ${DB_PASSWORD}
-      PGCONNECT_TIMEOUT: "2"
+      PGCONNECT_TIMEOUT: "20"
     tmpfs: [/var/lib/postgresql/data]
     init: true
     deploy:
