@@ -10,11 +10,10 @@ agent_require() {
 
 # Bundles this repository's agent, unless the bundle is newer than every source.
 agent_build() {
-  local sources=(agent protocol console scripts/build.ts package-lock.json) output
+  local output
   lock -x "$REPO/scripts"
-  cd "$REPO" || exit
-  if [[ -f dist/build.json && -z $(find "${sources[@]}" -path console/dist -prune -o -newer dist/build.json -print) ]]; then return; fi
-  output=$(npm run --silent build 2>&1) ||
+  checkout_is_built && return
+  output=$(cd "$REPO" && PATH=$REPO/node_modules/.bin:$PATH node scripts/build.ts 2>&1) ||
     die "cannot build shoal:"$'\n'"$output" 'fix npm run build, or set SHOAL_SOURCE=1 to run the sources directly'
 }
 
@@ -94,7 +93,7 @@ agent_start() { # HOST
     # Hosts have no outside network, so they cannot use this machine's proxy.
     host_spawn "$host" agent env -u HTTP_PROXY -u HTTPS_PROXY -u NO_PROXY -u http_proxy -u https_proxy -u no_proxy \
       "${environment[@]}" "$SHOAL" agent run --data-dir "$DATA/$host/agent"
-    wait_until 60 process_is_running "$STATE/$host/agent" || agent_failed "$host" 'did not start'
+    wait_until "$START_TIMEOUT_S" process_is_running "$STATE/$host/agent" || agent_failed "$host" 'did not start'
   fi
 }
 
@@ -104,7 +103,7 @@ agent_wait_ready() { agent_wait "$1" "$(agent_readiness "$1")"; }
 agent_readiness() { if host_has_engine "$1"; then echo readyz; else echo livez; fi; } # HOST
 
 agent_wait() { # HOST livez|readyz
-  agent_responds "$@" 60 "$STATE/$1/agent" || agent_failed "$1" "does not return 200 for /$2"
+  agent_responds "$@" "$START_TIMEOUT_S" "$STATE/$1/agent" || agent_failed "$1" "does not return 200 for /$2"
 }
 
 agent_responds() { # HOST livez|readyz [SECONDS RECORD]

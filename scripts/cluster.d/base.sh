@@ -4,6 +4,8 @@
 readonly STATE_ROOT=/run/shoal-cluster
 readonly DATA_ROOT=${SHOAL_CLUSTER_DATA:-/var/tmp/shoal-cluster}
 readonly CACHE=$DATA_ROOT/cache
+# How long a daemon may take to start.
+readonly START_TIMEOUT_S=${SHOAL_CLUSTER_TIMEOUT:-60}
 
 # Sets CLUSTER (the name), STATE (process records, sockets and network conditions, which a reboot of this machine may erase)
 # and DATA (subnet, engine and agent data, and logs, which persist).

@@ -5,7 +5,12 @@ cluster_configure() {
   mkdir -p "$DATA" "$STATE/bin"
   [[ -s $DATA/subnet ]] || (create_and_lock "$STATE_ROOT" && switch_choose_subnet)
   ln -sfn /usr/bin/docker "$STATE/bin/docker" # PATH may have a newer client before it
-  echo 'nameserver 127.0.0.1' >"$STATE/resolv.conf"
+  cluster_write_resolver
+}
+
+# Writes the file in place, because running hosts have it bind-mounted as /etc/resolv.conf.
+cluster_write_resolver() {
+  echo "nameserver $(if cluster_is_online; then switch_gateway; else echo 127.0.0.1; fi)" >"$STATE/resolv.conf"
 }
 
 # Writes the file in place, because running hosts have it bind-mounted as /etc/hosts.
@@ -15,6 +20,7 @@ cluster_write_hosts() {
     echo '127.0.0.1 localhost'
     for host in $(host_names); do echo "$(host_address "$host") $host"; done
     echo "$(host_address registry) $REGISTRY_NAME" # even if the registry is not started
+    echo "$(switch_gateway) $MACHINE_NAME"
   } >"$STATE/hosts"
 }
 

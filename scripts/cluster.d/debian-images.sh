@@ -79,7 +79,10 @@ debian_image_push() { # NAME HOST
 
 # Makes the working directory a root file system with busybox and the packages.
 debian_unpack() { # PACKAGE...
+  local directory
   debian_add busybox "$@"
+  # Since Debian 13, packages have their files only in /usr.
+  for directory in bin lib lib64; do [[ -e $directory || ! -d usr/$directory ]] || ln -s "usr/$directory" "$directory"; done
   chroot . /bin/busybox --install -s /bin
   mkdir -p etc root usr/local/bin
   install -d -m 1777 tmp

@@ -5,7 +5,7 @@ engine_start() { # HOST
   local host=$1 dockerd socket
   socket=$(host_socket "$host")
   if ! process_is_running "$STATE/$host/engine"; then
-    wait_until 60 engine_is_gone "$host" || die "the previous containerd of $host did not exit" "$(self off "$host")"
+    wait_until "$START_TIMEOUT_S" engine_is_gone "$host" || die "the previous containerd of $host did not exit" "$(self off "$host")"
     rm -f "$socket" "/proc/$(host_pid "$host")/root/run/docker.pid"
     dockerd=("$(type -P dockerd)")
     if [[ -f $DATA/$host/new-engine ]]; then
@@ -15,9 +15,9 @@ engine_start() { # HOST
     host_spawn "$host" engine "${dockerd[@]}" --host "unix://$socket" --data-root "$DATA/$host/docker" \
       --exec-root /run/docker --pidfile /run/docker.pid --exec-opt native.cgroupdriver=cgroupfs \
       --cgroup-parent "/$(cgroup_of "$host")/docker"
-    wait_until 60 process_is_running "$STATE/$host/engine" || engine_failed "$host" 'did not start'
+    wait_until "$START_TIMEOUT_S" process_is_running "$STATE/$host/engine" || engine_failed "$host" 'did not start'
   fi
-  wait_until 60 engine_responds_or_exited "$host" || true
+  wait_until "$START_TIMEOUT_S" engine_responds_or_exited "$host" || true
   engine_responds "$host" || engine_failed "$host" 'does not respond'
 }
 

@@ -101,7 +101,7 @@ host_boot() { # HOST
         sh -c "$IN_BACKGROUND" sh \
         "$PARTS/record" "$STATE/$host/init" "${setup[@]}"
     )
-    wait_until 60 host_has_init "$host" || die "$host did not boot: $(<"$STATE/$host/boot.log")"
+    wait_until "$START_TIMEOUT_S" host_has_init "$host" || die "$host did not boot: $(<"$STATE/$host/boot.log")"
   fi
   (create_and_lock "$STATE/switch" && switch_plug "$host")
   : >"$STATE/$host/booted"

@@ -29,7 +29,8 @@ images_fetch_busybox() { # WORK
 }
 
 images_root() { # ROOT
-  local root=$1 busybox=$1/../deb/bin/busybox file
+  local root=$1 busybox file
+  busybox=$(find "$1/../deb" -path "*/bin/busybox")
   mkdir -p "$root"/{bin,etc,proc,sys,dev,tmp,root,www/cgi-bin}
   cp "$busybox" "$root/bin/busybox"
   for file in $("$busybox" --list); do [[ $file == busybox ]] || ln -s busybox "$root/bin/$file"; done
@@ -83,7 +84,7 @@ JSON
 images_load() { # HOST [--again]
   local loaded=$DATA/$1/images
   if [[ -z ${2-} && $loaded -nt $IMAGES ]]; then return; fi
-  curl --silent --show-error --fail --max-time 60 --unix-socket "$(host_socket "$1")" --request POST \
+  curl --silent --show-error --fail --max-time "$START_TIMEOUT_S" --unix-socket "$(host_socket "$1")" --request POST \
     --header 'Content-Type: application/x-tar' --upload-file "$IMAGES" http://engine/images/load >/dev/null ||
     die "cannot load the test images on $1" "$(self images)"
   : >"$loaded"

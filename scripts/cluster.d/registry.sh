@@ -22,7 +22,7 @@ command_registry() { # [off | push NAME:TAG... | --login USER:PASSWORD]
     command_off registry
     return
   fi
-  cluster_requirements
+  require_programs <<<'docker-registry docker-registry'
   lock_part registry
   switch_is_running || die 'the switch is not running' "$(self up N)"
   registry_configure "$login"
@@ -92,9 +92,9 @@ registry_users() { # LOGIN
 registry_start() {
   if ! process_is_running "$STATE/registry/registry"; then
     host_spawn registry registry docker-registry serve "$DATA/registry/config.yml"
-    wait_until 60 process_is_running "$STATE/registry/registry" || registry_failed 'did not start'
+    wait_until "$START_TIMEOUT_S" process_is_running "$STATE/registry/registry" || registry_failed 'did not start'
   fi
-  wait_until 60 registry_responds_or_exited || true
+  wait_until "$START_TIMEOUT_S" registry_responds_or_exited || true
   registry_responds || registry_failed 'does not respond'
 }
 

@@ -1,13 +1,8 @@
 # shellcheck shell=bash
-# Installs the Debian packages that a cluster needs.
+# What a cluster needs on this machine: Debian packages, the packages from npm, and a build.
 
-# apt is not allowed to start Docker or nginx on this machine. If they are already running, they are not affected.
-cluster_requirements() {
-  local program package missing=()
-  while read -r program package; do
-    [[ -e $program && $program == /* ]] || type -P "$program" >/dev/null || missing+=("$package")
-  done <<'PROGRAMS'
-dockerd docker.io
+# The programs of every cluster, in the format of packages_missing. A command that needs more installs it on first use.
+readonly CLUSTER_PROGRAMS='dockerd docker.io
 /usr/bin/docker docker.io
 tini tini
 ip iproute2
@@ -18,7 +13,7 @@ jq jq
 socat socat
 rsync rsync
 git git
-docker-registry docker-registry
+openssl openssl
 skopeo skopeo
 nft nftables
 conntrack conntrack
@@ -29,21 +24,34 @@ nginx nginx
 /usr/lib/nginx/modules/ngx_http_lua_module.so libnginx-mod-http-lua
 /usr/lib/nginx/modules/ngx_stream_module.so libnginx-mod-stream
 /usr/share/lua/5.1/cjson/util.lua lua-cjson
-PROGRAMS
-  ((${#missing[@]} == 0)) || packages_install "${missing[@]}"
+/etc/ssl/certs/ca-certificates.crt ca-certificates'
+
+cluster_programs() {
+  echo "$CLUSTER_PROGRAMS"
+  # On a kernel with AppArmor, Docker needs the parser to start containers, but its package only recommends it.
+  [[ $(cat /sys/module/apparmor/parameters/enabled 2>/dev/null) != Y ]] || echo apparmor_parser apparmor
+}
+
+cluster_requirements() {
+  require_programs < <(cluster_programs)
   mkdir -p /etc/docker
 }
 
-packages_install() { # PACKAGE...
-  local policy=/usr/sbin/policy-rc.d output
-  note "installing $*"
-  if [[ -e $policy ]]; then policy=; else install -m 755 <(printf '#!/bin/sh\nexit 101\n') "$policy"; fi
-  if ! output=$(DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
-    -o DPkg::Lock::Timeout=120 "$@" 2>&1); then
-    printf '%s\n' "$output" >&2
-    die "apt-get cannot install $*" 'apt-get update, or install them yourself'
-  fi
-  if [[ $policy ]]; then rm "$policy"; fi
-  # Otherwise Debian's nginx would take port 80 of this machine at the next boot.
-  if [[ " $* " == *' nginx '* ]]; then systemctl disable --quiet nginx.service 2>/dev/null || true; fi
+# Installs the packages that are missing. Standard input is as for packages_missing.
+require_programs() {
+  local missing
+  mapfile -t missing < <(packages_missing)
+  ((${#missing[@]} == 0)) || packages_install "${missing[@]}"
+}
+
+checkout_has_modules() { [[ -z $(cd "$REPO" && find package.json package-lock.json -newer node_modules/.package-lock.json 2>&1) ]]; }
+
+checkout_is_built() (
+  cd "$REPO" &&
+    [[ -f dist/build.json && -z $(find agent protocol console scripts/build.ts package-lock.json -path console/dist -prune -o -newer dist/build.json -print) ]]
+)
+
+# After sudo, the user must still be able to build and run "npm test".
+checkout_return_files() {
+  [[ -z ${SUDO_UID-} ]] || chown -Rf --no-dereference "$SUDO_UID:${SUDO_GID-}" "$REPO"/{node_modules,dist,console/dist,.cache} || true
 }

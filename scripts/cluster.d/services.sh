@@ -28,7 +28,7 @@ service_start() { # HOST SERVICE
 }
 
 service_wait() { # HOST SERVICE
-  wait_until 60 service_responds "$1" "$2" && return
+  wait_until "$START_TIMEOUT_S" service_responds "$1" "$2" && return
   tail -n 5 "$DATA/$1/$2.log" >&2
   die "the $2 service of $1 does not respond" "$(self logs "$1" "$2")"
 }

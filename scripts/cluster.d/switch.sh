@@ -27,6 +27,10 @@ IP
   : >"$STATE/switch/ready"
 }
 
+# The switch has an address of its own only for the load balancer and the way out.
+switch_gateway() { echo "$(<"$DATA/subnet").254"; }
+switch_add_gateway() { switch_run ip address replace "$(switch_gateway)/24" dev bridge; }
+
 # Starts a process that keeps a new network namespace alive until the switch is removed.
 switch_start_namespace() { # RECORD
   (
@@ -34,7 +38,7 @@ switch_start_namespace() { # RECORD
     process_detach "$STATE/switch/log"
     exec unshare --net -- sh -c "$IN_BACKGROUND" sh "$PARTS/record" "$1" sleep infinity
   )
-  wait_until 60 process_is_running "$1" || die "the switch did not start: $(<"$STATE/switch/log")"
+  wait_until "$START_TIMEOUT_S" process_is_running "$1" || die "the switch did not start: $(<"$STATE/switch/log")"
 }
 
 switch_remove() {
@@ -52,7 +56,7 @@ switch_plug() { # HOST
     nat_plug "$host"
     return
   fi
-  # There is no default route, so that an accidental outside connection fails immediately.
+  # Unless the cluster is online, there is no default route, so that an accidental outside connection fails immediately.
   switch_run ip link add "$host" mtu "$mtu" type veth peer name eth0 mtu "$mtu" netns "$(host_pid "$host")" \
     address "$(switch_mac "$(host_number "$host")")"
   host_net "$host" ip -batch - <<IP
@@ -62,6 +66,7 @@ link set eth0 up
 IP
   switch_use_cubic "$host"
   switch_add_ipv6 "$host"
+  online_add_route "$host"
   limit=$(network_limit "$host")
   if [[ $limit ]]; then network_apply_limit "$host" "$limit"; fi
   # Links are cut on the switch's side. Taking eth0 down inside the host would delete routes that do not come back.

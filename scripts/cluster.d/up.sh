@@ -50,6 +50,7 @@ command_up() { # N [OPTION...]
   images_build
   switch_up
   network_apply_rules
+  online_start
   if [[ $mtu ]]; then for host in "${hosts[@]}"; do network_set_mtu "$host" "$mtu"; done; fi
   parallel up_host "${hosts[@]}"
   if [[ $agent ]]; then up_agents "${hosts[@]}"; fi
