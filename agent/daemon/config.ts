@@ -44,6 +44,8 @@ export interface AgentConfig {
     readonly quotaBytes: number | undefined;
     /** The proxies for connections to upstream registries. */
     readonly proxies: Proxies;
+    /** The text that ends the error when this host has no way to a registry or a git server. */
+    readonly offlineHint: string | undefined;
   };
   /** Where other agents send volumes that move to this host. */
   readonly volumes: ListenAddress;
@@ -94,6 +96,7 @@ const MESH_PORT = 7421;
 const PEERS_MAX = 8;
 const CORES_MAX = 4_096;
 const ZONE_LENGTH_MAX = 128;
+const OFFLINE_HINT_LENGTH_MAX = 200;
 const logLevels = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
 
 /**
@@ -130,6 +133,7 @@ export function readConfig(
       pieces: readListen(env, 'SHOAL_PIECES_LISTEN', `${anyAddress}:7422`),
       quotaBytes: readSize(env, 'SHOAL_IMAGES_QUOTA'),
       proxies: readProxies(env),
+      offlineHint: readOfflineHint(env.SHOAL_OFFLINE_HINT),
     },
     volumes: readListen(env, 'SHOAL_VOLUMES_LISTEN', `${anyAddress}:7424`),
     network: { directory: env.SHOAL_NETWORK_DIR ?? DEFAULT_NETWORK_DIR, tunnelPort: readTunnelPort(env) },
@@ -174,6 +178,11 @@ function readName(value: string): string {
       .replace(/-+$/, '') ?? '';
   if (name === '') throw invalidSetting('SHOAL_NAME', value, msg('daemon.expected-name'));
   return name;
+}
+
+function readOfflineHint(value: string | undefined): string | undefined {
+  if (value === undefined || (value.length <= OFFLINE_HINT_LENGTH_MAX && !/\p{Cc}/u.test(value))) return value;
+  throw invalidSetting('SHOAL_OFFLINE_HINT', value, msg('daemon.expected-line', { max: OFFLINE_HINT_LENGTH_MAX }));
 }
 
 /** Reads a registry listener, or `off`. These listeners use plain HTTP, so they must use a loopback address. */

@@ -183,7 +183,12 @@ export async function startAgent(config: AgentConfig): Promise<Agent> {
       tunnelPort: config.network.tunnelPort,
       agentPorts: [config.mesh.port, config.images.pieces.port, config.volumes.port],
       proxy: new NginxProxy(config.ingressDir),
-      git: new GitProgram({ directory: join(config.dataDir, 'git'), proxies: config.images.proxies, resolveForTeam }),
+      git: new GitProgram({
+        directory: join(config.dataDir, 'git'),
+        proxies: config.images.proxies,
+        offlineHint: config.images.offlineHint,
+        resolveForTeam,
+      }),
       forges: new HttpForges({ proxies: config.images.proxies, resolveForTeam }),
       imageBuilder: new DockerImageBuilder(
         config.dockerSocket,
@@ -287,7 +292,7 @@ const withOwnRegistryOnly = (config: AgentConfig): AgentConfig => ({
 async function startImages(config: AgentConfig, identity: HostIdentity, log: Log): Promise<ImageThread> {
   const directory = dataFiles.images(config.dataDir);
   await makePrivateDirectory(directory);
-  const { registry, mirror, secure, pieces, quotaBytes, proxies } = config.images;
+  const { registry, mirror, secure, pieces, quotaBytes, proxies, offlineHint } = config.images;
   return startImageThread({
     directory,
     quotaBytes: quotaBytes ?? (await quarterOfDisk(directory)),
@@ -298,6 +303,7 @@ async function startImages(config: AgentConfig, identity: HostIdentity, log: Log
     mirror,
     secure: secure && { address: secure.address, port: secure.port },
     proxies,
+    offlineHint,
     logLevel: config.logLevel,
     log,
   });

@@ -4,6 +4,7 @@ export const buildSource = {
     'The git URL is not valid. Use https://HOST/PATH or git@HOST:PATH. Do not put a login in an HTTP(S) URL: store it as a token.',
   'build-source.closed-to-containers':
     "{host} is a host of this mesh, and its containers cannot connect to port {port}. Check that the server is running, or ask a mesh admin to open the port for docker0 in the host's firewall.",
+  'build-source.offline': 'Cannot resolve {host}. {hint}',
   'build-source.unknown-host': 'Cannot resolve {host}. Check the git URL and the DNS settings of the hosts.',
   'build-source.wrong-login':
     'Cannot log in to {url}. Use a deploy key with an SSH URL, and a token or no login with an HTTP(S) URL.',

@@ -21,6 +21,7 @@ export const daemon = {
   'daemon.join-wrong-mesh':
     'The host that responded belongs to a different mesh than the join token. Create a new token.',
   'daemon.invalid-setting': '{variable}={value}: {expected}',
+  'daemon.expected-line': 'expected one line of at most {max} characters',
   'daemon.expected-name': 'expected letters, digits and dashes',
   'daemon.expected-address': 'expected ADDRESS:PORT',
   'daemon.expected-loopback':

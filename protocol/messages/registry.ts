@@ -41,6 +41,7 @@ export const registry = {
   'registry.upstream-cancelled': '{resource}: the request was cancelled.',
   'registry.upstream-timeout': '{resource}: timed out after {seconds} s.',
   'registry.upstream-unreachable': '{resource}: the registry cannot be reached ({reason}).',
+  'registry.upstream-offline': '{resource}: the registry cannot be reached ({reason}). {hint}',
   'registry.no-connection': 'no connection',
   'registry.upstream-no-tls':
     '{resource}: the registry does not use TLS. If that is intended, set its URL to start with http://.',

@@ -143,6 +143,8 @@ describe('readConfig', () => {
     ['SHOAL_LABELS', `disk=${'x'.repeat(1_025)}`],
     ['SHOAL_LABELS', Array.from({ length: 33 }, (_, index) => `l${index}=x`).join()],
     ['SHOAL_ZONE', 'z'.repeat(129)],
+    ['SHOAL_OFFLINE_HINT', 'z'.repeat(201)],
+    ['SHOAL_OFFLINE_HINT', 'two\nlines'],
     ['SHOAL_HOST_PORTS', '2000'],
     ['SHOAL_HOST_PORTS', '30000-20000'],
     ['SHOAL_HOST_PORTS', '0-100'],

@@ -23,6 +23,7 @@ export interface ImageThreadSettings {
   readonly privateKey: Uint8Array;
   /** Proxy settings for upstream registries: HTTP_PROXY, HTTPS_PROXY, NO_PROXY. */
   readonly proxies: Readonly<Record<string, string>>;
+  readonly offlineHint?: string | undefined;
   readonly logLevel: string;
 }
 

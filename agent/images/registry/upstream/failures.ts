@@ -25,6 +25,17 @@ export const cancelled = (resource: string): ShoalError =>
 export const timedOut = (resource: string, timeoutMs: number): ShoalError =>
   new ShoalError('timeout', msg('registry.upstream-timeout', { resource, seconds: Math.round(timeoutMs / 1_000) }));
 
+/** The codes of a name that does not resolve, and of an address without a route. */
+const OFFLINE_CODES = ['ENOTFOUND', 'EAI_AGAIN', 'ENETUNREACH', 'EHOSTUNREACH'];
+
+/** Returns an error that ends with `SHOAL_OFFLINE_HINT`, if that is set and this host has no way to the registry. */
+export function offlineFailure(error: unknown, resource: string, hint: string | undefined): ShoalError | undefined {
+  const reason = failureCodeOf(error);
+  if (hint === undefined || !OFFLINE_CODES.includes(reason)) return undefined;
+  const detail = msg('registry.upstream-offline', { resource, reason, hint });
+  return new ShoalError('upstream-unavailable', detail, { cause: error });
+}
+
 /** Wraps a failed or interrupted connection. Only the cause's code is shown, because its text is untrusted. */
 export function connectionFailure(error: unknown, resource: string): ShoalError {
   if (error instanceof ShoalError) return error;

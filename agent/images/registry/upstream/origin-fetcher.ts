@@ -195,9 +195,11 @@ class PieceBuffer {
   }
 }
 
-/** Returns whether a retry might succeed. */
+/** Returns whether a retry might succeed. A host with an offline hint is expected to stay offline until a user acts. */
 const isTransient = (error: unknown): boolean =>
-  error instanceof ShoalError && (error.code === 'upstream-unavailable' || error.code === 'timeout');
+  error instanceof ShoalError &&
+  error.codedMessage.code !== 'registry.upstream-offline' &&
+  (error.code === 'upstream-unavailable' || error.code === 'timeout');
 
 function runsOf(pieces: readonly number[]): Run[] {
   const runs: { next: number; last: number }[] = [];

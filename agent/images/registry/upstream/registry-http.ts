@@ -14,7 +14,7 @@ import {
 } from '../../../foundation/access/http-client.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { UpstreamAccess } from '../../blobs/blobs.ts';
-import { cancelled, connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
+import { cancelled, connectionFailure, invalidResponse, offlineFailure, statusFailure, timedOut } from './failures.ts';
 
 /** A host behind a proxy may get no DNS response for public names. The proxy then decides alone. */
 const PROXIED_LOOKUP_MS = 2_000;
@@ -31,12 +31,19 @@ interface RegistryRequest extends Omit<HttpRequest, 'resolve' | 'credentials'> {
   readonly timeoutMs: number;
 }
 
+export interface RegistryHttpOptions extends HttpOptions {
+  /** The value of `SHOAL_OFFLINE_HINT`. */
+  readonly offlineHint?: string | undefined;
+}
+
 /** Sends requests under the address rule of a registry. It throws the errors that `Upstream` documents. */
 export class RegistryHttp {
   readonly #clock: Clock;
   readonly #http: HttpClient;
+  readonly #offlineHint: string | undefined;
 
-  constructor(clock: Clock, options: HttpOptions) {
+  constructor(clock: Clock, { offlineHint, ...options }: RegistryHttpOptions) {
+    this.#offlineHint = offlineHint;
     this.#clock = clock;
     this.#http = new HttpClient(options);
   }
@@ -61,7 +68,7 @@ export class RegistryHttp {
     } catch (error) {
       if (signal.aborted) throw cancelled(resource);
       if (failureCodeOf(error) === 'ETIMEDOUT') throw timedOut(resource, this.#clock.monotonicMs() - startedMs);
-      throw connectionFailure(error, resource);
+      throw offlineFailure(error, resource, this.#offlineHint) ?? connectionFailure(error, resource);
     } finally {
       cancel();
     }

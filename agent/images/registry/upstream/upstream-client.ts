@@ -5,14 +5,14 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { isRepository, isTag } from '../../../../protocol/image-reference.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { HttpOptions, HttpResponse } from '../../../foundation/access/http-client.ts';
+import type { HttpResponse } from '../../../foundation/access/http-client.ts';
 import type { Clock } from '../../../foundation/lib/clock.ts';
 import { hashLike } from '../../blobs/blob-store/digests.ts';
 import type { UpstreamAccess } from '../../blobs/blobs.ts';
 import type { SizedBlob } from '../core/sizes.ts';
 import { type Connections, createConnections } from './connections.ts';
 import { connectionFailure, invalidResponse, statusFailure, timedOut } from './failures.ts';
-import { type RegistryHttp, readSmallBody } from './registry-http.ts';
+import { type RegistryHttp, type RegistryHttpOptions, readSmallBody } from './registry-http.ts';
 import type { ListPath, Upstream, UpstreamList, UpstreamManifest } from './upstream.ts';
 
 /** On a cache miss, a caching proxy responds only after its own download. */
@@ -50,7 +50,7 @@ interface RegistryRequest {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-export interface UpstreamClientOptions extends HttpOptions {
+export interface UpstreamClientOptions extends RegistryHttpOptions {
   readonly clock: Clock;
 }
 

@@ -21,6 +21,8 @@ export interface ConnectionOptions extends Pick<UserDestination, 'allowList'> {
   /** Returns the addresses that git may connect to. */
   readonly resolve: (destination: UserDestination) => Promise<readonly string[]>;
   readonly proxies: { readonly HTTPS_PROXY?: string | undefined; readonly NO_PROXY?: string | undefined };
+  /** The value of `SHOAL_OFFLINE_HINT`. */
+  readonly offlineHint?: string | undefined;
   readonly knownHostsFile: string;
   /** A private, temporary directory. */
   readonly directory: string;
@@ -31,6 +33,10 @@ export const basicCredentials = ({ username = 'x-token-auth', token }: GitLogin 
   Buffer.from(`${username}:${token.trim()}`).toString('base64');
 
 const bracketed = (address: string) => (isIPv6(address) ? `[${address}]` : address);
+
+/** Returns an error that ends with the offline hint, if there is one. */
+const offlineFailure = (host: string, { offlineHint: hint }: ConnectionOptions): ShoalError | undefined =>
+  hint === undefined ? undefined : new ShoalError('git-unavailable', msg('build-source.offline', { host, hint }));
 
 /** Checks a forge's addresses and pins git to them, so that a second DNS response has no effect. @throws ShoalError */
 export async function connect(
@@ -46,7 +52,9 @@ export async function connect(
   const proxies = scheme === 'https' ? options.proxies : {};
   // A proxy may know names that this host cannot resolve.
   if (address === '' && !proxies.HTTPS_PROXY)
-    throw new ShoalError('git-unavailable', msg('build-source.unknown-host', { host }));
+    throw (
+      offlineFailure(host, options) ?? new ShoalError('git-unavailable', msg('build-source.unknown-host', { host }))
+    );
 
   // git ignores curloptResolve before 2.37. HTTPS is then still protected by its certificate, but plain HTTP would not be.
   const config: [string, string][] = [

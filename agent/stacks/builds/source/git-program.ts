@@ -21,7 +21,7 @@ const QUERIES_PER_FORGE_MAX = 3;
 const QUERIES_WAITING_MAX = 256;
 const LISTED_REF = /^([0-9a-f]{40}|[0-9a-f]{64})\t(refs\/(?!.{0,250}\.\.)[^\p{Cc} ~^:?*[\\]{1,250})(?:\^\{\})?$/gmu;
 
-export interface GitProgramOptions extends Partial<Pick<ConnectionOptions, 'resolve' | 'proxies'>> {
+export interface GitProgramOptions extends Partial<Pick<ConnectionOptions, 'resolve' | 'proxies' | 'offlineHint'>> {
   /** Holds the SSH host keys of forges, and temporary repositories. */
   readonly directory: string;
   /** Replaces `resolve` for the repositories of teams. */

@@ -3,6 +3,7 @@ export const buildSource = {
     'Git 地址无效。请使用 https://HOST/PATH 或 git@HOST:PATH。请勿在 HTTP(S) 地址中包含登录信息，应将其保存为令牌。',
   'build-source.closed-to-containers':
     '{host} 是此 mesh 的主机，其上的容器无法连接端口 {port}。请确认服务器正在运行，或请 mesh 管理员在主机防火墙中为 docker0 开放该端口。',
+  'build-source.offline': '无法解析 {host}。{hint}',
   'build-source.unknown-host': '无法解析 {host}。请检查 Git 地址和主机的 DNS 设置。',
   'build-source.wrong-login': '无法登录 {url}。SSH 地址请使用部署密钥，HTTP(S) 地址请使用令牌或不登录。',
   'build-source.redirect': '{url} 重定向到了其他地址，构建不会跟随。请使用当前的克隆地址，通常以“.git”结尾。',

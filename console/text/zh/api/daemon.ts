@@ -17,6 +17,7 @@ export const daemon: Record<keyof typeof english, string> = {
   'daemon.advertise-required': '其他成员需要一个地址来访问此主机。请用 --advertise ADDRESS 指定。',
   'daemon.join-wrong-mesh': '响应的主机与加入令牌不属于同一网格。请创建新令牌。',
   'daemon.invalid-setting': '{variable}={value}：{expected}',
+  'daemon.expected-line': '应为一行文本，最多 {max} 个字符',
   'daemon.expected-name': '应为字母、数字和连字符',
   'daemon.expected-address': '应为 ADDRESS:PORT',
   'daemon.expected-loopback':

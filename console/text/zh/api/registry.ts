@@ -41,6 +41,7 @@ export const registry: Record<keyof typeof english, string> = {
   'registry.upstream-cancelled': '{resource}：请求已取消。',
   'registry.upstream-timeout': '{resource}：{seconds} 秒后超时。',
   'registry.upstream-unreachable': '{resource}：无法连接镜像仓库（{reason}）。',
+  'registry.upstream-offline': '{resource}：无法连接镜像仓库（{reason}）。{hint}',
   'registry.no-connection': '无连接',
   'registry.upstream-no-tls': '{resource}：镜像仓库未使用 TLS。如果这是预期的，请将其 URL 设为以 http:// 开头。',
   'registry.upstream-invalid-name': '{resource}：仓库名、标签或摘要无效。',
