@@ -1,6 +1,7 @@
 /** English templates for the messages about HTTPS and key rotation. */
 export const trust = {
-  'trust.host-not-local': 'Plain HTTP is served only for localhost. Use HTTPS for any other name.',
+  'trust.host-not-local':
+    'Plain HTTP is served only for localhost and names under .localhost. Use HTTPS for any other name.',
   'trust.cross-origin': 'Requests from a page on another origin are not allowed.',
   'trust.expected-loopback':
     'expected a loopback address such as 127.0.0.1:7420. Other machines use HTTPS: see SHOAL_HTTPS_LISTEN',

@@ -1,5 +1,6 @@
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isUnderLocalhost } from '../../../protocol/localhost.ts';
 import { hostSettings, localApiUrl } from './host-settings.ts';
 
 const LOCALHOST = ['127.0.0.1', 'localhost', '[::1]'];
@@ -23,7 +24,9 @@ export function localAgent(env: Readonly<Record<string, string | undefined>>): L
   // This must not depend on the socket, which is missing exactly when another account could have the port.
   const isOwner = isReadable(tokenFile);
   const isOwn = ({ protocol, hostname, port }: URL): boolean =>
-    protocol === 'http:' && port === own?.port && (hostname === own.hostname || LOCALHOST.includes(hostname));
+    protocol === 'http:' &&
+    port === own?.port &&
+    (hostname === own.hostname || LOCALHOST.includes(hostname) || isUnderLocalhost(hostname));
   return {
     url,
     tokenFile,

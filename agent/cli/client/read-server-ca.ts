@@ -4,6 +4,7 @@ import { isIP } from 'node:net';
 import { exitCodes } from '../../../protocol/errors.ts';
 import { CliError } from '../cli-error.ts';
 import { systemReason } from '../local-file.ts';
+import { lookupOf } from './lookup-of.ts';
 
 const CONNECT_MS = 10_000;
 const CHAIN_LENGTH_MAX = 8;
@@ -13,6 +14,7 @@ export async function readServerCa(url: URL, signal: AbortSignal): Promise<{ pem
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const socket = process.getBuiltinModule('node:tls').connect({
     host,
+    lookup: lookupOf(url),
     port: Number(url.port || 443),
     ...(isIP(host) === 0 ? { servername: host } : {}),
     rejectUnauthorized: false,

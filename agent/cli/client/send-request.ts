@@ -1,6 +1,7 @@
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import type { Readable } from 'node:stream';
+import { lookupOf } from './lookup-of.ts';
 
 /** Opens a streamed request body. It is called again for each attempt. */
 export type Upload = () => Readable;
@@ -36,7 +37,7 @@ export async function sendRequest(url: URL, options: SendOptions): Promise<Incom
   const length = typeof options.body === 'string' ? { 'content-length': Buffer.byteLength(options.body) } : {};
   const headers = { ...options.headers, ...length };
   const { method, signal, ca, socketPath } = options;
-  const settings: RequestOptions = { method, headers, signal, ca, socketPath };
+  const settings: RequestOptions = { method, headers, signal, ca, socketPath, lookup: lookupOf(url) };
   return new Promise((resolve, reject) => {
     const outgoing: ClientRequest = request(url, settings);
     const tooSlow = () => outgoing.destroy(Object.assign(new Error('connection timed out'), { code: 'ETIMEDOUT' }));

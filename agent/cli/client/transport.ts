@@ -10,6 +10,7 @@ import type { Problem } from '../../../protocol/schemas/foundation/common.ts';
 import { ApiError, CliError } from '../cli-error.ts';
 import type { LoadListings } from '../listing.ts';
 import type { LocalAgent } from './local-agent.ts';
+import { lookupOf } from './lookup-of.ts';
 import { readProblem } from './read-problem.ts';
 import type { Upload } from './send-request.ts';
 import { NotConnectedError, readBody, sendRequest } from './send-request.ts';
@@ -147,7 +148,8 @@ export class Transport {
     return (path, options) => {
       const member = this.member();
       const socketPath = this.#options.socketPathOf(member);
-      const via = socketPath === undefined ? { ca: this.target.ca } : { createConnection: () => connect(socketPath) };
+      const overTcp = { ca: this.target.ca, lookup: lookupOf(member) };
+      const via = socketPath === undefined ? overTcp : { createConnection: () => connect(socketPath) };
       return new ws.WebSocket(resolve(member, path), { ...options, ...via, perMessageDeflate: false });
     };
   }

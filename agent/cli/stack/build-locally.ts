@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { relative, resolve } from 'node:path';
 import type { Build } from '../../../protocol/compose/map-project.ts';
 import { exitCodes } from '../../../protocol/errors.ts';
+import { isLoopbackHost } from '../../../protocol/localhost.ts';
 import { CliError, usageError } from '../cli-error.ts';
 import { hostSettings } from '../client/host-settings.ts';
 import { detectDirectory, ignoreRulesOf, needsDetection } from '../local-source.ts';
@@ -12,7 +13,6 @@ import { runProgram } from './run-program.ts';
 
 /** The default port of `SHOAL_REGISTRY_TLS_LISTEN`. */
 const TLS_PORT = 5_443;
-const LOOPBACK = /^(127(\.\d+){3}|localhost|\[::1\])$/;
 /** Variables that would configure the Docker client, or a program that it starts. */
 const CLIENT_VARIABLE =
   /^(DOCKER|BUILDX|BUILDKIT|LD|DYLD|GIT|XDG|OTEL|BASH|SSL_CERT)_|^(PATH|HOME|ENV|TMPDIR|GODEBUG|SSH_ASKPASS|SSH_AUTH_SOCK)$|_PROXY$/i;
@@ -66,7 +66,7 @@ async function defaultRegistry(session: Session): Promise<string> {
   const { env } = session.io;
   if (env.SHOAL_REGISTRY) return env.SHOAL_REGISTRY;
   const { hostname } = (await session.api()).transport.member();
-  if (!LOOPBACK.test(hostname)) return `${hostname}:${TLS_PORT}`;
+  if (!isLoopbackHost(hostname)) return `${hostname}:${TLS_PORT}`;
   const { SHOAL_REGISTRY_LISTEN: listen = '127.0.0.1:5000' } = hostSettings(env);
   return listen === 'off' ? `${hostname}:${TLS_PORT}` : listen;
 }
@@ -75,7 +75,7 @@ async function defaultRegistry(session: Session): Promise<string> {
 async function logIn(session: Session, registry: string, env = {}): Promise<void> {
   const { transport } = await session.api();
   const hosts = [transport.member().hostname, registry.replace(/:\d+$/, '')];
-  if (hosts[0] !== hosts[1] && !hosts.every((host) => LOOPBACK.test(host))) return;
+  if (hosts[0] !== hosts[1] && !hosts.every(isLoopbackHost)) return;
   await runProgram(session, 'docker', ['login', '--username=shoal', '--password-stdin', '--', registry], {
     failure: `cannot log in to the mesh's registry at ${registry}`,
     next: `make sure that Docker reaches it and trusts its certificate (/etc/docker/certs.d/${registry}/ca.crt), or set SHOAL_REGISTRY to its HOST:PORT`,

@@ -4,6 +4,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import Fastify from 'fastify';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
+import { isLoopbackHost } from '../../../protocol/localhost.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { CatalogApi } from '../catalog/api.ts';
 import { callAs } from '../lib/calling-team.ts';
@@ -55,14 +56,13 @@ export interface ServerOptions<P> {
   readonly console?: ConsoleFiles;
 }
 
-const LOCAL_HOST = /^(localhost|127(\.\d{1,3}){3}|\[::1\])(:\d{1,5})?$/i;
-
 /**
  * Refuses requests that another site makes a browser send. Over plain HTTP, a foreign `Host` means DNS rebinding. Over TLS, the
- * certificate prevents that. A request without these headers does not come from another site's script.
+ * certificate prevents that. Browsers never ask DNS for a name under `.localhost`, so it cannot be rebound.
+ * A request without these headers does not come from another site's script.
  */
 function checkOrigin({ headers: { host, origin }, protocol }: FastifyRequest): void {
-  if (protocol !== 'https' && host !== undefined && !LOCAL_HOST.test(host))
+  if (protocol !== 'https' && host !== undefined && !isLoopbackHost(host.replace(/:\d{1,5}$/, '')))
     throw new ShoalError('forbidden', msg('trust.host-not-local'));
   if (origin !== undefined && origin !== URL.parse(`${protocol}://${host}`)?.origin)
     throw new ShoalError('forbidden', msg('trust.cross-origin'));

@@ -1,9 +1,11 @@
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { get as getPlain, type IncomingMessage } from 'node:http';
+import { get as getPlain, globalAgent, type IncomingMessage } from 'node:http';
 import { get, type RequestOptions } from 'node:https';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { readConfig } from '../../../agent/daemon/config.ts';
 import { initMesh } from '../../../agent/daemon/enrol.ts';
@@ -82,6 +84,10 @@ it.each([
   ['HTTP', { host: 'localhost:9000', origin: 'http://localhost:9000' }, 200],
   ['HTTP', { host: '127.0.0.1.evil.example' }, 403],
   ['HTTP', { host: 'localhost:9000', origin: 'http://localhost:9001' }, 403],
+  ['HTTP', { host: 'shoal.localhost:7480', origin: 'http://shoal.localhost:7480' }, 200],
+  ['HTTP', { host: 'shoal.localhost:7480', origin: 'http://web-shop.shoal.localhost:7480' }, 403],
+  ['HTTP', { host: 'shoal.localhost.evil.example' }, 403],
+  ['HTTP', { host: 'evillocalhost' }, 403],
   ['HTTP', { origin: 'null' }, 403],
   ['HTTPS', { host: 'h1:7443', origin: 'https://h1:7443' }, 200],
   ['HTTPS', { host: 'h1:7443', origin: 'https://h1' }, 403],
@@ -116,6 +122,22 @@ it('shoal login needs the right fingerprint, and pins the CA', async () => {
     'signed in as admin',
   );
   expect((await cli('context whoami')).stdout).toContain('admin');
+});
+
+it('the CLI reaches a forwarder by a name under .localhost, and doctor leaves this machine alone', async () => {
+  await using forwarder = createServer((client) => {
+    const server = connect(17_420, ip);
+    pipeline(client, server, client, () => {});
+  }).listen(0, '127.0.0.1');
+  await once(forwarder, 'listening');
+  const url = `http://shoal.localhost:${(forwarder.address() as AddressInfo).port}`;
+  const env = { HOME: join(root, 'forwarded') };
+  const login = await shoal('', ['login', url, '--token-stdin'], { env, input: token });
+  expect(login.stderr).toContain('signed in as admin');
+  const { stdout } = await shoal('', ['doctor'], { env });
+  expect(stdout).toContain(`${url} is ready`);
+  expect(stdout).not.toMatch(/local Docker|Docker engine at/);
+  globalAgent.destroy();
 });
 
 it('a new CA is served without a restart, and a client must confirm it', async () => {

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import { isLoopbackHost } from '../../../../protocol/localhost.ts';
 import { ask, canAsk } from '../../ask.ts';
 import { usageError } from '../../cli-error.ts';
 import { contextNotFound, contextsPath, readContexts, saveToken, writeContexts } from '../../client/contexts.ts';
@@ -72,7 +73,7 @@ async function saveContext(session: Session, flags: AddFlags, args: readonly str
     contexts: { ...known.contexts, [name]: context },
   });
   session.done(`context ${name} written to ${contextsPath(env)}`);
-  const insecure = urls.find((url) => url.protocol === 'http:' && !/^(127\.|localhost$|\[::1\]$)/.test(url.hostname));
+  const insecure = urls.find((url) => url.protocol === 'http:' && !isLoopbackHost(url.hostname));
   if (insecure !== undefined)
     session.info(`warning: the token is sent unencrypted to ${insecure.host}; use shoal login https://HOST:7443`);
   session.suggest('shoal status');

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { Option } from 'commander';
 import { exitCodes } from '../../../../protocol/errors.ts';
+import { isLoopbackHost } from '../../../../protocol/localhost.ts';
 import type { UserSession } from '../../../../protocol/schemas/foundation/user.ts';
 import { ask, canAsk } from '../../ask.ts';
 import { CliError, hasCode, usageError, withNext } from '../../cli-error.ts';
@@ -93,8 +94,7 @@ async function login(session: Session, flags: LoginFlags, args: readonly string[
 const withDefaults = (text: string): string =>
   text.includes('://') ? text : `https://${text}${/:\d+$/.test(text) ? '' : ':7443'}`;
 
-const isSecure = ({ protocol, hostname }: URL): boolean =>
-  protocol === 'https:' || /^(127(\.\d+){3}|localhost|\[::1\])$/.test(hostname);
+const isSecure = ({ protocol, hostname }: URL): boolean => protocol === 'https:' || isLoopbackHost(hostname);
 
 function dockerTrustCommand({ hostname }: URL, caFile: string): string {
   const folder = `certs.d/${hostname}:5443`;

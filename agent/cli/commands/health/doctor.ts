@@ -4,6 +4,7 @@ import type { Command } from 'commander';
 import { apiPath } from '../../../../protocol/api-client.ts';
 import { exitCodes } from '../../../../protocol/errors.ts';
 import { isBehind } from '../../../../protocol/is-behind.ts';
+import { isUnderLocalhost } from '../../../../protocol/localhost.ts';
 import { needsAttention } from '../../../../protocol/problem-kinds.ts';
 import { isAwaitedRoute } from '../../../../protocol/route-ports.ts';
 import type { Host } from '../../../../protocol/schemas/foundation/host.ts';
@@ -83,14 +84,19 @@ async function runDoctor(
 ): Promise<void> {
   const api = await session.api();
   const { env } = session.io;
-  const isOnWorker = isLocalWorker(env) && api.transport.target.urls.every((url) => localAgent(env).isOwn(url));
+  const { urls } = api.transport.target;
+  const { isOwn } = localAgent(env);
+  const isOnWorker = isLocalWorker(env) && urls.every(isOwn);
+  // Such an address is a tunnel or a forwarder. This machine's own Docker and agent have nothing to do with the mesh behind it.
+  const isForwarded = urls.every((url) => isUnderLocalhost(url.hostname) && !isOwn(url));
+  const shouldConfigure = flags.configureEngine === true;
   const { problems, probes } = isOnWorker ? { problems: [], probes: [] } : await examineMesh(api);
   const checks: Check[] = isOnWorker
     ? [ON_WORKER, ...portChecks(), ...(await memberChecks(api))]
     : [
         ...localChecks(api),
-        ...portChecks(),
-        ...(await engineChecks(session, flags.configureEngine === true)),
+        ...(isForwarded ? [] : portChecks()),
+        ...(isForwarded && !shouldConfigure ? [] : await engineChecks(session, shouldConfigure)),
         ...(await memberChecks(api)),
         ...probes,
       ];

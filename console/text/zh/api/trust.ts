@@ -1,7 +1,7 @@
 import type { trust as english } from '../../../../protocol/messages/trust.ts';
 
 export const trust: Record<keyof typeof english, string> = {
-  'trust.host-not-local': '明文 HTTP 仅可通过 localhost 访问。其他名称请使用 HTTPS。',
+  'trust.host-not-local': '明文 HTTP 仅可通过 localhost 及 .localhost 下的名称访问。其他名称请使用 HTTPS。',
   'trust.cross-origin': '不允许来自其他来源页面的请求。',
   'trust.expected-loopback': '应为 127.0.0.1:7420 之类的回环地址。其他机器请使用 HTTPS，参见 SHOAL_HTTPS_LISTEN',
   'trust.listen-failed': '无法启动 HTTPS 服务器：{reason}。请将 SHOAL_HTTPS_LISTEN 设为其他地址或 "off"。',
