@@ -1,10 +1,18 @@
 /** Whether a URL has a DNS name that a client can open, as opposed to an IP address or a wildcard. */
 const hasName = (url: string): boolean => !/^\w+:\/\/(\[|\*|[\d.]+([:/]|$))/.test(url);
 
+/** Checks whether visitors can open a URL by a DNS name. They cannot open that of an internal route. */
+export const isSiteUrl = (url: string): boolean =>
+  /^https?:/.test(url) && hasName(url) && !/^http:\/\/[^/]+\.internal:\d+$/.test(url);
+
+/** Sorts the URLs that visitors can open by a DNS name before the others. */
+export const sitesFirst = (urls: readonly string[]): string[] =>
+  urls.toSorted((a, b) => Number(isSiteUrl(b)) - Number(isSiteUrl(a)));
+
 /** Returns the URL to show where there is space for only one. It prefers HTTPS, and then a DNS name to an IP address. */
 export function mainUrl({ urls }: { readonly urls: readonly string[] }): string | undefined {
   const secure = urls.filter((url) => url.startsWith('https:'));
-  return secure.find(hasName) ?? secure[0] ?? urls[0];
+  return secure.find(hasName) ?? secure[0] ?? sitesFirst(urls)[0];
 }
 
 /** Sorts the routes that the user gave a name before the others, and TLS routes first. */

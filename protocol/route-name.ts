@@ -6,4 +6,4 @@ export const routeNameOf = ({
   subdomain,
   urls,
 }: Pick<Route, 'host' | 'subdomain' | 'urls'>): string | undefined =>
-  host ?? urls.map((url) => url.replace(/^https?:\/\//, '')).find((name) => name.startsWith(`${subdomain}.`));
+  host ?? urls.map((url) => url.replace(/^https?:\/\/|:\d+$/g, '')).find((name) => name.startsWith(`${subdomain}.`));

@@ -11,10 +11,15 @@ function warn({ io }: Session, lines: readonly string[]): void {
 }
 
 /** Prints the warnings of routes, the ingress or a plan, such as the ways around an access policy. */
-export function printWarnings(session: Session, routes: readonly Pick<Route, 'warnings'>[]): void {
+export function printWarnings(
+  session: Session,
+  routes: readonly Pick<Route, 'warnings' | 'publicPortWarning'>[],
+): void {
   warn(
     session,
-    routes.flatMap(({ warnings = [] }) => warnings.map(({ detail }) => detail)),
+    routes
+      .flatMap(({ warnings = [], publicPortWarning = [] }) => warnings.concat(publicPortWarning))
+      .map(({ detail }) => detail),
   );
 }
 

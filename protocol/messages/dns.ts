@@ -3,6 +3,7 @@ export const dns = {
   'dns.route-without-name':
     'The route {route} does not exist, is not served, or has no name. List the routes with: shoal route ls',
   'dns.domain-ready': '{name} resolves to the mesh.',
+  'dns.domain-localhost': "{name} always resolves to the visitor's own machine, and needs no DNS record.",
   'dns.domain-private': '{name} resolves to the mesh, at private addresses. Only clients in that network can reach it.',
   'dns.domain-missing':
     '{name} has no DNS record yet. A new record usually appears within minutes, but resolvers may take an hour.',

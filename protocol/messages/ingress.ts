@@ -27,6 +27,12 @@ export const ingress = {
     '"{name}" is not a valid host name. Use letters, digits, dashes and dots, as in shop.example.com or *.example.com.',
   'ingress.selector-invalid': '"{rule}" is not a rule. Use one such as zone==a, zone!=a, zone in (a,b) or cores>=16.',
   'ingress.no-host-selected': 'No host matches the selector, so no public HTTP route is served.',
+  'ingress.public-port-tls':
+    'Route {route} of {app} passes TLS through, so it does not work at the public HTTP port {port}. Add an HTTP route instead.',
+  'ingress.public-port-team-only':
+    'Route {route} of {app} is for team members only. Their sign-in needs HTTPS, so it does not work at the public HTTP port {port}. Remove that rule.',
+  'ingress.public-port-redirect':
+    'Route {route} of {app} redirects to HTTPS, so it does not work at the public HTTP port {port}. Turn off its redirect.',
   'ingress.domain-invalid':
     '"{domain}" is not a valid domain. Use a name without a wildcard, such as apps.example.com.',
   'ingress.domain-conflict':

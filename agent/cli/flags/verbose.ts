@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { namedFirst, urlToOpen } from '../../../protocol/main-url.ts';
+import { namedFirst, sitesFirst, urlToOpen } from '../../../protocol/main-url.ts';
 import type { Route } from '../../../protocol/schemas/traffic/route.ts';
 
 export interface VerboseFlag {
@@ -19,5 +19,5 @@ export function deployUrls(routes: readonly Route[], { verbose = false }: Verbos
       ({ host, protocol, targetPort }) => host !== undefined || protocol !== 'http' || !namedPorts.includes(targetPort),
     )
     .flatMap((route) => urlToOpen(route) ?? []);
-  return [...new Set([...main, ...(verbose ? sorted.flatMap(({ urls }) => urls) : [])])];
+  return [...new Set([...sitesFirst(main), ...(verbose ? sorted.flatMap(({ urls }) => urls) : [])])];
 }

@@ -130,6 +130,7 @@ export function routeLines(route: Route, paint: Paint): string[] {
     ...(options === undefined ? [] : optionFields(options)),
     [route.previewOf ? `policies of ${route.previewOf}` : 'limits of the fork', route.inheritedRules?.join(', ')],
     ['PROXY protocol', route.protocol === 'tls' ? yesNo(route.proxyProtocol === true) : undefined],
+    ['warning', route.publicPortWarning?.detail],
     ...(route.warnings ?? []).map(({ detail }) => ['warning', detail] as const),
     ['traffic', stats && `${rate(stats.requestsPerSecond)} requests/s, ${rate(stats.errorsPerSecond)} errors/s`],
     ['latency', times && `mean ${latency(times.mean)}, p50 ${latency(times.p50)}, p99 ${latency(times.p99)}`],

@@ -11,6 +11,7 @@ import { previewVariablesOf } from '../../stacks/deploys/core/preview-names.ts';
 import type { GitStackRecord } from '../../stacks/deploys/git-records.ts';
 import { settingsCommand } from '../../stacks/deploys/source/load-stack.ts';
 import { currentSource, savedSettings } from '../../stacks/deploys/source/stored-source.ts';
+import { readIngressSettings } from '../../traffic/ingress/core/route-table.ts';
 import { forkOf } from '../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../workloads/secrets/core/usage.ts';
 import { copiedLinksOf } from '../forks/core/links.ts';
@@ -62,7 +63,7 @@ async function setupOf(deps: PreviewsDeps, { record, entry }: Deploy, stack: str
   const settings = await settingsCommand(deps, stack, {
     set: {
       ...Object.fromEntries(names.map((name) => [name, decrypt(name)])),
-      ...previewVariablesOf(stack, entry.number, readDomain(records) ?? ''),
+      ...previewVariablesOf(stack, entry.number, readIngressSettings(records)),
     },
     unset: record.removedVariables.filter((name) => present.includes(name) && isFree(name)),
     profiles: [...profiles],

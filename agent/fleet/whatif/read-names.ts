@@ -1,3 +1,4 @@
+import { isUnderLocalhost } from '../../../protocol/localhost.ts';
 import { ownerOf } from '../../foundation/access/core/access.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
 import { dnsZoneOf, readDnsZones } from '../../traffic/dns/core/zones.ts';
@@ -56,9 +57,11 @@ export async function readNames({ records, view, clock, resolveName, dnsClient, 
   const names = routes.map(async (route): Promise<PublicName> => {
     const { stack, protocol, path = '', options: { fallback, policies = [] } = {} } = route;
     const name = nameOf(route, settings.domain);
-    const { addresses = [], dnsZone } = name === undefined ? {} : await lookUp(name);
+    const dnsName = name === undefined || isUnderLocalhost(name) ? undefined : name;
+    const { addresses = [], dnsZone } = dnsName === undefined ? {} : await lookUp(dnsName);
     const targets = addresses.map((address) => candidatesAt.get(address) ?? [hostAt.get(address) ?? []].flat());
-    if (name !== undefined && dnsZone === undefined && targets.flat().length === 0) unchecked.push({ name, stack });
+    if (dnsName !== undefined && dnsZone === undefined && targets.flat().length === 0)
+      unchecked.push({ name: dnsName, stack });
     // A team learns nothing about the app of another team, even if an admin has put it in front of a route.
     const isOwn = (other = stack) => ownerOf(records, 'stack', other) === ownerOf(records, 'stack', stack);
     const guards = policies.flatMap(({ forwardAuth: auth }) =>
@@ -72,7 +75,7 @@ export async function readNames({ records, view, clock, resolveName, dnsClient, 
       needsIngress: protocol === 'http' || protocol === 'tls',
       targets,
       dnsZone,
-      suggestedDnsZone: name === undefined ? undefined : suggestDnsZone(name, dnsZones, settings.domain),
+      suggestedDnsZone: dnsName === undefined ? undefined : suggestDnsZone(dnsName, dnsZones, settings.domain),
     };
   });
   return { names: await Promise.all(names), unchecked };

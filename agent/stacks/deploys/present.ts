@@ -2,7 +2,7 @@ import type { Digest } from '../../../protocol/digest.ts';
 import { countFinished } from '../../../protocol/ended-replicas.ts';
 import { ShoalError } from '../../../protocol/errors.ts';
 import { upstreamOf } from '../../../protocol/image-reference.ts';
-import { namedFirst } from '../../../protocol/main-url.ts';
+import { namedFirst, sitesFirst } from '../../../protocol/main-url.ts';
 import type { Deploy } from '../../../protocol/schemas/stacks/deploy.ts';
 import type { Stack } from '../../../protocol/schemas/stacks/stack.ts';
 import type { DeployState, StackRecord } from '../../../protocol/schemas/workloads/stack.ts';
@@ -32,7 +32,13 @@ export function describeApp({ platform }: StacksDeps, view: CatalogView, stack: 
   const { version = app.latestVersion, replicas = 0 } = app.deployments[0] ?? {};
   const routes = view.list(routeRecords.prefix(stack, name)).filter(({ value }) => value.appUid === app.uid);
   const urls = namedFirst(routes.map(({ value }) => value)).flatMap((route) => platform.ingress.describe(route).urls);
-  return { name, mode: modeOf(app), image: readVersion(view, app, version)?.spec.image ?? '', replicas, urls };
+  return {
+    name,
+    mode: modeOf(app),
+    image: readVersion(view, app, version)?.spec.image ?? '',
+    replicas,
+    urls: sitesFirst(urls),
+  };
 }
 
 const HOST_URLS_MAX = 8;

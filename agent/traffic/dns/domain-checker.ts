@@ -1,6 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { fromDetail, msg } from '../../../protocol/messages/message.ts';
-import type { DomainCheck } from '../../../protocol/schemas/traffic/domain-check.ts';
+import { isUnderLocalhost } from '../../../protocol/localhost.ts';
+import { fromDetail, msg, toDetail } from '../../../protocol/messages/message.ts';
+import { DOMAIN_DETAIL_LENGTH, type DomainCheck } from '../../../protocol/schemas/traffic/domain-check.ts';
 import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { Clock } from '../../foundation/lib/clock.ts';
 import { Limiter } from '../../foundation/lib/limiter.ts';
@@ -59,6 +60,13 @@ export function createDomainChecker(deps: DomainCheckerDeps): CheckRouteDomain {
     const name = route && nameOf(route, settings.domain);
     if (route === undefined || name === undefined)
       throw new ShoalError('not-found', msg('dns.route-without-name', { route: id }));
+    if (isUnderLocalhost(name))
+      return {
+        name,
+        state: 'ready',
+        ...toDetail(msg('dns.domain-localhost', { name }), DOMAIN_DETAIL_LENGTH),
+        records: [],
+      };
     const recordName = route.host ?? `*.${settings.domain}`;
     const zones = readDnsZones(catalog);
     const zone = dnsZoneOf(zones, name);

@@ -23,7 +23,7 @@ import { withInherited } from './core/inherited-policies.ts';
 import { reportsOf, routeFindings } from './core/proxy-reports.ts';
 import { planRoutes } from './core/route-decisions.ts';
 import { appKeyOf, describeConflict, inheritedBy, isIngressHost, nameOf, type RouteTable } from './core/route-table.ts';
-import { urlsOf } from './core/route-urls.ts';
+import { publicPortWarningOf, urlsOf } from './core/route-urls.ts';
 import { sumRates, worstBreaker } from './core/traffic.ts';
 import type { HostQueries } from './host-queries.ts';
 import type { PasswordHasher } from './password-hasher.ts';
@@ -115,12 +115,15 @@ export function createIngressReader({
       const warnings = bypasses.filter(({ routeIds }) => routeIds.includes(record.id)).slice(0, WARNINGS_MAX);
       const [problem, endpointWarning] = [findings.problemOf(record), findings.skippedEndpointOf(record)];
       const inherited = inheritedBy(catalog, record);
-      const urls = isServed
-        ? urlsOf(withInherited(record, inherited), settings.domain, hosts, hasTrustedCertificate)
-        : [];
+      const effective = withInherited(record, inherited);
+      const urls = isServed ? urlsOf(effective, settings, hosts, hasTrustedCertificate) : [];
+      const publicPortWarning = publicPortWarningOf(effective, settings, hasTrustedCertificate);
       const isPlainOnly = record.protocol === 'http' && holders.has(`tls/${record.host}`);
       const name = record.protocol === 'http' && isServed && !isPlainOnly ? nameOf(record, settings.domain) : undefined;
-      const certificateWarning = name && certificateWarningOf(name);
+      const ofCertificate = name === undefined ? undefined : certificateWarningOf(name);
+      // Visitors of a public HTTP port never see a certificate, so nobody needs to be asked to get one.
+      const isUnneeded = settings.publicHttpPort !== undefined && ofCertificate?.kind === 'not-ordered';
+      const certificateWarning = isUnneeded ? undefined : ofCertificate;
       const inheritedRules = [...new Set(inherited.flatMap(ruleNamesOf))];
       const revision = revisionOf?.(record);
       return {
@@ -132,6 +135,7 @@ export function createIngressReader({
         ...(problem && { problem }),
         ...(isRoleGone && { problem: toDetail(msg('roles.undeclared', { app: appKeyOf(record), role }), 1_024) }),
         ...(endpointWarning && { endpointWarning }),
+        ...(publicPortWarning && { publicPortWarning: toDetail(publicPortWarning, 1_024) }),
         ...(certificateWarning && { certificateWarning }),
         state: isServed ? 'active' : 'conflict',
         ...(conflict && toDetail(describeConflict(conflict), 1_024)),

@@ -295,6 +295,9 @@ export const zhResources: Readonly<Record<string, Readonly<Record<string, string
     'PROXY protocol port for HTTPS': 'HTTPS 的 PROXY 协议端口',
     'It serves what port 443 serves, and only to trusted proxies.':
       '提供与 443 端口相同的内容，且仅接受受信任代理的连接。',
+    'Public HTTP port': '公开 HTTP 端口',
+    'The port at which visitors reach port 80 of the hosts through a tunnel or a forwarder. Links to routes then use it, and not HTTPS.':
+      '访问者经隧道或转发器到达主机 80 端口时所用的端口。设置后，路由的链接使用该端口，且不使用 HTTPS。',
     'DNS name that must lead to the hosts': '必须指向主机的 DNS 名称',
     'Health URL for load balancers': '负载均衡器的健康检查 URL',
     Warnings: '警告',

@@ -1,4 +1,5 @@
 import Type from 'typebox';
+import { isUnderLocalhost } from '../../localhost.ts';
 import { field } from '../../resources/fields.ts';
 import { resource, type TypeOf } from '../../resources/resource.ts';
 import { type Constraint, HostIdSchema, Name } from '../foundation/common.ts';
@@ -46,6 +47,11 @@ export const ingress = resource('ingress', {
       help: 'It serves what port 443 serves, and only to trusted proxies.',
       example: 8443,
     }),
+    publicHttpPort: field(Port, {
+      label: 'Public HTTP port',
+      help: 'The port at which visitors reach port 80 of the hosts through a tunnel or a forwarder. Links to routes then use it, and not HTTPS.',
+      example: 7480,
+    }),
   },
   status: {
     warnings: Type.Array(detailOf(1_024), {
@@ -53,7 +59,10 @@ export const ingress = resource('ingress', {
     }),
   },
   computed: {
-    wildcard: { label: 'DNS name that must lead to the hosts', value: ({ domain }) => domain && `*.${domain}` },
+    wildcard: {
+      label: 'DNS name that must lead to the hosts',
+      value: ({ domain }) => (domain === undefined || isUnderLocalhost(`*.${domain}`) ? undefined : `*.${domain}`),
+    },
     healthUrl: {
       label: 'Health URL for load balancers',
       value: () => 'http://HOST/.well-known/shoal/health',
@@ -70,6 +79,7 @@ export interface IngressSettings {
   readonly selector: readonly Constraint[];
   readonly trustedProxies?: readonly string[];
   readonly proxyProtocolPorts?: { readonly http?: number; readonly https?: number };
+  readonly publicHttpPort?: number;
 }
 
 /** The state of the proxy on one host. */

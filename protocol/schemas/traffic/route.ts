@@ -271,6 +271,8 @@ export const Route = Type.Object(
     portWarning: Type.Optional(detailOf(1_024)),
     /** Present while a proxy skips one of the endpoints. */
     endpointWarning: Type.Optional(detailOf(1_024)),
+    /** Present if the route needs HTTPS, and the ingress setting has a public HTTP port. */
+    publicPortWarning: Type.Optional(detailOf(1_024)),
     certificateWarning: Type.Optional(CertificateWarning),
     stats: Type.Optional(RouteStats),
   },

@@ -10,7 +10,8 @@ import type { Push } from '../../../../protocol/schemas/stacks/git-stack.ts';
 import { type CatalogView, timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { buildRecords } from '../../../stacks/builds/records.ts';
 import { pushesOf } from '../../../stacks/deploys/core/push-states.ts';
-import { nameOf } from '../../../traffic/ingress/core/route-table.ts';
+import { nameOf, readIngressSettings } from '../../../traffic/ingress/core/route-table.ts';
+import { originOfName } from '../../../traffic/ingress/core/route-urls.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { pullUrlOf } from './pull-request.ts';
@@ -24,7 +25,7 @@ export function urlOf(view: CatalogView, stack: string): string | undefined {
     .map(({ value }) => ({ name: nameOf(value, readDomain(view)) ?? '*', path: value.path ?? '' }))
     .filter(({ name }) => !name.startsWith('*'))
     .sort((a, b) => a.name.length - b.name.length || a.path.length - b.path.length);
-  return first && `https://${first.name}${first.path}`;
+  return first && originOfName(first.name, readIngressSettings(view)) + first.path;
 }
 
 /** Says why a push has failed, without the output of a build or container, because anyone may be able to read a forge. */

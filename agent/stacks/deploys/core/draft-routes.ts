@@ -7,6 +7,7 @@ import { hasAccessRule } from '../../../../protocol/schemas/traffic/route-policy
 import { findBypasses } from '../../../traffic/ingress/core/bypasses.ts';
 import type { UsedPorts } from '../../../traffic/ingress/core/route-decisions.ts';
 import { readRouteTable } from '../../../traffic/ingress/core/route-table.ts';
+import { publicPortWarningOf } from '../../../traffic/ingress/core/route-urls.ts';
 import { normalizeAddress } from '../../../traffic/ingress/core/route-validation.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
@@ -92,7 +93,7 @@ const protectedFirst = (a: Put | undefined, b: Put | undefined) => Number(isProt
 
 /** Warns of the policies that the deploy removes, and of the ways around those that remain. */
 function reportAccess(draft: Draft, stack: string, old: readonly RouteRecord[], puts: readonly Put[]): void {
-  const { all, served } = readRouteTable(draft.view);
+  const { all, served, settings } = readRouteTable(draft.view);
   for (const route of old) {
     const { policies = [] } = route.options ?? {};
     const successor = puts.find((put) => readRoute(draft.before, put) === undefined && replaces(put, route));
@@ -105,6 +106,8 @@ function reportAccess(draft: Draft, stack: string, old: readonly RouteRecord[], 
   }
   const own = served.filter((route) => route.stack === stack);
   for (const { message } of findBypasses(own, draft.view)) draft.report('warning', message);
+  for (const message of own.flatMap((route) => publicPortWarningOf(route, settings) ?? []))
+    draft.report('warning', message);
 }
 
 /**

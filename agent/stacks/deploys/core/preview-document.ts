@@ -5,7 +5,8 @@ import { SLEEP_AFTER_MS } from '../../../../protocol/sleep.ts';
 import { WORKER_LABEL } from '../../../../protocol/worker-labels.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { staysOnMembers } from '../../../foundation/hosts/core/worker-rules.ts';
-import { ingressSettingsRecord, routeRecords } from '../../../traffic/ingress/records.ts';
+import { readIngressSettings } from '../../../traffic/ingress/core/route-table.ts';
+import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { liveSecret } from '../../../workloads/secrets/core/usage.ts';
 import { notice } from './draft.ts';
@@ -75,7 +76,8 @@ export function adaptToPreview(
   const origin = readStack(view, stack)?.preview;
   if (origin === undefined) return { document, notices: [] };
   const { parent, number } = origin;
-  const domain = view.get(ingressSettingsRecord.key())?.domain;
+  const settings = readIngressSettings(view);
+  const { domain } = settings;
   if (domain === undefined) return { document, notices: [notice('error', msg('previews.no-domain'))] };
   const declared = appsOf(parent)
     .flatMap((app) => wantedRoutes(view, parent, app))
@@ -93,7 +95,7 @@ export function adaptToPreview(
     if (ports.length + onHost.length > 0)
       notices.push(notice('note', msg('previews.ports-left-out', { name: app.name }), ports[0]?.at ?? app.at));
     const networks = spec.networks?.map((each) => ({ ...each, name: previewNetworkOf(stack, each.name) }));
-    const env = { ...previewVariablesOf(stack, number, domain), ...spec.env };
+    const env = { ...previewVariablesOf(stack, number, settings), ...spec.env };
     const routes = routesOf(app.name);
     const isSite = routes.length > 0 && (app.mode ?? 'replicated') === 'replicated' && !app.schedule;
     const sleep = isSite && { sleepAfterMs: SLEEP_AFTER_MS.ofPreviews };

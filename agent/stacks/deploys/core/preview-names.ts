@@ -1,5 +1,7 @@
 import { toDnsLabel } from '../../../../protocol/names.ts';
+import type { IngressSettings } from '../../../../protocol/schemas/traffic/ingress.ts';
 import { hashHex } from '../../../foundation/lib/core/hash.ts';
+import { originOfName } from '../../../traffic/ingress/core/route-urls.ts';
 
 const LABEL_LENGTH_MAX = 63;
 /** Leaves room for the number, a suffix, and the name of an app or network. */
@@ -39,8 +41,11 @@ export const previewNetworkOf = (stack: string, name: string): string =>
   name === 'default' || isPreviewNetwork(stack, name) ? name : `${stack}--${hashHex(name).slice(0, 8)}`;
 
 /** Returns the variables that tell a preview about itself. Its Compose files and its containers get them. */
-export const previewVariablesOf = (stack: string, number: number, domain: string) => ({
-  SHOAL_PULL_REQUEST: String(number),
-  SHOAL_PREVIEW_HOST: `${stack}.${domain}`,
-  SHOAL_PREVIEW_URL: `https://${stack}.${domain}`,
-});
+export function previewVariablesOf(stack: string, number: number, settings: IngressSettings) {
+  const host = `${stack}.${settings.domain ?? ''}`;
+  return {
+    SHOAL_PULL_REQUEST: String(number),
+    SHOAL_PREVIEW_HOST: host,
+    SHOAL_PREVIEW_URL: originOfName(host, settings),
+  };
+}

@@ -1,5 +1,6 @@
 import { appNameOf } from '../../../../protocol/compose/mapping/names.ts';
 import { isRouteOf } from '../../../../protocol/compose/mapping/routes.ts';
+import { isSiteUrl } from '../../../../protocol/main-url.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { parseRoute, type RouteAddress } from '../../../../protocol/route-syntax.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
@@ -8,6 +9,8 @@ import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
 import { withoutScheme } from '../../../../protocol/templates/magic-variables.ts';
 import { mainSitesOf } from '../../../../protocol/templates/main-sites.ts';
 import { planRoutes } from '../../../traffic/ingress/core/route-decisions.ts';
+import { readIngressSettings } from '../../../traffic/ingress/core/route-table.ts';
+import { originOfName } from '../../../traffic/ingress/core/route-urls.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { localContext } from '../../../workloads/apps/local-decisions.ts';
 import { notice } from '../core/draft.ts';
@@ -43,7 +46,7 @@ async function predict(deps: StacksDeps, stack: string, service: string, texts: 
 /** Prefers a name to an address, and the address of the last deploy to another host's. */
 function urlOf({ urls }: Route, { path = '' }: TemplateSite, { derived }: TemplateState): string | undefined {
   const earlier = Object.values(derived).map(withoutScheme);
-  const named = urls.find((url) => url.startsWith('https:'));
+  const named = urls.find((url) => url.startsWith('https:')) ?? urls.find(isSiteUrl);
   return named ?? urls.find((url) => earlier.includes(withoutScheme(url) + path)) ?? urls[0];
 }
 
@@ -68,17 +71,20 @@ export async function planSites(
     ...routes.filter((text) => !added.includes(text)),
   ];
   const [urls, notices] = [new Map<string, string>(), [] as StackNotice[]];
+  const settings = readIngressSettings(deps.records);
   for (const { site, chosen } of mains) {
     const { name, service, path = '' } = site;
     const port = chosen?.targetPort ?? site.port;
     const planned = chosen?.host ? [] : await predict(deps, stack, service, served, context);
     const route = planned.find(({ targetPort }) => targetPort === port);
-    const url = chosen?.host ? `https://${chosen.host.toLowerCase()}` : route && urlOf(route, site, template);
+    const url = chosen?.host
+      ? originOfName(chosen.host.toLowerCase(), settings)
+      : route && urlOf(route, site, template);
     urls.set(name, (url ?? `http://${service}:${port}`) + (chosen?.path ?? path));
     const others = sites.filter((each) => each.name === name && each !== site);
     const params = { service, port: String(port), stack };
-    if (url?.startsWith('https:'))
-      routes.push(...others.map((each) => `${each.service}=${withoutScheme(url)}${each.path}:${each.port}`));
+    const host = url && (url.startsWith('https:') || isSiteUrl(url)) && withoutScheme(url).replace(/:\d+$/, '');
+    if (host) routes.push(...others.map((each) => `${each.service}=${host}${each.path}:${each.port}`));
     else if (url && others.length > 0) notices.push(notice('error', msg('templates.needs-name', params)));
     else if (url && !added.includes(namelessRouteOf(site)) && !chosen)
       notices.push(notice('note', msg('templates.by-address', { ...params, url })));

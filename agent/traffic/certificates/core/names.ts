@@ -1,9 +1,9 @@
 import { LETS_ENCRYPT_DIRECTORY, SERVER_NAME_PATTERN } from '../../../../protocol/schemas/traffic/certificate.ts';
 
 const serverName = new RegExp(SERVER_NAME_PATTERN);
-const PRIVATE_SUFFIXES = ['.internal', '.local', '.test'];
+const PRIVATE_SUFFIXES = ['.internal', '.local', '.localhost', '.test'];
 /** Let's Encrypt refuses these too, but a private ACME server may accept them. */
-const RESERVED_SUFFIXES = ['.localhost', '.invalid', '.example', '.arpa', '.lan', '.home', '.corp'];
+const RESERVED_SUFFIXES = ['.invalid', '.example', '.arpa', '.lan', '.home', '.corp'];
 
 export const isServerName = (name: string): boolean => name.length <= 253 && serverName.test(name);
 

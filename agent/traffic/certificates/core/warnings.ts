@@ -1,3 +1,4 @@
+import { isUnderLocalhost } from '../../../../protocol/localhost.ts';
 import { fromDetail, type Message, msg, toDetail } from '../../../../protocol/messages/message.ts';
 import { type CertificateWarning, certificateLimits } from '../../../../protocol/schemas/traffic/certificate.ts';
 import { automaticFor, type Inventory, isExpired, uploadFor } from './inventory.ts';
@@ -18,7 +19,8 @@ export function whyNotOrdered(inventory: Inventory, name: string): Message | und
 
 /** Returns why a name has no trusted certificate, or is about to lose it. The name does not need to have a route yet. */
 export function warningOf(inventory: Inventory, name: string): CertificateWarning | undefined {
-  if (uploadFor(inventory, name) !== undefined) return undefined;
+  // Browsers treat plain HTTP under `.localhost` as secure.
+  if (isUnderLocalhost(name) || uploadFor(inventory, name) !== undefined) return undefined;
   const warning = (kind: CertificateWarning['kind'], message: Message) => ({
     name,
     kind,

@@ -74,6 +74,7 @@ export function ingressSettingsOf(values: IngressValues = {}): IngressSettings {
     selector: parseRules(selector),
     ...(trustedProxies.length > 0 && { trustedProxies }),
     ...((http ?? https) !== undefined && { proxyProtocolPorts: { ...(http && { http }), ...(https && { https }) } }),
+    ...(values.publicHttpPort !== undefined && { publicHttpPort: values.publicHttpPort }),
   };
 }
 

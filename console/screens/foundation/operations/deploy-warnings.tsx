@@ -32,6 +32,7 @@ function ClosedPorts(query: { readonly stack: string; readonly app: string | und
   return (
     <>
       <Notices of={routes.flatMap(({ portWarning }) => portWarning ?? [])} />
+      <Notices of={routes.flatMap(({ publicPortWarning }) => publicPortWarning ?? [])} />
       <CertificateNotes routes={routes} />
     </>
   );

@@ -1,4 +1,4 @@
-import { urlToOpen } from '../../../../protocol/main-url.ts';
+import { isSiteUrl, urlToOpen } from '../../../../protocol/main-url.ts';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import type { Route } from '../../../../protocol/schemas/traffic/route.ts';
@@ -42,7 +42,8 @@ function severity(workload: Workload): number {
 /** Returns the main URL of each app of a stack, those that a browser can open first. */
 export const urlsOfStack = ({ apps }: Stack): string[] =>
   [...new Set(apps.flatMap((app) => urlToOpen(app) ?? []))].sort(
-    (a, b) => Number(isHttp(b)) - Number(isHttp(a)) || a.length - b.length,
+    (a, b) =>
+      Number(isHttp(b)) - Number(isHttp(a)) || Number(isSiteUrl(b)) - Number(isSiteUrl(a)) || a.length - b.length,
   );
 
 export const stackWorkload = (stack: Stack, previews: readonly Stack[] = []): Workload => ({

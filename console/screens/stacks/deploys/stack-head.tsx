@@ -1,3 +1,4 @@
+import { sitesFirst } from '../../../../protocol/main-url.ts';
 import type { Stack } from '../../../../protocol/schemas/stacks/stack.ts';
 import { isDeployedFromSource, sourceAppsOf } from '../../../../protocol/stack-parts.ts';
 import { linkTo } from '../../../store/link.ts';
@@ -33,7 +34,7 @@ export function StackHead({ stack, hasPanel }: Props & { readonly hasPanel: bool
     .flatMap((app) => app.urls)
     .filter((url) => canOpen({}, url))
     .sort((a, b) => Number(hasPath(a)) - Number(hasPath(b)));
-  const url = urls.find((each) => each.startsWith('https:')) ?? urls[0];
+  const url = urls.find((each) => each.startsWith('https:')) ?? sitesFirst(urls)[0];
   return (
     <PageHead
       crumbs={

@@ -1,3 +1,4 @@
+import { isUnderLocalhost } from '../../../../protocol/localhost.ts';
 import { routeNameOf } from '../../../../protocol/route-name.ts';
 import type { CertificateWarning } from '../../../../protocol/schemas/traffic/certificate.ts';
 import type { DomainCheck } from '../../../../protocol/schemas/traffic/domain-check.ts';
@@ -13,6 +14,7 @@ import { lazy } from '../../../ui/lazy.tsx';
 import { MessageText } from '../../../ui/message-text.tsx';
 import { Status } from '../../../ui/status.tsx';
 import { Table } from '../../../ui/table.tsx';
+import { PublicPortWarning } from './route-marks.tsx';
 import { TemplateUrlNote } from './template-url-note.tsx';
 import '../../../style/domains.css';
 
@@ -53,7 +55,8 @@ export function DomainStatus({ route, isDetailed = false }: DomainStatusProps) {
   const { stack, app, id, certificateWarning: warning, urls } = route;
   const params = { stack, app, route: id };
   const { value: check, problem } = useItem('checkRouteDns', { params, pollMs: POLL_MS });
-  const isOwn = route.protocol === 'tls' || urls.every((url) => url.startsWith('http:'));
+  const isOwn = route.protocol === 'tls';
+  const hasHttps = urls.some((url) => url.startsWith('https:')) && !isUnderLocalhost(routeNameOf(route) ?? '');
   const certificate = warning?.kind ?? (isOwn ? 'own' : 'issued');
   const state = check?.state ?? (problem && 'unknown');
   const needsDns = state !== undefined && state !== 'ready' && (state !== 'proxied' || warning !== undefined);
@@ -70,10 +73,12 @@ export function DomainStatus({ route, isDetailed = false }: DomainStatusProps) {
         </div>
         {needsDns && check !== undefined && check.records.length > 0 && <Records records={check.records} />}
       </div>
-      <div class="step" role="status">
-        <Status tone={certificateTones[certificate]}>{domainText(`certificate.${certificate}`)}</Status>
-        {warning !== undefined && <CertificateNote warning={warning} />}
-      </div>
+      {(hasHttps || warning !== undefined) && (
+        <div class="step" role="status">
+          <Status tone={certificateTones[certificate]}>{domainText(`certificate.${certificate}`)}</Status>
+          {warning !== undefined && <CertificateNote warning={warning} />}
+        </div>
+      )}
     </div>
   );
 }
@@ -127,6 +132,7 @@ export function DomainDialog({ route: initial }: { readonly route: Route }) {
         {routeNameOf(route)}
       </h2>
       <TemplateUrlNote route={route} />
+      <PublicPortWarning route={route} />
       <DomainStatus route={route} isDetailed />
       <footer>
         <span class="grow muted small">{domainText('live')}</span>

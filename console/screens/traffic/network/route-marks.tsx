@@ -38,13 +38,30 @@ export function RouteMarks({ route }: { readonly route: Route }) {
         </Badge>
       )}
       {mark('maintenance', 'warn', ({ maintenance }) => maintenance)}
+      {route.publicPortWarning !== undefined && <Badge tone="warn">{routeText('mark.needsHttps')}</Badge>}
       {route.warnings !== undefined && <Badge tone="bad">{routeText('mark.bypass')}</Badge>}
     </span>
   );
 }
 
-/** Lists the ways around the access policies of routes. */
-export function RouteWarnings({ routes }: { readonly routes: readonly Route[] }) {
+/** Lists the routes that do not work at the public HTTP port, and the ways around access policies. */
+export const RouteWarnings = ({ routes }: { readonly routes: readonly Route[] }) => (
+  <>
+    {routes.map((route) => (
+      <PublicPortWarning key={route.id} route={route} />
+    ))}
+    <Bypasses routes={routes} />
+  </>
+);
+
+export const PublicPortWarning = ({ route: { publicPortWarning } }: { readonly route: Route }) =>
+  publicPortWarning === undefined ? null : (
+    <p class="note tone-warn wrap" role="status">
+      <MessageText of={publicPortWarning} />
+    </p>
+  );
+
+function Bypasses({ routes }: { readonly routes: readonly Route[] }) {
   // Both routes of a bypass have the same warning.
   const byText = new Map(routes.flatMap(({ warnings = [] }) => warnings).map((each) => [each.detail, each]));
   if (byText.size === 0) return null;

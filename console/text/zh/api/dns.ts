@@ -3,6 +3,7 @@ import type { dns as english } from '../../../../protocol/messages/dns.ts';
 export const dns: Record<keyof typeof english, string> = {
   'dns.route-without-name': '路由 {route} 不存在、未生效或没有域名。列出路由：shoal route ls',
   'dns.domain-ready': '{name} 已解析到本网格。',
+  'dns.domain-localhost': '{name} 始终解析到访问者自己的机器，无需 DNS 记录。',
   'dns.domain-private': '{name} 已解析到本网格的私有地址，只有该网络内的客户端可以访问。',
   'dns.domain-missing': '{name} 还没有 DNS 记录。新记录通常几分钟内生效，但解析器可能需要一小时。',
   'dns.domain-managed':

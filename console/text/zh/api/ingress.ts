@@ -28,6 +28,12 @@ export const ingress: Record<keyof typeof english, string> = {
   'ingress.selector-invalid':
     '“{rule}”不是有效的规则。请使用 zone==a、zone!=a、zone in (a,b) 或 cores>=16 这样的规则。',
   'ingress.no-host-selected': '没有主机匹配选择器，因此不提供任何公开的 HTTP 路由。',
+  'ingress.public-port-tls':
+    '{app} 的路由 {route} 透传 TLS，因此无法通过公开 HTTP 端口 {port} 访问。请改为添加 HTTP 路由。',
+  'ingress.public-port-team-only':
+    '{app} 的路由 {route} 仅限团队成员访问。登录需要 HTTPS，因此无法通过公开 HTTP 端口 {port} 访问。请移除该规则。',
+  'ingress.public-port-redirect':
+    '{app} 的路由 {route} 会重定向到 HTTPS，因此无法通过公开 HTTP 端口 {port} 访问。请关闭其重定向。',
   'ingress.domain-invalid': '“{domain}”不是有效的域名。请使用不含通配符的名称，例如 apps.example.com。',
   'ingress.domain-conflict': '使用此域名后，路由 {ids* 和 } 都会提供 {name}。请先删除其中一个：shoal route rm ID',
   'ingress.path-needs-name': '带路径的路由需要域名，例如 shop.example.com/api:8080。',

@@ -88,12 +88,12 @@ it('a route keeps its port when a domain gives it a name', () => {
     { address: '192.0.2.1', isSelected: false },
     { address: 'fd00::2', isSelected: true },
   ];
-  expect(urlsOf(route, 'apps.test', hosts, () => false)).toEqual([
+  expect(urlsOf(route, { domain: 'apps.test' }, hosts, () => false)).toEqual([
     'http://shop-web.apps.test',
     'https://shop-web.apps.test',
     `http://[fd00::2]:${port}`,
   ]);
-  expect(urlsOf(add(world, 'shop', 'tcp/5432'), 'apps.test', hosts, () => false)).toEqual([
+  expect(urlsOf(add(world, 'shop', 'tcp/5432'), { domain: 'apps.test' }, hosts, () => false)).toEqual([
     'tcp://192.0.2.1:5432',
     'tcp://[fd00::2]:5432',
   ]);
