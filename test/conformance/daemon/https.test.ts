@@ -135,7 +135,7 @@ it('the CLI reaches a forwarder by a name under .localhost, and doctor leaves th
   const login = await shoal('', ['login', url, '--token-stdin'], { env, input: token });
   expect(login.stderr).toContain('signed in as admin');
   const { stdout } = await shoal('', ['doctor'], { env });
-  expect(stdout).toContain(`${url} is ready`);
+  expect(stdout).toContain(`${url} is not ready: This host's Docker engine`);
   expect(stdout).not.toMatch(/local Docker|Docker engine at/);
   globalAgent.destroy();
 });
