@@ -1,10 +1,20 @@
 # Settings for a mesh of three hosts. Add them with: shoal up -f compose.yaml -f compose.mesh.yaml
+
+# Shoal checks a starting container more often by itself.
+x-healthcheck: &healthcheck
+  interval: 10s
+
 services:
   web:
+    healthcheck: *healthcheck
     deploy:
       replicas: 3
 
-  # With all data on one host, the app survives the loss of either of the other two.
   redis:
+    healthcheck: *healthcheck
+    # With all data on one host, the app survives the loss of either of the other two.
     x-shoal:
       affinity: [with=db!]
+
+  db:
+    healthcheck: *healthcheck

@@ -17,7 +17,7 @@ debian_image_directory() { # IMAGE
 }
 
 # A recipe fills the working directory, and sets CONFIG to the image's configuration as JSON. The result is a directory with
-# config.json, the layers named by their digests, and the lists "layers" and "packages".
+# config.json, the layers named by their digests, and the lists "layers", "packages" and, if the layer is compressed, "blobs".
 debian_image_build() { # IMAGE
   local image work layer
   image=$(debian_image_directory "$1")
@@ -34,6 +34,11 @@ debian_image_build() { # IMAGE
     : >../image/packages
     if [[ $1 == official/* ]]; then official_recipe "$1"; else "recipe_$1"; fi
     tar --create --file ../layer.tar --sort name --mtime @0 --numeric-owner .
+    if [[ $1 != official/* ]]; then
+      # Otherwise skopeo would compress it again for each push.
+      gzip --fast --keep --no-name ../layer.tar
+      debian_image_add_blob ../layer.tar.gz ../image layer.v1.tar+gzip >../image/blobs
+    fi
     layer=$(debian_image_add_blob ../layer.tar ../image layer.v1.tar)
     echo "$layer" >>../image/layers
     jq . <<<"$CONFIG" >../image/config.json
@@ -52,9 +57,9 @@ debian_image_add_blob() { # FILE DIRECTORY TYPE
 
 # Pushes a built image to the registry on MACHINE. The tag is also a label, so that each tag has its own digest.
 debian_image_copy() ( # IMAGE MACHINE REPOSITORY:TAG [SKOPEO-OPTION...]
-  local image config format=--format=v2s2
+  local image config format=--format=v2s2 blobs=blobs
   # Compressing these large layers would take longer than sending them.
-  [[ $1 != official/* ]] || format=--preserve-digests
+  [[ $1 != official/* ]] || format=--preserve-digests blobs=layers
   image=$(debian_image_directory "$1")
   cd "$(mktemp -d)" || exit
   trap 'rm -rf "$PWD"' EXIT
@@ -68,7 +73,7 @@ debian_image_copy() ( # IMAGE MACHINE REPOSITORY:TAG [SKOPEO-OPTION...]
   }' config.json >tagged.json
   config=$(debian_image_add_blob tagged.json . config.v1+json)
   jq --slurp --argjson config "$config" \
-    '{schemaVersion: 2, mediaType: "application/vnd.oci.image.manifest.v1+json", $config, layers: .}' layers >manifest.json
+    '{schemaVersion: 2, mediaType: "application/vnd.oci.image.manifest.v1+json", $config, layers: .}' "$blobs" >manifest.json
   host_net "$2" skopeo copy --quiet --dest-tls-verify=false "$format" "${@:4}" "dir:$PWD" "docker://127.0.0.1:5000/$3"
 )
 

@@ -102,7 +102,7 @@ images_push() { # NAME...
   lock_cluster -s
   host=$(agent_first_ready) || die 'cannot push images, because no member is ready' "$(self status)"
   parallel debian_image_build "$@"
-  for name in "$@"; do debian_image_push "$name" "$host"; done
+  for name in "$@"; do note "pushing test/$name:1" && debian_image_push "$name" "$host"; done
 }
 
 images_reload() {

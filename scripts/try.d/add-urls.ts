@@ -1,25 +1,29 @@
-// A Compose port such as "8000:8000" opens on every host, but only port 80 of these hosts can be reached from this machine.
-// So a published port that speaks HTTP also gets a route by name, as if the user had passed --route.
+// A Compose port such as "8000:8000" opens on every host, but this machine reaches only the hosts' routes by name.
+// So a published port that may speak HTTP gets such a route too, as if the user had run `shoal route add`.
 import type { Api } from '../../agent/cli/client/api.ts';
+import { isHttpPort } from '../../agent/stacks/deploys/core/suggest-route.ts';
 import type { Route } from '../../protocol/schemas/traffic/route.ts';
-import { progress } from './mesh.ts';
+import { progress, tryCommand } from './mesh.ts';
 
-/** Adds an HTTP route for each published TCP port that has none, and says so on standard error. */
+const targetOf = ({ stack, app, targetPort }: Route) => `${stack}/${app}:${targetPort}`;
+
+/** Adds the routes, and says how to reach each published port. It writes to standard error, because the CLI may print JSON. */
 export async function addUrls(api: Api): Promise<void> {
   const routes = await api.list('listRoutes');
-  const hasUrl = (route: Route) =>
-    routes.some(
-      ({ protocol, internal, stack, app, targetPort }) =>
-        protocol === 'http' &&
-        !internal &&
-        stack === route.stack &&
-        app === route.app &&
-        targetPort === route.targetPort,
-    );
-  for (const route of routes) {
-    if (route.protocol !== 'tcp' || hasUrl(route)) continue;
-    const { stack, app, targetPort } = route;
-    const { urls } = await api.call('addRoute', { params: { stack, app }, body: { targetPort } });
-    progress(`${stack}/${app}  ${urls[0]}`);
+  const named = new Map(
+    routes
+      .filter(({ protocol, internal }) => protocol === 'http' && !internal)
+      .map((route) => [targetOf(route), route]),
+  );
+  for (const route of routes.filter(({ protocol }) => protocol === 'tcp')) {
+    const { stack, app, port, targetPort } = route;
+    if (isHttpPort(targetPort)) {
+      const { urls } =
+        named.get(targetOf(route)) ?? (await api.call('addRoute', { params: { stack, app }, body: { targetPort } }));
+      progress(`On this machine, port ${port} of ${stack}/${app} is at ${urls[0]}`);
+    } else {
+      const forward = `${tryCommand} shoal container port-forward ${stack}/${app} ${targetPort}`;
+      progress(`To reach port ${port} of ${stack}/${app} from this machine, run: ${forward}`);
+    }
   }
 }

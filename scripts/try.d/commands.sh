@@ -56,8 +56,13 @@ try_off() { # HOST
 
 try_on() { # HOST
   require_host on "$1"
-  step "Booting $1" cluster on "$1"
+  step "Booting $1" boot "$1"
   step "Waiting until $1 is back in the mesh" report on "$1"
+}
+
+boot() { # HOST
+  note 'starting its Docker engine and its agent'
+  cluster on "$1"
 }
 
 try_shoal() { # ARGUMENT...

@@ -13,6 +13,7 @@ die() { # CAUSE [NEXT-STEP]
   exit "${DIE_CODE:-1}"
 }
 
+# Says what a step is doing.
 note() { printf '%s\n' "$1" >&2; }
 elapsed() { printf '%d:%02d' $((SECONDS / 60)) $((SECONDS % 60)); }
 indent() { sed 's/^./       &/'; }

@@ -68,19 +68,21 @@ const BID_COLUMNS: readonly Column<OfferView & { readonly result: string }>[] = 
   { title: 'RESULT', cell: ({ result }) => result },
 ];
 
-/** Prints the auction that placed the worker. It is the example's one replica that no volume or affinity ties to a host. */
+/** Prints an auction for a single replica. An auction does not wait for a slow host, so one with all bids is preferred. */
 export async function showBids(api: Api): Promise<void> {
-  const operations = await api.list('listOperations', { query: { stack: STACK, app: 'worker' } });
-  const auction = operations
-    .flatMap((operation) => ('decisions' in operation ? operation.decisions : []))
-    .findLast(({ placed }) => placed.length > 0);
-  if (auction === undefined) return print('The mesh no longer keeps the record of that auction.');
+  const operations = await api.list('listOperations', { query: { stack: STACK } });
+  const [auction] = operations
+    .flatMap((each) => ('decisions' in each ? each.decisions.map((decision) => ({ ...decision, app: each.app })) : []))
+    .filter(({ placed }) => placed.length === 1)
+    // The database is placed while all hosts are empty, so its bids are all the same.
+    .toSorted((a, b) => b.offers.length - a.offers.length || Number(a.app === 'db') - Number(b.app === 'db'));
+  if (auction === undefined) return print('The mesh no longer keeps the records of those auctions.');
   const bids = auction.offers.map((offer) => {
     const refusal = auction.refusals.find(({ hostId }) => hostId === offer.hostId);
     return { ...offer, result: offer.awarded > 0 ? 'won' : `lost: ${refusal?.detail ?? 'another bid was better'}` };
   });
   bids.sort((a, b) => a.hostName.localeCompare(b.hostName));
-  print(`The bids for ${STACK}/worker:`, ...table(BID_COLUMNS, bids));
+  print(`The bids for ${STACK}/${auction.app}:`, ...table(BID_COLUMNS, bids));
 }
 
 async function readTransfers(host: string) {

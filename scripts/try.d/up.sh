@@ -27,7 +27,7 @@ TEXT
     step 'Building and deploying the voting app from its Compose file' deploy_example
   fi
   step 'Waiting for the app' report ready
-  step 'No scheduler placed it: each host bid for each replica' report bids
+  step 'No scheduler placed it: the hosts bid for each replica' report bids
   step 'No registry server delivered it: the hosts got its layers from each other' report layers
   step 'Every host serves it: sending one vote through each' report votes
   print_links
@@ -85,6 +85,7 @@ start_mesh() {
   report api
   copy_token
   shoal setting set ingress --domain "$CONSOLE_NAME" --public-http-port "$port" >&2
+  note 'waiting until each host knows the others'
   report hosts
 }
 

@@ -18,7 +18,8 @@ interface Loaded {
   readonly project?: Pick<Project, 'model'> | undefined;
 }
 
-const isHttpPort = (port: number | undefined): port is number =>
+/** Checks whether a port is valid, and is not known to speak another protocol than HTTP. */
+export const isHttpPort = (port: number | undefined): port is number =>
   port !== undefined && Number.isInteger(port) && port > 0 && port < 65_536 && !NOT_HTTP.has(port);
 
 const servesWeb = ({ routes = [], ports = [] }: StackApp): boolean =>
