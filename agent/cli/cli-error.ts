@@ -1,4 +1,5 @@
 import { type ErrorCode, errors, exitCodes, isErrorCode } from '../../protocol/errors.ts';
+import type { Message } from '../../protocol/messages/message.ts';
 import type { Problem } from '../../protocol/schemas/foundation/common.ts';
 
 interface CliErrorOptions extends Partial<Pick<CliError, 'lines' | 'next' | 'problem'>> {
@@ -54,8 +55,16 @@ export class ApiError extends CliError {
   }
 }
 
+/** Checks whether a message, or the reason that it quotes, ends with the host's `SHOAL_OFFLINE_HINT`. */
+const hasOfflineHint = ({ code, params }: Message): boolean =>
+  code === 'registry.upstream-offline' ||
+  Object.values(params)
+    .flat()
+    .some((param) => typeof param === 'object' && hasOfflineHint(param));
+
 /** These messages say what to do, and the default next step of their error code would contradict them. */
 const hasOwnNextStep = ({ codedDetail }: Problem): boolean =>
+  (codedDetail !== undefined && hasOfflineHint(codedDetail)) ||
   [
     'access.restricted',
     'access.restricted-team',
