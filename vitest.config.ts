@@ -72,7 +72,8 @@ export default defineConfig({
         maxConcurrency: 4,
         sequence: { groupOrder: 3 },
       }),
-      // In these two, each test builds on the one before it.
+      // In these three, each test builds on the one before it.
+      level('try', { ...REAL_HOST_TIMEOUTS, testTimeout: 900_000, hookTimeout: 1_800_000, bail: 1 }),
       level('upgrade', {
         ...REAL_HOST_TIMEOUTS,
         ...NATIVE_IMPORTS,

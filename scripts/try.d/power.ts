@@ -117,6 +117,16 @@ export async function reportPowerCut(api: Api, host: string): Promise<void> {
   if (waiting.length > 0 || !haveMoved) print('', 'The mesh reports:', ...(await listProblemLines(api)));
 }
 
+/** Waits until the example's page loads, unless the example is gone or another host is still off. */
+async function waitForPage(api: Api): Promise<void> {
+  const url = await appUrl(api).catch(() => undefined);
+  if (url === undefined || (await api.list('listHosts')).some(({ status }) => status !== 'alive')) return;
+  await waitUntil(RECOVERY_TIMEOUT_MS, async () => {
+    const { status } = await visit(url, VISIT_TIMEOUT_MS);
+    return status === 200 ? undefined : `the app's page gives: ${status}`;
+  });
+}
+
 /** Waits until a host that has booted is back and runs the replicas that have waited for it. */
 export async function reportReturn(api: Api, host: string): Promise<void> {
   let running: Container[] = [];
@@ -127,6 +137,7 @@ export async function reportReturn(api: Api, host: string): Promise<void> {
     const late = running.find(({ stack, ready }) => stack === STACK && !ready);
     return late && `${replicaOf(late)} is not ready`;
   });
+  await waitForPage(api);
   print(`${host} is back, and runs ${running.map(replicaOf).join(', ') || 'no replica'}.`);
   print(`Replicas that have moved stay where they are. To spread them again: ${tryCommand} shoal host rebalance`);
 }
