@@ -15,6 +15,7 @@ services:
     # With all data on one host, the app survives the loss of either of the other two.
     x-shoal:
       affinity: [with=db!]
+    depends_on: [db]
 
   db:
     healthcheck: *healthcheck
