@@ -1,7 +1,7 @@
 import { appNameOf } from '../../../../protocol/compose/mapping/names.ts';
 import { isRouteOf } from '../../../../protocol/compose/mapping/routes.ts';
-import { isSiteUrl } from '../../../../protocol/main-url.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
+import { routeNameOf } from '../../../../protocol/route-name.ts';
 import { parseRoute, type RouteAddress } from '../../../../protocol/route-syntax.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { TemplateSite } from '../../../../protocol/schemas/stacks/template.ts';
@@ -44,9 +44,10 @@ async function predict(deps: StacksDeps, stack: string, service: string, texts: 
 }
 
 /** Prefers a name to an address, and the address of the last deploy to another host's. */
-function urlOf({ urls }: Route, { path = '' }: TemplateSite, { derived }: TemplateState): string | undefined {
+function urlOf(route: Route, { path = '' }: TemplateSite, { derived }: TemplateState): string | undefined {
+  const { urls } = route;
   const earlier = Object.values(derived).map(withoutScheme);
-  const named = urls.find((url) => url.startsWith('https:')) ?? urls.find(isSiteUrl);
+  const named = urls.find((url) => url.startsWith('https:')) ?? (routeNameOf(route) && urls[0]);
   return named ?? urls.find((url) => earlier.includes(withoutScheme(url) + path)) ?? urls[0];
 }
 
@@ -83,7 +84,8 @@ export async function planSites(
     urls.set(name, (url ?? `http://${service}:${port}`) + (chosen?.path ?? path));
     const others = sites.filter((each) => each.name === name && each !== site);
     const params = { service, port: String(port), stack };
-    const host = url && (url.startsWith('https:') || isSiteUrl(url)) && withoutScheme(url).replace(/:\d+$/, '');
+    const isNamed = url?.startsWith('https:') || chosen?.host || (route && routeNameOf(route));
+    const host = url && isNamed && withoutScheme(url).replace(/:\d+$/, '');
     if (host) routes.push(...others.map((each) => `${each.service}=${host}${each.path}:${each.port}`));
     else if (url && others.length > 0) notices.push(notice('error', msg('templates.needs-name', params)));
     else if (url && !added.includes(namelessRouteOf(site)) && !chosen)
