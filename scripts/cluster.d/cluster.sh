@@ -20,7 +20,6 @@ cluster_write_hosts() {
     echo '127.0.0.1 localhost'
     for host in $(host_names); do echo "$(host_address "$host") $host"; done
     echo "$(host_address registry) $REGISTRY_NAME" # even if the registry is not started
-    echo "$(switch_gateway) $MACHINE_NAME"
   } >"$STATE/hosts"
 }
 

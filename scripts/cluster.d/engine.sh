@@ -1,7 +1,19 @@
 # shellcheck shell=bash
 # The Docker engine of a host: a real dockerd with its own containerd, on the host's disk.
 
+# dockerd gives up if its containerd is slow to start, as it is on a busy machine. Like systemd, this then tries again.
 engine_start() { # HOST
+  local attempt
+  for attempt in 1 2 3; do
+    engine_spawn "$1"
+    wait_until "$START_TIMEOUT_S" engine_responds_or_exited "$1" || engine_failed "$1" 'does not respond'
+    process_is_running "$STATE/$1/engine" && return
+    grep -q 'timeout waiting for containerd' <<<"$(tail -n 10 "$DATA/$1/engine.log")" || break
+  done
+  engine_failed "$1" "has exited, in attempt $attempt"
+}
+
+engine_spawn() { # HOST
   local host=$1 dockerd socket
   socket=$(host_socket "$host")
   if ! process_is_running "$STATE/$host/engine"; then
@@ -17,8 +29,6 @@ engine_start() { # HOST
       --cgroup-parent "/$(cgroup_of "$host")/docker"
     wait_until "$START_TIMEOUT_S" process_is_running "$STATE/$host/engine" || engine_failed "$host" 'did not start'
   fi
-  wait_until "$START_TIMEOUT_S" engine_responds_or_exited "$host" || true
-  engine_responds "$host" || engine_failed "$host" 'does not respond'
 }
 
 engine_responds_or_exited() { engine_responds "$1" || process_gone "$STATE/$1/engine"; }

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034 # the other files use these variables
+# shellcheck shell=bash
 # A way out for the hosts. The switch becomes their router, and slirp4netns makes their connections as an ordinary program of this
 # machine would. That needs no interface, route or firewall rule on this machine.
 #
@@ -6,7 +6,7 @@
 # - Of its loopback interface, they reach only the DNS resolver and the ports in $DATA/online, both at the switch's address.
 
 # slirp4netns forwards the address .2 of its network to the loopback interface, and .3 to the resolver. No real network uses this range.
-readonly SLIRP_NETWORK=192.0.2 MACHINE_NAME=machine.test ONLINE_PROGRAMS='slirp4netns slirp4netns'
+readonly SLIRP_NETWORK=192.0.2 ONLINE_PROGRAMS='slirp4netns slirp4netns'
 
 cluster_is_online() { [[ -f $DATA/online ]]; }
 

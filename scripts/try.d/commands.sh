@@ -85,7 +85,7 @@ try_online() { # [--allow-port PORT]...
   step 'Giving the hosts a way out, through a program in user space' go_online "$@"
   echo "The hosts and their containers now reach what this machine reaches, until $SUDO_TRY down."
   read -ra ports <"$DATA/online"
-  for port in "${ports[@]}"; do echo "They reach 127.0.0.1:$port of this machine as $MACHINE_NAME:$port."; done
+  for port in "${ports[@]}"; do echo "They reach 127.0.0.1:$port of this machine as $(switch_gateway):$port."; done
   echo "They reach no ${ports:+other }port of this machine."
   [[ -z ${https_proxy-}${HTTPS_PROXY-} ]] || note 'warning: the hosts do not use the proxy of this machine, so they need a direct connection'
 }

@@ -80,6 +80,8 @@ start_mesh() {
     if host_is_on "$host" && [[ $REPO/dist/build.json -nt $STATE/$host/agent ]]; then cluster stop "$host" agent; fi
   done
   note 'starting the Docker engines and the agents'
+  # On one core, three engines that start at once are all too slow.
+  if (($(nproc) == 1)); then cluster up 1 --no-agent && cluster up 2 --no-agent; fi
   cluster up 3
   port=$(cluster balancer)
   report api

@@ -204,7 +204,18 @@ describe("the user's own project", () => {
     const pid = internet.child.pid ?? assert.fail();
     using _ = { [Symbol.dispose]: () => process.kill(-pid, 'SIGKILL') };
     await expect.poll(internet.output).toMatch(/^ready$/m);
-    await succeed(['nsenter', '--target', String(pid), '--net', '--mount', TRY, 'online', '--allow-port', '6001']);
+    const online = await succeed([
+      'nsenter',
+      '--target',
+      String(pid),
+      '-n',
+      '-m',
+      TRY,
+      'online',
+      '--allow-port',
+      '6001',
+    ]);
+    const gateway = find(/of this machine as ([\d.]+):6001/, online);
     await shoal('image', 'upstream', 'set', 'docker.io', '--url', 'http://hub.example:5000');
 
     const deployed = await succeed([TRY, 'shoal', 'up'], writeProject('mine', dockerfile));
@@ -212,9 +223,9 @@ describe("the user's own project", () => {
     expect(url).toBe(`http://web-mine.shoal.localhost:${port()}`);
     await expect.poll(() => textOf(url)).toContain('hello from outside');
 
-    const reachable = ['hub.example:6000', 'machine.test:6001'];
+    const reachable = ['hub.example:6000', `${gateway}:6001`];
     // The switch, the addresses for which slirp4netns uses the loopback interface, and the machine's own address.
-    const closed = ['machine.test:6000', '192.0.2.2:6000', '192.0.2.2:6001', '192.0.2.3:6000', '198.51.100.1:6000'];
+    const closed = [`${gateway}:6000`, '192.0.2.2:6000', '192.0.2.2:6001', '192.0.2.3:6000', '198.51.100.1:6000'];
     const probe = 'for to; do if timeout 10 wget -qO- "http://$to/" >/dev/null 2>&1; then echo "$to"; fi; done';
     const reached = await shoal('exec', 'mine/web', '--', 'sh', '-c', probe, 'sh', ...reachable, ...closed);
     expect(reached.trim().split('\n')).toEqual(reachable);
