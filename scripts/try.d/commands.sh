@@ -66,6 +66,10 @@ boot() { # HOST
 }
 
 try_shoal() { # ARGUMENT...
+  # The CLI would take this machine for a host, and change its own Docker.
+  if [[ ${1-} =~ ^(adopt|agent)$ || " ${*%%=*} " =~ \ (--local-build|--registry|--configure-engine)\  ]]; then
+    DIE_CODE=2 die "'${BASH_REMATCH[1]}' acts on this machine itself, which is not one of the hosts" 'try it on a server: see docs/start/getting-started.md'
+  fi
   require_mesh
   [[ -r $(token_file) ]] || die 'another user has started this mesh' "$SUDO_TRY shoal $*"
   shoal "$@"

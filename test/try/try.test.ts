@@ -127,6 +127,11 @@ describe('a start', () => {
     expect(errors).toEqual([]);
   });
 
+  it("does not let the CLI take over this machine's own containers", async () => {
+    const refusal = { exitCode: 2, output: expect.stringContaining('acts on this machine itself') };
+    expect(await start([TRY, 'shoal', 'adopt']).ended).toEqual(refusal);
+  });
+
   it('has no problem to report', async () => {
     expect(await shoal('status')).toContain('no problems');
   });
