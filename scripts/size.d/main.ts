@@ -13,11 +13,13 @@ const LABELS: Readonly<Record<Total, string>> = {
   recordKinds: 'record kinds',
   backReferences: 'back-references',
 };
-const TOTALS = Object.keys(LABELS) as Total[];
+/** Lines and files have no budget, because one would reward packed code. */
+const BUDGETED = ['apiOperations', 'cliCommands', 'recordKinds', 'backReferences'] as const satisfies Total[];
+type Budget = Readonly<Record<(typeof BUDGETED)[number], number>>;
 const COLUMNS = ['agent', 'protocol', 'cli', 'console', 'total'] as const;
 
 const command = new Command('scripts/size')
-  .description('Prints the lines of agent/, protocol/ and console/ by area, and the totals that have a budget.')
+  .description('Prints the lines of agent/, protocol/ and console/ by area, and the totals with their budgets.')
   .option('--json', 'print the numbers as JSON')
   .option('--check', 'print no tables, and fail if a total exceeds its budget')
   .option('--budget <file>', 'read the budgets from this file instead of scripts/size-budget.json')
@@ -25,9 +27,9 @@ const command = new Command('scripts/size')
 const options = command.opts<{ json?: boolean; check?: boolean; budget?: string }>();
 const budgetFile = options.budget ?? join(import.meta.dirname, '../size-budget.json');
 
-function readBudget(): Size['totals'] {
+function readBudget(): Budget {
   const budget = JSON.parse(readFileSync(budgetFile, 'utf8'));
-  const missing = TOTALS.filter((total) => !Number.isInteger(budget[total]));
+  const missing = BUDGETED.filter((total) => !Number.isInteger(budget[total]));
   if (missing.length > 0) command.error(`error: ${budgetFile} needs a whole number for ${missing.join(', ')}`);
   return budget;
 }
@@ -36,7 +38,7 @@ const format = (cell: string | number): string => cell.toLocaleString('en');
 const row = (name: string, cells: readonly (string | number)[]): string =>
   `${name.padEnd(16)}${cells.map((cell) => format(cell).padStart(10)).join('')}\n`;
 
-function tables({ areas, totals }: Size, budget: Size['totals']): string {
+function tables({ areas, totals }: Size, budget: Budget): string {
   const sums = COLUMNS.map((column) => areas.reduce((sum, lines) => sum + lines[column], 0));
   const cellsOf = (lines: Size['areas'][number]) => COLUMNS.map((column) => lines[column]);
   const titles = COLUMNS.map((column) => column.toUpperCase());
@@ -46,7 +48,9 @@ function tables({ areas, totals }: Size, budget: Size['totals']): string {
     row('total', sums),
     '\n',
     row('TOTAL', ['NOW', 'BUDGET']),
-    ...TOTALS.map((total) => row(LABELS[total], [totals[total], budget[total]])),
+    row(LABELS.lines, [totals.lines]),
+    row(LABELS.files, [totals.files]),
+    ...BUDGETED.map((total) => row(LABELS[total], [totals[total], budget[total]])),
   ].join('');
 }
 
@@ -56,7 +60,7 @@ const size = await (await import('./measure.ts')).measure();
 if (options.json) process.stdout.write(`${JSON.stringify(size, undefined, 2)}\n`);
 else if (!options.check) process.stdout.write(tables(size, budget));
 
-const exceeded = TOTALS.filter((total) => size.totals[total] > budget[total]);
+const exceeded = BUDGETED.filter((total) => size.totals[total] > budget[total]);
 if (options.check && exceeded.length > 0) {
   for (const total of exceeded) {
     const amount = `${format(size.totals[total])} ${LABELS[total]}`;

@@ -14,13 +14,13 @@ it('finds every total, and gives each line to one area', () => {
   expect(inParts).toBe(size.totals.lines);
 });
 
-it('fails the check for a total that exceeds its budget, but not for one that equals it', () => {
+it('fails the check for a total that exceeds its budget, but not for one that equals it, or for lines and files', () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'shoal-size-'));
   const budget = join(folder.path, 'budget.json');
   const { cliCommands } = size.totals;
-  writeFileSync(budget, JSON.stringify({ ...size.totals, cliCommands: cliCommands - 1 }));
-  const args = ['--check', '--json', '--budget', budget];
-  const { status, stdout, stderr } = spawnSync(join(root, 'scripts/size'), args, { cwd: tmpdir(), encoding: 'utf8' });
+  writeFileSync(budget, JSON.stringify({ ...size.totals, lines: 1, files: 1, cliCommands: cliCommands - 1 }));
+  const args = [join(root, 'scripts/size.d/main.ts'), '--check', '--json', '--budget', budget];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: tmpdir(), encoding: 'utf8' });
   expect(status).toBe(1);
   expect(JSON.parse(stdout)).toEqual(size);
   expect(stderr.trim().split('\n')).toEqual([
