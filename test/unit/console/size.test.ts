@@ -1,12 +1,15 @@
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 
 const BUDGET_BYTES = 92_000;
 
 /** Checks that the console opens quickly on a slow link: the first load is small, and large features are loaded lazily. */
 it('loads at most 92 kB, compressed, before the first screen, with no inline code', async () => {
+  // With vitest's value, Vite would add the checkout's path to the code, and the size would depend on that path.
+  vi.stubEnv('NODE_ENV', 'production');
+  onTestFinished(() => void vi.unstubAllEnvs());
   const configFile = join(import.meta.dirname, '../../../console/vite.config.ts');
   const built = await build({ configFile, build: { write: false }, logLevel: 'silent' });
   const { output } = (Array.isArray(built) ? built[0] : built) as {
