@@ -13,9 +13,12 @@ export interface Demo {
   skipTo(hoursAgo: number): Promise<void>;
 }
 
+/** The admin whose session the demo ends with. */
+export const ADMIN = 'maya';
 const MiB = 2 ** 20;
 const REPOSITORY = 'https://git.example.com/acme/shop.git';
-const PASSWORD = 'correct horse battery staple';
+/** The password of every user. */
+export const PASSWORD = 'correct horse battery staple';
 const [DOCS, MAILER, REPORT] = ['nginx:1.27', 'ghcr.io/acme/mailer:2.4.1', 'ghcr.io/acme/report:1.8.0'];
 const NEXT_DOCS = 'nginx:1.28';
 export const images = ['postgres:17', 'redis:8', 'wordpress:6', 'mariadb:11.4', DOCS, MAILER, REPORT, NEXT_DOCS];
@@ -84,7 +87,7 @@ async function addPeople(demo: Demo): Promise<void> {
     const { secret } = await call('createInvitation', { body });
     return call('acceptInvitation', { body: { secret, user, password: PASSWORD } });
   };
-  demo.token = (await join('maya', { role: 'admin' })).token;
+  demo.token = (await join(ADMIN, { role: 'admin' })).token;
   const teams = { storefront: 'The shop and its API', marketing: 'The blog and the documentation' };
   for (const [team, description] of Object.entries(teams))
     await call('putTeam', { params: { team }, body: { description } });
@@ -271,14 +274,18 @@ export async function startCanary({ mesh, call }: Demo): Promise<void> {
 
 /**
  * Plays three days of a company with a shop, a blog, a documentation site, a cron job and a mailer.
- * With `hasIncidents`, the mailer now crashes and a canary waits.
+ * With `hasIncidents`, the mailer now crashes and a canary waits. `onStep` gets a description of each step before it starts.
  */
-export async function setUpCompany(demo: Demo, hasIncidents: boolean): Promise<void> {
+export async function setUpCompany(demo: Demo, hasIncidents: boolean, onStep: (step: string) => void): Promise<void> {
   const { mesh, call, skipTo } = demo;
+  onStep('Adding users, teams and settings');
   await addPeople(demo);
   await addSettings(demo);
+  onStep('Deploying the shop and its database');
   await addShop(demo);
+  onStep('Deploying the other apps');
   await addOtherApps(demo);
+  onStep('Simulating three days of pushes and backups');
   await skipTo(26);
   await push(demo, 'Give the image worker more memory', { 'compose.yaml': compose('512m'), 'api/resize': '1' });
   await skipTo(5);
@@ -294,7 +301,8 @@ export async function setUpCompany(demo: Demo, hasIncidents: boolean): Promise<v
   await skipTo(0.6);
   await push(demo, 'Show delivery dates on the product page', { 'web/product': '1' });
   await skipTo(0.04);
-  demo.token = (await call('createSession', { body: { user: 'maya', password: PASSWORD } })).token;
+  demo.token = (await call('createSession', { body: { user: ADMIN, password: PASSWORD } })).token;
+  onStep('Simulating the last two minutes');
   if (hasIncidents) await startCanary(demo);
   mesh.clock.every(1_000, () => {
     for (const { engine } of mesh.hosts)

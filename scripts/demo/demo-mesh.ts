@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { createApi } from '../../agent/daemon/api.ts';
 import { listConsoleFiles } from '../../agent/daemon/console-files.ts';
 import { silentLog } from '../../agent/foundation/lib/log.ts';
@@ -9,12 +10,16 @@ import {
   type CallRoute,
   type UntypedRequest,
 } from '../../protocol/api-client.ts';
+import type { MemoryHost } from '../../test/framework/memory-host.ts';
 import { MemoryMesh } from '../../test/framework/memory-mesh.ts';
 import { pullBuiltImages } from '../../test/sim/stacks/deploys/git-scenario.ts';
+import { cutPower } from '../../test/sim/storage/standbys/scenario.ts';
 import { type Demo, images, setUpCompany } from './company.ts';
 import { simulateLoad, writeHistory } from './load.ts';
 
 const TICK_MS = 250;
+/** The most time that one tick simulates. Catching up with a laptop's night of sleep would take many minutes. */
+const CATCH_UP_MS_MAX = 60_000;
 const OCI = 'application/vnd.oci.image';
 const AGE_MS = 3 * 86_400_000;
 
@@ -37,8 +42,25 @@ function publish({ upstream }: MemoryMesh, image: string, size: number): void {
   );
 }
 
-/** Serves the console of a small company's mesh on loopback. The agents are real; engines, proxies and the forge are simulated. */
-export async function serveDemo({ hasIncidents = true } = {}) {
+/** Keeps the mesh's clock at the real time, until the signal is aborted. */
+async function followRealTime({ clock }: MemoryMesh, signal: AbortSignal): Promise<void> {
+  while (!signal.aborted) {
+    const behindMs = Math.max(0, Date.now() - clock.nowMs());
+    clock.sleep(Math.max(0, behindMs - CATCH_UP_MS_MAX));
+    await clock.advance(Math.min(behindMs, CATCH_UP_MS_MAX));
+    await delay(TICK_MS);
+  }
+}
+
+interface DemoOptions {
+  readonly hasIncidents?: boolean;
+  /** Gets a description of each step of the set-up before it starts. */
+  readonly onStep?: (step: string) => void;
+}
+
+/** Starts a small company's mesh, which then runs in real time. The agents are real; engines, proxies and the forge are simulated. */
+export async function startDemo({ hasIncidents = true, onStep = () => {} }: DemoOptions = {}) {
+  onStep('Starting five hosts');
   const registry: string[] = [];
   const mesh = await MemoryMesh.start({
     hosts: 5,
@@ -55,7 +77,7 @@ export async function serveDemo({ hasIncidents = true } = {}) {
   pullBuiltImages(mesh, registry);
   for (const [index, image] of images.entries()) publish(mesh, image, (index + 2) * 23_400_000);
   simulateLoad(mesh);
-  const api = await createApi({ platform: mesh.host(1).platform, log: silentLog, console: await listConsoleFiles() });
+  const api = await createApi({ platform: mesh.host(1).platform, log: silentLog });
   const { token, secretHash } = mesh.host(1).platform.users.newSecret();
   await mesh.run(1, { kind: 'robot.create', name: 'admin', meshRole: 'admin', secretHash });
   const demo: Demo = {
@@ -79,17 +101,42 @@ export async function serveDemo({ hasIncidents = true } = {}) {
       await mesh.advance(5_000);
     },
   };
-  await setUpCompany(demo, hasIncidents);
+  await setUpCompany(demo, hasIncidents, onStep);
+  onStep('Writing a day of metrics');
   await writeHistory(mesh);
   await mesh.clock.advance(Math.max(0, Date.now() - mesh.clock.nowMs()));
-  const ticks = setInterval(() => void mesh.clock.advance(Math.max(0, Date.now() - mesh.clock.nowMs())), TICK_MS);
+  const stopped = new AbortController();
+  const ticks = followRealTime(mesh, stopped.signal);
+  return {
+    ...demo,
+    switchOff: (host: MemoryHost) => cutPower(mesh, host),
+    async switchOn(host: MemoryHost) {
+      host.engine.recover();
+      host.dataplane.isDown = false;
+      await mesh.boot(host.number);
+      pullBuiltImages(mesh, registry, [host]);
+    },
+    async [Symbol.asyncDispose]() {
+      stopped.abort();
+      await ticks;
+      await api.close();
+      mesh.stop();
+    },
+  };
+}
+export type RunningDemo = Awaited<ReturnType<typeof startDemo>>;
+
+/** Starts the company's mesh, and serves the built console from its first host, on loopback. */
+export async function serveDemo(options: DemoOptions = {}) {
+  const demo = await startDemo(options);
+  const { platform } = demo.mesh.host(1);
+  const api = await createApi({ platform, log: silentLog, console: await listConsoleFiles() });
   return {
     ...demo,
     url: await api.listen({ port: 0, host: '127.0.0.1' }),
     async [Symbol.asyncDispose]() {
-      clearInterval(ticks);
       await api.close();
-      mesh.stop();
+      await demo[Symbol.asyncDispose]();
     },
   };
 }

@@ -107,6 +107,7 @@ function simulateMeter(mesh: MemoryMesh, host: MemoryHost): void {
 }
 
 function serveRequests(mesh: MemoryMesh, host: MemoryHost): void {
+  if (host.dataplane.isDown) return;
   const nowMs = mesh.clock.nowMs();
   const pick = (key: string) => {
     const fraction = fractionOf(`${key} ${nowMs}`);

@@ -33,8 +33,8 @@ export function composeWith(changes: Record<string, object | null> = {}, top: ob
 }
 
 /** A fake engine pulls only the images that it is told about. */
-export function pullBuiltImages(mesh: MemoryMesh, pullable: string[]): void {
-  for (const host of mesh.hosts)
+export function pullBuiltImages(mesh: MemoryMesh, pullable: string[], hosts = mesh.hosts): void {
+  for (const host of hosts)
     host.services.catalog.onChange((keys) => {
       for (const key of keys)
         if (key.startsWith('manifests/'))
