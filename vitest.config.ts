@@ -22,16 +22,22 @@ const GUEST_TIMEOUTS = {
 const SHARED_WORKERS = { isolate: false };
 /** Node.js loads the modules itself. With vitest's module runner, simulations need a third more CPU time. */
 const NATIVE_IMPORTS = { experimental: { viteModuleRunner: false, nodeLoader: false } };
+/** The levels of `npm test` must pass on a machine with only Node.js, so their PATH has no programs. Use `process.execPath` for Node.js. */
+const ONLY_NODE = { env: { PATH: '/no-programs-at-this-test-level' } };
 
 /** Defines one project per test level. Those from `system` on need root. */
 const level = (name: string, extra: object = {}) => ({ test: { name, ...filesOf(name), ...extra } });
 
-/** Selects the files of a level: the quick set or the rest if `SHOAL_TEST_SET` says so, and otherwise all. */
+/**
+ * Selects the files of a level by `SHOAL_TEST_SET`: `quick` is the quick set, and `rest` is all others. `npm`, which `npm test` sets,
+ * is all files, but only the quick set's simulations. Without the variable, all files run.
+ */
 function filesOf(level: string): { include: string[]; exclude?: string[] } {
   const all = [`test/${level}/**/*.test.ts`];
   const quick = quickSet[level]?.map((pattern) => `test/${level}/${pattern}.test.ts`);
-  if (quick && process.env.SHOAL_TEST_SET === 'quick') return { include: quick };
-  if (quick && process.env.SHOAL_TEST_SET === 'rest') return { include: all, exclude: quick };
+  const set = process.env.SHOAL_TEST_SET;
+  if (quick && (set === 'quick' || (set === 'npm' && level === 'sim'))) return { include: quick };
+  if (quick && set === 'rest') return { include: all, exclude: quick };
   return { include: all };
 }
 
@@ -49,13 +55,19 @@ export default defineConfig({
     // By default vitest leaves one core free, so on two cores it would run one file at a time.
     maxWorkers: availableParallelism(),
     tags: [{ name: 'long', description: 'Runs only with `scripts/test --long`.', skip: !process.env.SHOAL_TEST_LONG }],
-    // A level with a different `maxWorkers` needs its own group, or vitest refuses to run all levels together (`npm test`).
+    // A level with a different `maxWorkers` needs its own group, or vitest refuses to run those levels together.
     projects: [
-      level('architecture', TIMEOUTS),
-      level('unit', { ...TIMEOUTS, ...SHARED_WORKERS }),
-      level('property', { ...TIMEOUTS, ...SHARED_WORKERS }),
+      level('architecture', { ...TIMEOUTS, ...ONLY_NODE }),
+      level('unit', { ...TIMEOUTS, ...SHARED_WORKERS, ...ONLY_NODE }),
+      level('property', { ...TIMEOUTS, ...SHARED_WORKERS, ...ONLY_NODE }),
       // One test may run many seeds.
-      level('sim', { testTimeout: 1_200_000, hookTimeout: 1_200_000, ...NATIVE_IMPORTS, ...SHARED_WORKERS }),
+      level('sim', {
+        testTimeout: 1_200_000,
+        hookTimeout: 1_200_000,
+        ...NATIVE_IMPORTS,
+        ...SHARED_WORKERS,
+        ...ONLY_NODE,
+      }),
       // It starts a process for each core by itself.
       level('mixed', { testTimeout: 1_200_000, maxWorkers: 1, sequence: { groupOrder: 4 } }),
       // These tests spend most of their time waiting for other programs, peers and timeouts.

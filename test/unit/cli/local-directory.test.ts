@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -56,7 +55,6 @@ describe('a local directory', () => {
     ['x is a symbolic link that leaves', () => symlinkSync(import.meta.filename, join(root, 'x'))],
     ['x is a symbolic link to its own parent', () => symlinkSync('..', join(root, 'bin/x'))],
     ['x: no such file', () => symlinkSync('gone', join(root, 'x'))],
-    ['x is not a regular file', () => execFileSync('mkfifo', [join(root, 'x')])],
     ['has more than 512 files', fill(limits.files, 0)],
     ['per file', fill(1, limits.fileBytes + 1)],
     ['is larger than the limit of 2', fill(2, limits.fileBytes)],

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { createServer } from 'node:net';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { run } from '../../../agent/cli/run.ts';
@@ -741,20 +740,4 @@ test.each(['bash', 'zsh', 'fish'])('completion for %s knows every command and gl
   const { exitCode, stdout } = await shoal('http://unused', ['completion', shell]);
   expect(exitCode).toBe(0);
   for (const word of ['deploy', 'drain', 'cordon', 'max-per-host', 'token-file']) expect(stdout).toContain(word);
-});
-
-/** A directory whose file names are all numbers, because completion also offers file names. */
-const FEW_FILES = '/proc/self/task';
-
-test.each([
-  { typed: ['host', 'drain', 'h'], offered: 'h1 h2' },
-  { typed: ['host', 'dr'], offered: 'drain' },
-  { typed: ['host', 'drain', '--dead'], offered: '--deadline' },
-])('bash completes "shoal $typed" to $offered', async ({ typed, offered }) => {
-  const { stdout } = await shoal('http://unused', ['completion', 'bash']);
-  const args = ['shoal', ...typed].map((word) => `'${word}'`).join(' ');
-  const script = `${stdout}
-shoal() { [[ "$*" != *'host ls' ]] || printf 'HOST  STATE\\nh1 *  alive\\nh2    alive\\n'; }
-COMP_WORDS=(${args}); COMP_CWORD=${typed.length}; _shoal; echo "\${COMPREPLY[@]}"`;
-  expect(execFileSync('bash', ['-c', script], { cwd: FEW_FILES, encoding: 'utf8' }).trim()).toBe(offered);
 });

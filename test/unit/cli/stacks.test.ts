@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -120,7 +119,7 @@ test('a directory is imported only if the plan asks for it, and its seed is dele
 
   api.json(PLAN, { ...plan, seeds: [name] }).problem(DEPLOY, 409, 'in-progress', 'busy');
   expect((await compose('up')).stderr).toContain('busy');
-  expect(String(execFileSync('tar', ['-xzO', './a.txt'], { input: bodies(IMPORT)[0] as Buffer }))).toBe('first');
+  expect(await readTar([gunzipSync(bodies(IMPORT)[0] as Buffer)])).toEqual({ './a.txt*': 'first' });
   expect(bodies(DEPLOY)[1]).toMatchObject({ compose: { directories: [{ seedId: 'sd_1' }] } });
   expect(api.asked('DELETE /v1/stacks/shop/seeds/sd_1')).toHaveLength(1);
 });

@@ -1,4 +1,3 @@
-import { execFileSync, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -82,8 +81,6 @@ it('a crash between the compression of a file and its removal repeats no lines',
 
 it('damage to a compressed file loses one frame, and the offsets of the rest stay the same', async () => {
   const file = await compressSegment(pooledZstd, noise);
-  if (spawnSync('zstd', ['-V']).status === 0)
-    expect(execFileSync('zstd', ['-dc'], { input: file, maxBuffer: 2 * MiB }).equals(noise)).toBe(true);
   file.fill(0, 300 * KiB, 304 * KiB);
   const expected = Buffer.from(noise).fill(0, 256 * KiB, 512 * KiB);
   expect(

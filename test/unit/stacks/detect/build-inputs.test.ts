@@ -1,14 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: package managers replace these
-import { execFileSync } from 'node:child_process';
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
-import {
-  declaredArguments,
-  installVariables,
-  mountedSecrets,
-  secretSetupOf,
-} from '../../../../protocol/build-inputs.ts';
+import { declaredArguments, installVariables, mountedSecrets } from '../../../../protocol/build-inputs.ts';
 import { mayBeSecret } from '../../../../protocol/looks-secret.ts';
 
 it.each([
@@ -24,17 +16,6 @@ it.each([
 
 it('finds the variables of an .npmrc', () =>
   expect(installVariables('; ${OLD}\ncache=${HOME}/c\n//npm.test/:_authToken=${NPM_TOKEN}')).toEqual(['NPM_TOKEN']));
-
-it('a shell gets secrets as variables, whatever they contain', () => {
-  using folder = mkdtempDisposableSync(`${tmpdir()}/shoal-`);
-  writeFileSync(`${folder.path}/npm-token`, 'a "b" $(c)\n');
-  const exports = secretSetupOf(['npm-token', 'npmrc', 'path']).exports.replaceAll(
-    'cat /run/secrets',
-    `cat ${folder.path}`,
-  );
-  const output = execFileSync('sh', ['-ec', `${exports}printenv NPM_TOKEN NPM_CONFIG_USERCONFIG`]);
-  expect(String(output)).toBe('a "b" $(c)\n/run/secrets/npmrc\n');
-});
 
 it.each([
   ['SITE_URL', 'https://shop.test', false],

@@ -1,12 +1,8 @@
 import { Check } from 'typebox/value';
-import { afterEach, describe, expect, it, vi } from 'vitest';
-import {
-  readSystemInventory,
-  selectDisks,
-  selectInterfaces,
-} from '../../../../agent/workloads/runtime/system-inventory.ts';
+import { describe, expect, it } from 'vitest';
+import { selectDisks, selectInterfaces } from '../../../../agent/workloads/runtime/system-inventory.ts';
 import { HostRecord } from '../../../../protocol/schemas/foundation/host.ts';
-import { HostInventory, inventoryLimits } from '../../../../protocol/schemas/foundation/host-inventory.ts';
+import { inventoryLimits } from '../../../../protocol/schemas/foundation/host-inventory.ts';
 import { HostWorld } from './host-world.ts';
 
 const HOUR_MS = 3_600_000;
@@ -76,21 +72,6 @@ describe('the inventory in the host record', () => {
 });
 
 describe('the inventory of a real machine', () => {
-  afterEach(() => vi.unstubAllEnvs());
-
-  it.each([
-    ['with its programs', process.env.PATH],
-    ['without lscpu, lsblk, ip or any other program', '/nonexistent'],
-  ])('is valid %s', async (_, path) => {
-    vi.stubEnv('PATH', path);
-    const sections = ['cpu', 'memory', 'os', 'system', 'disks', 'interfaces'] as const;
-    const inventory: HostInventory = Object.assign({}, ...(await Promise.all(sections.map(readSystemInventory))));
-    expect(Check(HostInventory, inventory)).toBe(true);
-    expect(inventory.cpu?.threads).toBeGreaterThan(0);
-    expect(inventory.memory?.totalBytes).toBeGreaterThan(0);
-    expect(inventory.os?.kernel).not.toBe('');
-  });
-
   it('lists real disks only, up to the limit', () => {
     const disk = (name: string, change = {}) => ({ name, type: 'disk', model: '', size: 1_000, ...change });
     const ignored = [disk('sda1', { type: 'part' }), disk('zram0'), disk('loop0'), disk('sdc', { size: 0 })];

@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { toArchiveFile } from '../../../../agent/foundation/lib/archive-file.ts';
 import { clientBundle } from '../../../../agent/health/diagnostics/client-bundle.ts';
-import { MiB, onMesh } from '../../framework/agent-scenario.ts';
+import { MiB, onMesh } from '../../../sim/framework/agent-scenario.ts';
 
 const tar = (input: Buffer, ...args: string[]) => execFileSync('tar', ['-zf', '-', ...args], { input }).toString();
 const options = { folder: 'b', isFatal: () => false, doctor: { checks: ['ok'] } };

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runAgentCommand } from '../../../agent/cli/commands/foundation/agent.ts';
-import { fakeIo } from '../cli/io-fake.ts';
+import { fakeIo } from '../../unit/cli/io-fake.ts';
 
 let directory: string;
 let other: Server;
