@@ -1,8 +1,9 @@
 # Settings for a mesh of three hosts. Add them with: shoal up -f compose.yaml -f compose.mesh.yaml
 
-# Shoal checks a starting container more often by itself.
+# Shoal checks a starting container more often by itself. Three hosts on one small machine can be slow to start it.
 x-healthcheck: &healthcheck
   interval: 10s
+  start_period: 15m
 
 services:
   web:

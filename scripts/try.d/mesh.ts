@@ -18,7 +18,7 @@ const setting = (name: string): string => process.env[name] ?? assert.fail(`scri
 /** How the user calls scripts/try from their directory. */
 export const tryCommand = setting('TRY_COMMAND');
 /** The port of the load balancer, on the loopback interface. */
-export const balancerPort = Number(setting('TRY_PORT'));
+const balancerPort = Number(setting('TRY_PORT'));
 
 /** Returns a client for the API of one host, which needs root, or else for whichever host the load balancer chooses. */
 export function connect(host?: string): Api {

@@ -67,7 +67,7 @@ prepare_part() { # shoal|images
     images_build
     parallel debian_image_build "${EXAMPLE_IMAGES[@]}"
   else
-    checkout_has_modules || { note 'downloading Node.js and the packages from npm' && "$REPO/scripts/install.d/npm-ci" "$REPO" >&2; }
+    checkout_has_modules || "$REPO/scripts/install.d/npm-ci" "$REPO" >&2
     note 'building Shoal'
     agent_build
   fi

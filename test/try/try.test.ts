@@ -251,7 +251,7 @@ describe('down', () => {
   it('names packages of which no service would start at the next boot', async () => {
     const packages = /These packages stay.*\n([\s\S]*)/.exec(removed)?.[1]?.match(/\S+/g) ?? [];
     const files = await succeed(['dpkg', '--listfiles', 'dash', ...packages]);
-    const services = files.match(/(?<=\/(systemd\/system|init\.d)\/)[^/\n]+$/gm) ?? [];
+    const services: string[] = files.match(/(?<=\/(systemd\/system|init\.d)\/)[^/\n]+$/gm) ?? [];
     const enabled = globSync(['/etc/systemd/system/*.wants/*', '/etc/rc[2-5S].d/S*', '/etc/nginx/modules-enabled/*']);
     const names = enabled.map((path) => basename(path).replace(/^S\d\d/, ''));
     expect(names.filter((name) => services.includes(name))).toEqual([]);
