@@ -28,6 +28,6 @@ export const quickSet: Readonly<Record<string, readonly string[]>> = {
     'daemon/footprint',
   ],
   system: ['traffic/proxy/routing', 'traffic/network/dns-server'],
-  browser: ['stacks/stacks', 'storage/volumes'],
+  browser: ['foundation/dev-server', 'stacks/stacks', 'storage/volumes'],
   cluster: ['workloads/cli', 'images/deploy'],
 };

@@ -44,7 +44,12 @@ require_programs() {
   ((${#missing[@]} == 0)) || packages_install "${missing[@]}"
 }
 
-checkout_has_modules() { [[ -z $(cd "$REPO" && find package.json package-lock.json -newer node_modules/.package-lock.json 2>&1) ]]; }
+# A plain "npm ci" with an old Node.js leaves out native packages, such as the bundler's.
+checkout_has_modules() (
+  cd "$REPO" &&
+    [[ -z $(find package.json package-lock.json -newer node_modules/.package-lock.json 2>&1) ]] &&
+    node_modules/.bin/node --input-type=module --eval 'import "rolldown"' 2>/dev/null
+)
 
 checkout_is_built() (
   cd "$REPO" &&

@@ -3,9 +3,11 @@
 
 qemu_options() { # ACCELERATOR, sets QEMU
   # Newer vector instructions are slower to emulate than the code that they replace.
-  local cpu=Nehalem
+  local cpu=Nehalem accelerator=(-accel "$1")
   [[ $1 != kvm ]] || cpu=host
-  QEMU=(qemu-system-x86_64 -accel "$1" -cpu "$cpu" -m "${SHOAL_VM_MEMORY:-2048}" -nodefaults -display none -no-reboot -serial stdio
+  # Each instruction takes one nanosecond on the guest's clock, however long its emulation takes.
+  [[ $1 != icount ]] || accelerator=(-accel tcg -icount shift=0)
+  QEMU=(qemu-system-x86_64 "${accelerator[@]}" -cpu "$cpu" -m "${SHOAL_VM_MEMORY:-2048}" -nodefaults -display none -no-reboot -serial stdio
     -kernel "$DATA/image/kernel" -initrd "$DATA/image/initrd")
 }
 

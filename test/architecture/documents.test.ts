@@ -40,13 +40,13 @@ describe('documents', () => {
   });
 
   it('take the quickstart from the getting-started guide', () => {
-    const quickstart = read('README.md').split('## Run it')[1]?.split('\n#')[0];
+    const quickstart = read('README.md').split('## Install it on servers')[1]?.split('\n#')[0];
     const commands = quickstart?.match(/^(shoal |git |\.\/).*/gm) ?? expect.fail('the README has no quickstart');
     expect(read('docs/start/getting-started.md').split('\n')).toEqual(expect.arrayContaining([...commands]));
   });
 
   it.each([
-    ['README.md', read('README.md').split('## Run it')[1]],
+    ['README.md', read('README.md').split('## Install it on servers')[1]],
     ['docs/start/getting-started.md', read('docs/start/getting-started.md')],
     ['install.sh', read('install.sh').split('Next steps')[1]],
     ['shoal --help', shortHelp()],
