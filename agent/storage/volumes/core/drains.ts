@@ -45,11 +45,12 @@ export function planDrain(
     primaries.some((c) => c.stack === stack && usesOfAll(view, stack, [volume]).some((use) => isContainerOf(use, c)));
   const left = kept
     .filter((copy) => drain.moveVolumes === true || (isFromImage(copy) && (copy.keptSince ?? '') >= drain.createdAt))
-    .sort((a, b) => Number(isOfPrimary(a)) - Number(isOfPrimary(b)))
     .map((copy) => ({
       copy,
       attempts: moves.filter(({ stack, input }) => stack === copy.stack && input.volumes.includes(copy.volume)),
-    }));
+    }))
+    // A failed move is tried again after the others. For example, an app that must run with a database can only follow it.
+    .sort((a, b) => Number(isOfPrimary(a.copy)) - Number(isOfPrimary(b.copy)) || a.attempts.length - b.attempts.length);
   const next = left.find(
     ({ copy, attempts }) => hasTarget(copy) && attempts.length < ATTEMPTS_MAX && attempts.at(-1)?.state !== 'cancelled',
   );

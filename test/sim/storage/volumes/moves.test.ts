@@ -342,3 +342,15 @@ it('moves the volume of a replica that has finished, and does not start it again
     expect(volumesOf(mesh)).toMatchObject([{ hostName: target.name }]);
     expect(replicasOf(mesh)).toEqual([]);
   }));
+
+it('drains the volume of an app that must run with another one, although it comes first', async () => {
+  await onMesh(three, async (mesh) => {
+    const { source } = await database(mesh);
+    const affinity = [{ app: 'db', rule: 'with', required: true }] as const;
+    await deployed(mesh, 1, deployOf('cache', 1, { volumes: [{ ...data, name: 'cache' }], affinity: [...affinity] }));
+    expect(await drainWithVolumes(mesh, source)).toMatchObject({ state: 'succeeded' });
+    const hostsOf = (app: string) => replicasOf(mesh, app).map(({ host }) => host.name);
+    expect(hostsOf('db')).not.toEqual([source.name]);
+    expect(hostsOf('cache')).toEqual(hostsOf('db'));
+  });
+});
