@@ -7,9 +7,23 @@ import { progress, tryCommand } from './mesh.ts';
 
 const targetOf = ({ stack, app, targetPort }: Route) => `${stack}/${app}:${targetPort}`;
 
-/** Adds the routes, and says how to reach each published port. It writes to standard error, because the CLI may print JSON. */
-export async function addUrls(api: Api): Promise<void> {
-  const routes = await api.list('listRoutes');
+/**
+ * Adds the routes to the stacks that have been deployed, and says how to reach each of their ports.
+ * It writes to standard error, because the CLI may have printed JSON.
+ *
+ * @param since the time at which the CLI started, in ISO 8601
+ */
+export async function addUrls(api: Api, since: string): Promise<void> {
+  const recent = (await api.list('listOperations')).filter(({ createdAt }) => createdAt >= since);
+  for (const stack of new Set(recent.flatMap((operation) => ('stack' in operation && operation.stack) || []))) {
+    const routes = await api.list('listRoutes', { query: { stack } });
+    if (routes.length === 0)
+      progress(`${stack} has no URL. To add one: ${tryCommand} shoal route add ${stack}/APP PORT`);
+    await addUrlsOfStack(api, routes);
+  }
+}
+
+async function addUrlsOfStack(api: Api, routes: readonly Route[]): Promise<void> {
   const named = new Map(
     routes
       .filter(({ protocol, internal }) => protocol === 'http' && !internal)

@@ -47,15 +47,22 @@ hosts_on() {
 }
 
 try_off() { # HOST
+  local host
   require_host off "$1"
   host_is_on "$1" || die "$1 is already off" "$SUDO_TRY on $1"
   [[ $(hosts_on) != "$1" ]] || die "$1 is the last host that is on, so nothing could take over" "$SUDO_TRY starts the others"
-  step "Cutting the power of $1, while visitors load the app's page" report off "$1"
-  printf '\n%s\n' "To boot it again: $SUDO_TRY on $1"
+  NEXT_STEP="$1 may be off. To boot it: $SUDO_TRY on $1" \
+    step "Cutting the power of $1, while visitors load the app's page" report off "$1"
+  echo
+  for host in $(host_names); do host_is_on "$host" || echo "To boot $host again: $SUDO_TRY on $host"; done
 }
 
 try_on() { # HOST
   require_host on "$1"
+  if host_is_on "$1" && process_is_running "$STATE/$1/agent"; then
+    echo "$1 is already on."
+    return
+  fi
   step "Booting $1" boot "$1"
   step "Waiting until $1 is back in the mesh" report on "$1"
 }
@@ -66,14 +73,16 @@ boot() { # HOST
 }
 
 try_shoal() { # ARGUMENT...
+  local started
   # The CLI would take this machine for a host, and change its own Docker.
   if [[ ${1-} =~ ^(adopt|agent)$ || " ${*%%=*} " =~ \ (--local-build|--registry|--configure-engine)\  ]]; then
     DIE_CODE=2 die "'${BASH_REMATCH[1]}' acts on this machine itself, which is not one of the hosts" 'try it on a server: see docs/start/getting-started.md'
   fi
   require_mesh
   [[ -r $(token_file) ]] || die 'another user has started this mesh' "$SUDO_TRY shoal $*"
+  started=$(date --utc +%FT%T.%3NZ)
   shoal "$@"
-  if is_deploy "$@"; then report add-urls; fi
+  if is_deploy "$@"; then report add-urls "$started"; fi
 }
 
 is_deploy() { # ARGUMENT...

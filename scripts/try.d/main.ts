@@ -4,8 +4,8 @@ import { addUrls } from './add-urls.ts';
 import { appUrl, connect, print } from './mesh.ts';
 import { reportPowerCut, reportReturn } from './power.ts';
 import {
+  findExampleState,
   findHostWithoutData,
-  isDeployed,
   showBids,
   showHosts,
   showLayers,
@@ -14,22 +14,22 @@ import {
   waitForApi,
 } from './tour.ts';
 
-const [name = '', host = ''] = process.argv.slice(2);
+const [name = '', argument = ''] = process.argv.slice(2);
 const api = connect();
 
 const commands: Readonly<Record<string, () => Promise<void>>> = {
   api: () => waitForApi(api),
   hosts: showHosts,
-  'is-deployed': async () => print(String(await isDeployed(api))),
+  'example-state': async () => print(await findExampleState(api)),
   ready: () => showReplicas(api),
   bids: () => showBids(api),
   layers: () => showLayers(api),
   votes: () => showVotes(api),
   'app-url': async () => print((await appUrl(api)).href),
   'host-without-data': async () => print(await findHostWithoutData(api)),
-  off: () => reportPowerCut(api, host),
-  on: () => reportReturn(api, host),
-  'add-urls': () => addUrls(api),
+  off: () => reportPowerCut(api, argument),
+  on: () => reportReturn(api, argument),
+  'add-urls': () => addUrls(api, argument),
 };
 
 try {

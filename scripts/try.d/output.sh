@@ -20,6 +20,7 @@ indent() { sed 's/^./       &/'; }
 
 # Runs COMMAND as a step. Its standard output is shown when it ends. Its standard error is a log, whose last line is shown as
 # progress, and whose end is shown if it fails. The title has the time since the script started.
+# NEXT_STEP replaces the advice after a failure.
 step() { # TITLE COMMAND...
   local work ticker status
   work=$(mktemp -d)
@@ -40,15 +41,17 @@ step() { # TITLE COMMAND...
   indent <"$work/out"
   ((status == 0 || status == 130)) || tail -n 30 "$work/log" | indent >&2
   rm -rf "$work"
-  ((status != 130)) || DIE_CODE=130 die 'interrupted' "$SUDO_TRY continues, and $SUDO_TRY down removes the hosts"
-  ((status == 0)) || die "this step failed: $1" "fix the error above, then run $SUDO_TRY again. $SUDO_TRY down starts afresh"
+  ((status != 130)) || DIE_CODE=130 die 'interrupted' "${NEXT_STEP-$SUDO_TRY continues, and $SUDO_TRY down removes the hosts}"
+  ((status == 0)) || die "this step failed: $1" "${NEXT_STEP-fix the error above, then run $SUDO_TRY again. $SUDO_TRY down starts afresh}"
 }
 
 # A terminal gets one line that changes every second. A file or a pipe gets a new line every 10 seconds.
 step_ticker() { # DIRECTORY
+  # It must outlive Ctrl-C, to clear its line.
+  trap '' INT
   local shown=$SECONDS interval=10 format='[%s]   %.110s\n' columns line
   if [[ -t 1 && ${TERM-dumb} != dumb ]]; then
-    read -r _ columns < <(stty size </dev/tty 2>/dev/null) || true
+    { read -r _ columns < <(stty size <&3 2>/dev/null); } 3>&1 || true
     interval=1 format="\r\e[K[%s]   %.$((${columns:-0} > 20 ? columns - 12 : 68))s"
   fi
   until [[ -e $1/done ]] || ! kill -0 $$ 2>/dev/null; do

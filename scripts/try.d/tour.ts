@@ -1,10 +1,10 @@
 // What scripts/try shows after a start. Every figure is an answer of the mesh.
 import type { Api } from '../../agent/cli/client/api.ts';
-import { count, formatBytes } from '../../agent/cli/view/format.ts';
+import { count, formatAge, formatBytes } from '../../agent/cli/view/format.ts';
 import { problemLines } from '../../agent/cli/view/problems.ts';
 import { type Column, tableLines } from '../../agent/cli/view/table.ts';
 import type { OfferView } from '../../protocol/schemas/foundation/operation.ts';
-import { appUrl, cluster, connect, print, STACK, visit, waitUntil } from './mesh.ts';
+import { appUrl, cluster, connect, print, STACK, tryCommand, visit, waitUntil } from './mesh.ts';
 
 /** Long enough for an emulated machine. */
 const WAIT_MS = 600_000;
@@ -36,14 +36,29 @@ export async function showHosts(): Promise<void> {
   }
 }
 
-/** Checks whether a deploy of the example has succeeded. What the user has changed since then stays. */
-export async function isDeployed(api: Api): Promise<boolean> {
-  const { item } = await api.find('getStack', { params: { stack: STACK } });
-  return item?.deploys?.some(({ state }) => state === 'succeeded') === true;
+const EXAMPLE_APPS = ['db', 'redis', 'web', 'worker'];
+
+/** Says what the example needs before it can run. Other changes that the user has made to it stay. */
+export async function findExampleState(api: Api): Promise<'removed' | 'incomplete' | 'deployed'> {
+  const { item: stack } = await api.find('getStack', { params: { stack: STACK } });
+  if (stack?.bin !== undefined) return 'removed';
+  const hasSucceeded = stack?.deploys?.some(({ state }) => state === 'succeeded') === true;
+  const hasApp = (app: string) => stack?.apps.some(({ name, replicas }) => name === app && replicas !== 0);
+  const hasUrl = stack?.apps.some(({ name, urls }) => name === 'web' && urls.length > 0);
+  return hasSucceeded && hasUrl && EXAMPLE_APPS.every(hasApp) ? 'deployed' : 'incomplete';
+}
+
+async function startStopped(api: Api): Promise<void> {
+  for (const { id, name, wanted } of await api.list('listContainers', { query: { stack: STACK } })) {
+    if (wanted !== 'stopped') continue;
+    await api.call('actOnContainer', { params: { container: id, verb: 'start' } });
+    print(`Started ${name}, which was stopped`);
+  }
 }
 
 /** Waits until all apps of the example are healthy and its page loads, and prints where they run. */
 export async function showReplicas(api: Api): Promise<void> {
+  await startStopped(api);
   await waitUntil(WAIT_MS, async () => {
     const { apps } = await api.call('getStack', { params: { stack: STACK } });
     const late = apps.find(({ ready, replicas }) => ready < (replicas ?? 0));
@@ -57,7 +72,8 @@ export async function showReplicas(api: Api): Promise<void> {
   const containers = await api.list('listContainers', { query: { stack: STACK } });
   for (const { name } of await listHosts(api)) {
     const apps = containers.filter(({ hostName, ready }) => hostName === name && ready).map(({ app }) => app);
-    print(`${name} runs ${apps.sort().join(', ') || 'none of its replicas'}`);
+    const none = `none of its replicas. To spread them: ${tryCommand} shoal host rebalance`;
+    print(`${name} runs ${apps.sort().join(', ') || none}`);
   }
 }
 
@@ -82,7 +98,7 @@ export async function showBids(api: Api): Promise<void> {
     return { ...offer, result: offer.awarded > 0 ? 'won' : `lost: ${refusal?.detail ?? 'another bid was better'}` };
   });
   bids.sort((a, b) => a.hostName.localeCompare(b.hostName));
-  print(`The bids for ${STACK}/${auction.app}:`, ...table(BID_COLUMNS, bids));
+  print(`The bids for ${STACK}/${auction.app}, ${formatAge(auction.at, Date.now())} ago:`, ...table(BID_COLUMNS, bids));
 }
 
 async function readTransfers(host: string) {
@@ -103,7 +119,7 @@ export async function showLayers(api: Api): Promise<void> {
     { title: 'TO PEERS', cell: ({ sent }) => formatBytes(sent), isNumber: true },
     { title: 'FROM OUTSIDE', cell: ({ upstream }) => formatBytes(upstream), isNumber: true },
   ];
-  print(...table(columns, rows));
+  print("Since each host's agent started:", ...table(columns, rows));
 }
 
 /** Sends a request to port 80 of one host, without the load balancer, and returns the response's body. */
@@ -135,9 +151,9 @@ export async function showVotes(api: Api): Promise<void> {
   }
 }
 
-/** Returns a host that the example survives without: it has none of its volumes. */
+/** Returns a host that has none of the example's volumes, so that the app survives its loss. One with replicas is preferred. */
 export async function findHostWithoutData(api: Api): Promise<string> {
   const volumes = await api.list('listVolumes', { query: { stack: STACK } });
-  const hosts = await listHosts(api);
-  return hosts.find(({ id }) => !volumes.some(({ hostId }) => hostId === id))?.name ?? 'h1';
+  const hosts = (await listHosts(api)).filter(({ id }) => !volumes.some(({ hostId }) => hostId === id));
+  return (hosts.find(({ containers }) => containers > 0) ?? hosts[0])?.name ?? 'h1';
 }

@@ -8,7 +8,6 @@ readonly INSTALLED=$CACHE/try-packages
 try_programs() { cluster_programs && printf '%s\n' "$BALANCER_PROGRAMS" "$ONLINE_PROGRAMS"; }
 
 try_up() {
-  local is_deployed
   preflight
   umask 022
   lock_try
@@ -21,15 +20,14 @@ TEXT
   up_packages
   is_prepared || step "Building Shoal, and the example's base images from Debian's packages" prepare
   step 'Starting three hosts, which find each other by gossip' start_mesh
-  is_deployed=$(report is-deployed)
-  if [[ $is_deployed == false ]]; then
-    step "Pushing Python, PostgreSQL and Redis to the mesh's own registry" push_images
-    step 'Building and deploying the voting app from its Compose file' deploy_example
-  fi
+  # The console helps to find out why the example does not start.
+  trap 'checkout_return_files; echo "The console is at $(console_link)"' EXIT
+  up_example
   step 'Waiting for the app' report ready
   step 'No scheduler placed it: the hosts bid for each replica' report bids
   step 'No registry server delivered it: the hosts got its layers from each other' report layers
   step 'Every host serves it: sending one vote through each' report votes
+  trap checkout_return_files EXIT
   print_links
 }
 
@@ -45,6 +43,18 @@ up_packages() {
   # shellcheck disable=SC2086 # one word per package
   step "Installing these packages. None of their services starts, now or at the next boot:"$'\n'"$(wrap <<<"$planned" | indent)" \
     packages_install_planned $planned
+}
+
+up_example() {
+  local state
+  state=$(report example-state)
+  if [[ $state == removed ]]; then
+    step 'Bringing the voting app back from the bin' undelete_example
+    state=$(report example-state)
+  fi
+  [[ $state != deployed ]] || return 0
+  step "Pushing Python, PostgreSQL and Redis to the mesh's own registry" push_images
+  step 'Building and deploying the voting app from its Compose file' deploy_example
 }
 
 wrap() { xargs | fold --spaces --width 110; }
@@ -99,11 +109,15 @@ push_images() {
   echo "They are test/python:1, test/postgres:1 and test/redis:1, made here from Debian's packages and not from Docker Hub."
 }
 
+undelete_example() { shoal stack undelete voting --yes >&2; }
+
 deploy_example() {
   cd "$REPO/examples/voting" || exit
-  shoal stack deploy voting --yes -f compose.yaml -f compose.mesh.yaml \
+  shoal stack deploy voting --yes --reset-overrides -f compose.yaml -f compose.mesh.yaml \
     -e PYTHON_IMAGE=test/python:1 -e POSTGRES_IMAGE=test/postgres:1 -e REDIS_IMAGE=test/redis:1 >&2
 }
+
+console_link() { echo "http://$CONSOLE_NAME:$(balancer_port)/sign-in#$(<"$(token_file)")"; }
 
 print_links() {
   local port app_url host
@@ -115,7 +129,7 @@ print_links() {
 Shoal is running, after $(elapsed). Open these on this machine:
 
   The app      $app_url
-  The console  http://$CONSOLE_NAME:$port/sign-in#$(<"$(token_file)")
+  The console  $(console_link)
 
 The second link signs you in as an admin, who can run containers as root here. Do not share it.
 From a laptop, first run: ssh -L $port:127.0.0.1:$port ${SUDO_USER:-root}@$HOSTNAME

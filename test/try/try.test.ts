@@ -165,8 +165,9 @@ describe('a power cut', () => {
   });
 });
 
-it('continues after a reboot and Ctrl-C, with its data, and on another port if its own is taken', async () => {
+it('continues after a removal, a reboot and Ctrl-C, with its data, and on another port if its own is taken', async () => {
   const before = { cats: await countCats(), port: port() };
+  await shoal('stack', 'rm', 'voting', '--yes');
   // A reboot ends all processes, and empties /run.
   const reboot =
     'for part in "$PARTS"/*.sh; do source "$part"; done; cluster_select try; cgroup_kill_all shoal-cluster/try; rm -r "$STATE"';
