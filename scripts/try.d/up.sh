@@ -46,13 +46,13 @@ up_packages() {
 }
 
 up_example() {
-  local state
-  state=$(report example-state)
-  if [[ $state == removed ]]; then
+  local example
+  example=$(report example-state)
+  if [[ $example == removed ]]; then
     step 'Bringing the voting app back from the bin' undelete_example
-    state=$(report example-state)
+    example=$(report example-state)
   fi
-  [[ $state != deployed ]] || return 0
+  [[ $example != deployed ]] || return 0
   step "Pushing Python, PostgreSQL and Redis to the mesh's own registry" push_images
   step 'Building and deploying the voting app from its Compose file' deploy_example
 }
