@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Checks that this machine can run the hosts. These functions change nothing.
 
-readonly MEMORY_MIN_MIB=1536 DISK_MIN_MIB=4096 CHECKOUT_DISK_MIN_MIB=1024 PACKAGES_DISK_MIN_MIB=1024
+readonly MEMORY_MIN_MIB=1536 DISK_MIN_MIB=3072 CHECKOUT_DISK_MIN_MIB=1024 PACKAGES_DISK_MIN_MIB=1024
 
 unfit() { # CAUSE [REMEDY]
   die "$1. Nothing was changed" "${2:+$2. Or }run \"npm ci && npm run dev\" to see the console on a simulated mesh, which needs only Node.js"
