@@ -99,6 +99,8 @@ export async function showBids(api: Api): Promise<void> {
   });
   bids.sort((a, b) => a.hostName.localeCompare(b.hostName));
   print(`The bids for ${STACK}/${auction.app}, ${formatAge(auction.at, Date.now())} ago:`, ...table(BID_COLUMNS, bids));
+  for (const { hostId, hostName, detail } of auction.refusals)
+    if (!bids.some((bid) => bid.hostId === hostId)) print(`${hostName} made no bid: ${detail}`);
 }
 
 async function readTransfers(host: string) {

@@ -68,7 +68,7 @@ describe('a start', () => {
   it('shows the hosts, an auction, the layers and a vote through each host', () => {
     expect(started).toContain('no sandbox');
     expect(started).toContain('h3 is in the mesh, and sees h1 and h2');
-    expect(started.match(/^ +h[123] .* (won|lost: .*)$/gm)).toHaveLength(3);
+    expect(started.match(/^ +h[123] (.* won|.* lost: .*|made no bid: .*)$/gm)).toHaveLength(3);
     expect(started.match(/^ +h[123] .* won$/gm)).toHaveLength(1);
     expect(started.match(/^ +h[123] +\d[\d.]+M +\S+ +0B$/gm)?.length).toBeGreaterThanOrEqual(2);
     expect(started.match(/Voted for \w+ through h[123]\. PostgreSQL now has [1-9]/g)).toHaveLength(3);
