@@ -65,29 +65,6 @@ afterAll(async () => {
 });
 
 describe('a start', () => {
-  it('shows the hosts, an auction, the layers and a vote through each host', () => {
-    expect(started).toContain('no sandbox');
-    expect(started).toContain('h3 is in the mesh, and sees h1 and h2');
-    expect(started.match(/^ +h[123] (.* won|.* lost: .*|made no bid: .*)$/gm)).toHaveLength(3);
-    expect(started.match(/^ +h[123] .* won$/gm)).toHaveLength(1);
-    expect(started.match(/^ +h[123] +\d[\d.]+M +\S+ +0B$/gm)?.length).toBeGreaterThanOrEqual(2);
-    expect(started.match(/Voted for \w+ through h[123]\. PostgreSQL now has [1-9]/g)).toHaveLength(3);
-    expect(started).toMatch(/h[123] runs db, redis, web/);
-    expect(started).toContain(`ssh -L ${port()}:127.0.0.1:${port()} `);
-  });
-
-  it('prints the lines that the README shows', () => {
-    const shapeOf = (line: string) =>
-      line
-        .replaceAll(/[\d.]+[KMGB]?/g, '0')
-        .replaceAll(/ +/g, ' ')
-        .replace(/(won|lost:|votes? for|#|bids for).*/, '')
-        .trim();
-    const shown = find(/```text\n(.*?)```/s, readFileSync(join(ROOT, 'README.md'), 'utf8')).split('\n');
-    const printed = started.split('\n').map(shapeOf);
-    expect(shown.filter((line) => line !== '...' && !printed.includes(shapeOf(line)))).toEqual([]);
-  });
-
   it('listens on loopback only', async () => {
     const listeners = await succeed(['ss', '--no-header', '--listening', '--tcp', '--numeric', `sport = :${port()}`]);
     const addresses = listeners.match(/\S+(?=:\d+ )/g);
@@ -257,6 +234,37 @@ describe('down', () => {
     const names = enabled.map((path) => basename(path).replace(/^S\d\d/, ''));
     expect(names.filter((name) => services.includes(name))).toEqual([]);
     expect(packages.filter((name) => names.includes(`50-${name.replace('libnginx-', '')}.conf`))).toEqual([]);
+  });
+});
+
+// The mesh that the tests began with may be old, and its agents' counters may have started again.
+describe('a start after down', () => {
+  beforeAll(async () => {
+    started = await succeed([TRY]);
+  });
+  afterAll(() => succeed([TRY, 'down']));
+
+  it('shows the hosts, an auction, the layers and a vote through each host', () => {
+    expect(started).toContain('no sandbox');
+    expect(started).toContain('h3 is in the mesh, and sees h1 and h2');
+    expect(started.match(/^ +h[123] (.* won|.* lost: .*|made no bid: .*)$/gm)).toHaveLength(3);
+    expect(started.match(/^ +h[123] .* won$/gm)).toHaveLength(1);
+    expect(started.match(/^ +h[123] +\d[\d.]+M +\S+ +0B$/gm)?.length).toBeGreaterThanOrEqual(2);
+    expect(started.match(/Voted for \w+ through h[123]\. PostgreSQL now has [1-9]/g)).toHaveLength(3);
+    expect(started).toMatch(/h[123] runs db, redis, web/);
+    expect(started).toContain(`ssh -L ${port()}:127.0.0.1:${port()} `);
+  });
+
+  it('prints the lines that the README shows', () => {
+    const shapeOf = (line: string) =>
+      line
+        .replaceAll(/[\d.]+[KMGB]?/g, '0')
+        .replaceAll(/ +/g, ' ')
+        .replace(/(won|lost:|votes? for|#|bids for).*/, '')
+        .trim();
+    const shown = find(/```text\n(.*?)```/s, readFileSync(join(ROOT, 'README.md'), 'utf8')).split('\n');
+    const printed = started.split('\n').map(shapeOf);
+    expect(shown.filter((line) => line !== '...' && !printed.includes(shapeOf(line)))).toEqual([]);
   });
 });
 
