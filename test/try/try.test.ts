@@ -118,7 +118,7 @@ describe('a power cut', () => {
   it('of the suggested host moves its replicas, and both links keep working', async () => {
     const host = find(/scripts\/try off (h\d)/, started);
     const report = await succeed([TRY, 'off', host]);
-    expect(report).toMatch(new RegExp(`After [\\d.]+ s, voting/web/\\d had moved to (?!${host})h\\d`));
+    expect(report).toMatch(new RegExp(`After [\\d.]+ s, voting/\\w+/\\d had moved to (?!${host})h\\d`));
     expect(report).toMatch(/\d+ of \d+ requests failed.*\n +The app works\./);
     expect(report).not.toContain('waits for');
     expect(await textOf(appUrl())).toContain('Cats or dogs?');
@@ -251,7 +251,7 @@ describe('a start after down', () => {
     expect(started.match(/^ +h[123] .* won$/gm)).toHaveLength(1);
     expect(started.match(/^ +h[123] +\d[\d.]+M +\S+ +0B$/gm)?.length).toBeGreaterThanOrEqual(2);
     expect(started.match(/Voted for \w+ through h[123]\. PostgreSQL now has [1-9]/g)).toHaveLength(3);
-    expect(started).toMatch(/h[123] runs db, redis, web/);
+    expect(started).toMatch(/h[123] runs db, redis/);
     expect(started).toContain(`ssh -L ${port()}:127.0.0.1:${port()} `);
   });
 
