@@ -121,7 +121,7 @@ export function createIngressReader({
       const isPlainOnly = record.protocol === 'http' && holders.has(`tls/${record.host}`);
       const name = record.protocol === 'http' && isServed && !isPlainOnly ? nameOf(record, settings.domain) : undefined;
       const ofCertificate = name === undefined ? undefined : certificateWarningOf(name);
-      // Visitors of a public HTTP port never see a certificate, so nobody needs to be asked to get one.
+      // Visitors of a public HTTP port never see a certificate, so the route needs no warning about it.
       const isUnneeded = settings.publicHttpPort !== undefined && ofCertificate?.kind === 'not-ordered';
       const certificateWarning = isUnneeded ? undefined : ofCertificate;
       const inheritedRules = [...new Set(inherited.flatMap(ruleNamesOf))];

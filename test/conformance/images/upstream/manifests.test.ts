@@ -47,12 +47,12 @@ function sendManifest(response: ServerResponse, bytes = MANIFEST, digest: string
 }
 
 it('ends the error with the offline hint only if the host has no way to the registry', async () => {
-  const asking = new UpstreamClient({ clock: systemClock, offlineHint: 'Plug in the cable' });
+  const asking = new UpstreamClient({ clock: systemClock, offlineHint: 'Turn on the VPN' });
   clients.push(asking);
   const ask = (url: string) => asking.manifest(at({ url }), 'a', 'b', never);
   // The resolver refuses a label of this length without asking DNS.
   await expect(ask(`https://${'a'.repeat(64)}.invalid`)).rejects.toThrow(
-    /cannot be reached \(\w+\)\. Plug in the cable$/,
+    /cannot be reached \(\w+\)\. Turn on the VPN$/,
   );
   await expect(ask('http://127.0.0.1:1')).rejects.toThrow(/\(ECONNREFUSED\)\.$/);
 });
