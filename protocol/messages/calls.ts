@@ -22,6 +22,7 @@ export const calls = {
   'calls.builds.worker-layer': 'sending a layer of the built image',
   'calls.builds.worker-run': 'starting the build',
   'calls.builds.store-log': 'storing the build log',
+  'calls.catalog.compare': 'comparing its catalog',
   'calls.catalog.store': 'storing a copy of the change',
   'calls.clock.compare': 'reading its clock',
   'calls.command': 'applying the change',

@@ -55,7 +55,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     core/records/codec core/records/draft
     core/records/footprint core/records/hlc core/records/key-index core/records/keys core/records/record
     core/records/record-table core/records/retention core/rendezvous core/swarm-messages core/sync/respond
-    core/merged-view worker/input-gate worker/relay worker/worker-mesh`,
+    core/sync/seen-writes core/merged-view worker/input-gate worker/relay worker/worker-mesh`,
   'traffic/network': `dataplane host-resolvers network-extension core/address-plan core/build-rules core/check-attachments
     core/desired-state core/network-checks core/network-state core/networks core/prefer-zone core/ruleset
     core/database-links core/floating core/literals core/network-model core/public-dns`,

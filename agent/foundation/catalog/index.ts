@@ -12,6 +12,7 @@ import { CommandService } from './command-service.ts';
 import type { CommandTable } from './core/command.ts';
 import type { AnyRecordKind } from './core/record-kind.ts';
 import { canKeepDeleted, commandSender, extraWrites, shareGuard, writeGuard } from './extension-points.ts';
+import { createHasSeenAllWrites } from './has-seen-all-writes.ts';
 import { LocalCatalog } from './local-catalog.ts';
 import { idempotencyRecords, operationRecords, retrySlotRecords } from './records.ts';
 import { Replicator } from './replicator.ts';
@@ -105,6 +106,8 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
     isDiskFailing: () => mesh.isDiskFailing(),
     hostName,
   });
+  const hasSeenAllWrites = createHasSeenAllWrites({ ...deps, calls });
+  const cipher = new SecretCipher(deps.meshKey);
   const api: CatalogApi = {
     run: (command, context) => runner.run(command, context),
     watch: (onChange) => watchers.watch(onChange),
@@ -117,7 +120,7 @@ export function createCatalogModule(deps: CatalogModuleDeps) {
   });
 
   return {
-    services: { catalog, calls, steward, commands, runner, watchers, isReady, cipher: new SecretCipher(deps.meshKey) },
+    services: { catalog, calls, steward, commands, runner, watchers, isReady, hasSeenAllWrites, cipher },
     api,
     metrics: [
       gauge('shoal_catalog_records', 'Catalog records on this member, including tombstones', () => catalog.size),

@@ -1,15 +1,14 @@
-import { limits } from '../../../protocol/limits.ts';
 import { isStackOperation } from '../../../protocol/schemas/stacks/stack-operation.ts';
 import { historyOf } from '../../foundation/catalog/core/record-kind.ts';
+import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { RecordIndex } from '../../foundation/catalog/record-index.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Result, Watch } from '../../foundation/lib/controllers/controller.ts';
 import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
-import { deployStateOf } from '../../workloads/apps/core/stacks.ts';
-import { stopOf } from '../../workloads/apps/core/stopped-stacks.ts';
+import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { settleConflict, settleStop } from './core/conflicts.ts';
-import { runningOperationOf, timeInBinMs, timeToLiveMs } from './core/stacks.ts';
+import { timeToExpiryMs } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { chunkRecords } from './records.ts';
 
@@ -48,38 +47,33 @@ export function defineStackCleanup(deps: StacksDeps): void {
 export const hasHalf = ({ view }: Pick<StacksDeps, 'view'>): boolean =>
   view.aliveIds().length * 2 >= view.memberIds().length;
 
-/** A user may have undeleted the stack through a member that is cut off. So the bin waits for all members, for up to another 7 days. */
-function mayEmptyBin({ view, mesh }: StacksDeps, overdueMs: number): boolean {
-  const [alive, members] = [view.aliveIds().length, view.memberIds().length];
-  return mesh.hasEveryRecord() && (alive >= members || (overdueMs >= limits.stackBinMs && 2 * alive > members));
+/** Returns the next writes that settle a conflict over a stack's record, or a stop that has ended halfway. */
+function settlingWrites({ records, catalog, clock }: StacksDeps, stack: string): Write[] {
+  const writes = settleConflict(records, stack, (chunk) => catalog.record(chunk)?.deleted === true, clock.nowMs());
+  return writes.length > 0 ? writes : settleStop(records, stack, clock.nowMs());
 }
 
 /** Settles conflicts over the stack's record, and removes the stack once it has expired. */
 async function cleanUp(deps: StacksDeps, stack: string, signal: AbortSignal): Promise<Result> {
   const { records, runner, steward, clock } = deps;
-  const key = stackRecords.key(stack);
-  const settling = () => {
-    const writes = settleConflict(
-      records,
-      stack,
-      (chunk) => deps.catalog.record(chunk)?.deleted === true,
-      clock.nowMs(),
-    );
-    return writes.length > 0 ? writes : settleStop(records, stack, clock.nowMs());
-  };
-  if (settling().length > 0) {
-    await steward.change(key, settling);
+  const isSettled = () => settlingWrites(deps, stack).length === 0;
+  const leftMs = () => timeToExpiryMs(records, stack, (start) => nowSinceMs(clock, start));
+  if (!isSettled()) {
+    await steward.change(stackRecords.key(stack), () => settlingWrites(deps, stack));
     return { requeueAfterMs: 0 };
   }
-  const deployState = deployStateOf(records, stack);
-  const stop = stopOf(records, stack);
-  const nowMs = (start: string) => nowSinceMs(clock, start);
-  const leftMs = Math.min(
-    deployState?.expiresAt ? timeToLiveMs(records, deployState, nowMs) : Infinity,
-    stop?.bin ? timeInBinMs(stop.bin, nowMs) : Infinity,
-  );
-  if (leftMs === Infinity || runningOperationOf(records, stack)?.kind === 'stack-remove') return;
-  const mayExpire = stop ? stop.bin && mayEmptyBin(deps, -leftMs) : hasHalf(deps);
-  if (leftMs > 0 || !mayExpire) return { requeueAfterMs: Math.max(leftMs, RETRY_MS) };
+  if (leftMs() === Infinity) return;
+  if (leftMs() > 0) return { requeueAfterMs: Math.max(leftMs(), RETRY_MS) };
+  if (!(await mayExpire(deps, stack, signal))) return { requeueAfterMs: RETRY_MS };
+  // The writes of other members may have arrived just now.
+  if (!isSettled() || leftMs() > 0) return { requeueAfterMs: 0 };
   await runner.run({ kind: 'stack.delete', stack, isExpiry: true }, { actor: { id: 'shoal', role: 'admin' }, signal });
+}
+
+/** A user may have cancelled the expiry, or undeleted the stack, through a member that is cut off. A fork or a preview has only copies of data. */
+async function mayExpire(deps: StacksDeps, stack: string, signal: AbortSignal): Promise<boolean> {
+  const { stop, fork, preview } = readStack(deps.records, stack) ?? {};
+  if (stop !== undefined && stop.bin === undefined) return false;
+  if (fork ?? preview) return hasHalf(deps);
+  return deps.mesh.hasEveryRecord() && deps.hasSeenAllWrites(signal);
 }

@@ -254,6 +254,16 @@ export const timeInBinMs = (
 export const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: (start: string) => number): number =>
   Date.parse(stack.expiresAt ?? '') - nowSinceMs((readOperation(view, stack.operationId) ?? stack).createdAt);
 
+/** Returns the time until a timer removes a stack, which is negative if that is overdue. It is infinite without a timer, and during a removal. */
+export function timeToExpiryMs(view: CatalogView, stack: string, nowSinceMs: (start: string) => number): number {
+  const { deploys, stop } = readStack(view, stack) ?? {};
+  if (runningOperationOf(view, stack)?.kind === 'stack-remove') return Infinity;
+  return Math.min(
+    deploys?.expiresAt ? timeToLiveMs(view, deploys, nowSinceMs) : Infinity,
+    stop?.bin ? timeInBinMs(stop.bin, nowSinceMs) : Infinity,
+  );
+}
+
 /** Checks whether its stack refers to an operation, and whether the change set of a deploy is here. */
 export function isCurrent(view: CatalogView, { id, kind, stack }: StackRun): boolean {
   if (deployStateOf(view, stack)?.operationId !== id) return false;

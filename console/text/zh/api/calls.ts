@@ -23,6 +23,7 @@ export const calls: Record<keyof typeof english, string> = {
   'calls.builds.worker-layer': '发送所构建镜像的层',
   'calls.builds.worker-run': '启动构建',
   'calls.builds.store-log': '保存构建日志',
+  'calls.catalog.compare': '比较目录',
   'calls.catalog.store': '保存变更副本',
   'calls.clock.compare': '读取时钟',
   'calls.command': '应用变更',

@@ -13,7 +13,7 @@ export const asHistory = (loser: CatalogRecord): CatalogRecord => ({
 });
 
 /** Returns whether `later` descends from `earlier`. A full ancestor list is assumed to cover all older versions. */
-function covers(later: CatalogRecord, earlier: Hlc): boolean {
+export function covers(later: CatalogRecord, earlier: Hlc): boolean {
   if (later.hlc <= earlier) return false;
   const oldest = later.ancestors.at(-1);
   if (oldest !== undefined && later.ancestors.length >= ANCESTORS_MAX && earlier < oldest) return true;

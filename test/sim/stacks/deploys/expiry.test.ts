@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { stackRecords } from '../../../../agent/workloads/apps/records.ts';
+import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { begin, onMesh } from '../../framework/agent-scenario.ts';
+import { stackOn } from './stack-scenario.ts';
+
+const TTL_MS = 40_000;
+const withData = { web: 'volumes: ["one:/data"]' };
+
+const statusOf = (mesh: MemoryMesh, host: number) => mesh.host(host).platform.stacks.get('shop')?.item.status;
+const volumesOf = (mesh: MemoryMesh, host: number) => mesh.host(host).platform.volumes.list('shop');
+
+/** Deploys a stack with a time to live, and returns its steward, the other hosts, and the time that it has left. */
+async function deployTemporary(mesh: MemoryMesh) {
+  await stackOn(mesh).up(withData, { ttlMs: TTL_MS });
+  const steward = mesh.stewardOf(stackRecords.key('shop'));
+  const others = mesh.hosts.map((_, index) => index + 1).filter((host) => host !== steward);
+  const expiresAtMs = Date.parse(mesh.host(1).platform.stacks.get('shop')?.item.expiresAt ?? '');
+  return { steward, others, leftMs: () => expiresAtMs - mesh.clock.nowMs() };
+}
+
+it.each([
+  { hosts: 2, cutBeforeMs: 30_000 },
+  { hosts: 3, cutBeforeMs: 1_000 },
+])('keeps a stack whose time to live a cut-off host has cancelled: %o', ({ hosts, cutBeforeMs }) =>
+  onMesh({ hosts, latencyMs: 2 }, async (mesh) => {
+    const { steward, others, leftMs } = await deployTemporary(mesh);
+    const [alone = 0, ...rest] = others;
+    const cancel = await stackOn(mesh).commandOf(withData, { ttlMs: 0 });
+    await mesh.advance(leftMs() - cutBeforeMs);
+    mesh.partition([alone], [steward, ...rest]);
+    await mesh.advance(20_000);
+    await begin(mesh, alone, cancel);
+    await mesh.advance(20_000);
+    expect(statusOf(mesh, steward)).not.toBeOneOf([undefined, 'removing', 'empty']);
+
+    mesh.heal();
+    const isPermanent = (host: number) => mesh.host(host).platform.stacks.get('shop')?.item.expiresAt === undefined;
+    const isKept = (host: number) => isPermanent(host) && statusOf(mesh, host) === 'deployed';
+    await mesh.until('all hosts agree', () => [steward, ...others].every(isKept), 120_000);
+    expect(volumesOf(mesh, steward)).toHaveLength(1);
+  }),
+);
