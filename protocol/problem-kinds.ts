@@ -26,6 +26,7 @@ export const problemKinds = {
   'certificate.expiring': ['warning', 'shoal cert ls'],
   'certificate.failed': ['warning', 'shoal cert retry'],
   'controller.failing': ['warning', 'ssh {} journalctl -u shoal'],
+  'database.mismatch': ['critical', 'shoal db show {}'],
   'database.replica-missing': ['warning', 'shoal ps {}'],
   'database.writes-wait': ['critical', 'shoal ps {}'],
   'deploy.failed': ['warning', 'shoal stack history {}'],
@@ -73,9 +74,11 @@ export const problemKinds = {
   'route.skipped': ['warning', 'shoal route hosts'],
   'standby.degraded': ['warning', 'shoal volume show {}'],
   'standby.stale': ['warning', 'shoal volume show {}'],
+  'volume.diverged': ['warning', 'shoal volume show {}'],
   'volume.failed-over': ['warning', 'shoal volume ls {}'],
   'volume.failover-blocked': ['warning', 'shoal volume ls {}'],
   'volume.fenced': ['warning', 'shoal volume ls {}'],
+  'volume.split-brain': ['critical', 'shoal volume show {}'],
   'volume.unavailable': ['warning', 'shoal volume show {}'],
 } as const satisfies Record<string, readonly [Severity, next: string]>;
 

@@ -1292,6 +1292,12 @@ export const en = {
   'oldCopy.newName': 'Name of the new volume',
   'oldCopy.convertDescription': 'The old copy becomes a new volume on {host}. Mount it or back it up to get its files.',
   'oldCopy.delete': 'Delete old copy',
+  'oldCopy.writtenAt': 'last written {time}',
+  'oldCopy.secondHistory': 'may have newer writes',
+  'oldCopy.contents': 'Contents',
+  'oldCopy.switchDescription':
+    'This restarts the apps of the volume on the old copy on {host}. The data that they use now is kept as an old copy.',
+  'oldCopy.switch': 'Switch to this copy',
   'oldCopy.deleteDescription': 'This permanently deletes the old copy on {host}.',
   'volume.oldCopies': 'Old copies',
   'volume.one': 'Volume',

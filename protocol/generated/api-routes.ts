@@ -149,7 +149,7 @@ interface Schemas {
   OidcChange: Static<typeof import('../schemas/foundation/sign-in-settings.ts').oidcProvider.change>;
   OidcRedirect: Static<typeof import('../schemas/foundation/user.ts').OidcRedirect>;
   OidcStart: Static<typeof import('../schemas/foundation/user.ts').OidcStart>;
-  OldCopyConversion: Static<typeof import('../schemas/storage/standby.ts').OldCopyConversion>;
+  OldCopyConversion: Static<typeof import('../schemas/storage/volume.ts').OldCopyConversion>;
   Operation: Static<typeof import('../schemas/foundation/operation.ts').Operation>;
   OperationDecision: Static<typeof import('../schemas/foundation/operation.ts').OperationDecision>;
   OwnerChange: Static<typeof import('../schemas/tenancy/team-requests.ts').OwnerChange>;
@@ -1049,7 +1049,7 @@ export interface RouteTypes {
     item: Schemas['NotificationChannel'];
   };
   listOperations: {
-    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-adopt' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-seed' }; body?: never };
+    request: { params?: never; query?: { limit?: number; cursor?: string; stack?: string; app?: string; state?: 'running' | 'succeeded' | 'failed' | 'cancelled'; kind?: 'deploy' | 'upgrade' | 'restart' | 'rollback' | 'scale' | 'delete-app' | 'undeploy' | 'drain' | 'rebalance' | 'adoption-finish' | 'adoption-undo' | 'backup' | 'backup-check' | 'backup-prune' | 'collect' | 'database-adopt' | 'database-import' | 'database-convert' | 'database-upgrade' | 'database-rotate' | 'database-repair' | 'database-remove' | 'drill' | 'preheat' | 'verify' | 'push' | 'key-rotation' | 'mesh-upgrade' | 'reboot' | 'restore' | 'stack-bin' | 'stack-undelete' | 'stack-deploy' | 'stack-adopt' | 'stack-fork' | 'stack-remove' | 'stack-rename' | 'stack-rollback' | 'table-restore' | 'volume-create' | 'volume-failover' | 'volume-move' | 'volume-reset' | 'volume-switch' | 'volume-seed' }; body?: never };
     response: { items: Array<Schemas['Operation']>; nextCursor?: string };
     item: Schemas['Operation'];
   };
@@ -1571,6 +1571,10 @@ export interface RouteTypes {
     request: { params: { stack: string | number; app: string | number; run: string | number }; query?: never; body?: Schemas['NoRequest'] };
     response: Schemas['Run'];
   };
+  switchToOldCopy: {
+    request: { params: { stack: string | number; volume: string | number; copy: string | number }; query?: never; body?: Schemas['NoRequest'] };
+    response: Schemas['Operation'];
+  };
   takeFloatingAddress: {
     request: { params?: never; query?: { stack?: string; app?: string }; body?: Schemas['FloatingAddressRequest'] };
     response: Schemas['TakenAddress'];
@@ -1989,6 +1993,7 @@ export const routes = {
   startRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs', hasBody: true, hasIdempotencyKey: true },
   stopGrantUses: { method: 'POST', path: '/v1/teams/{team}/grants/{cluster}/stop', hasBody: true, hasIdempotencyKey: true },
   stopRun: { method: 'POST', path: '/v1/stacks/{stack}/apps/{app}/runs/{run}/stop', hasBody: true, hasIdempotencyKey: true },
+  switchToOldCopy: { method: 'POST', path: '/v1/stacks/{stack}/volumes/{volume}/old-copies/{copy}/switch', hasBody: true, hasIdempotencyKey: true },
   takeFloatingAddress: { method: 'PUT', path: '/v1/floating-addresses', hasBody: true },
   testHeartbeat: { method: 'POST', path: '/v1/settings/heartbeat/test' },
   testNotificationChannel: { method: 'POST', path: '/v1/notification-channels/{name}/test' },

@@ -13,18 +13,23 @@ export const databases = {
     'Database {database} has major version {version}, and can only move to a later one. For another image of the same major version, use `shoal upgrade {database} --image IMAGE`.',
   'databases.variant-needs-image':
     'The database runs {image}, which is not the plain official image. Name the new image instead of a version.',
-  'databases.no-such-volume': 'Database {database} has kept no volume named {volume}. See `shoal db show {database}`.',
   'databases.other-data':
     'The removed database {database} still has data of {engine} {version}. Create it with that engine and version, or delete the data with `shoal db rm {database} --volumes`.',
-  'databases.too-many-volumes':
-    'Database {database} already keeps {max} old volumes. Delete some with `shoal volume rm`.',
-  'databases.kept-ways-out':
-    'The database no longer uses this volume, so it needs no restore. To delete it, run: shoal volume rm {volume}',
   'databases.one-replica': '{database} is a database, so only one replica in one cluster may write to its volume.',
+  'databases.new-data-kept': 'The new data is kept in a copy of the volume {volume}, with any writes that reached it.',
+  'databases.waiting-for-volume': 'the operation on volume {volume}',
+  'databases.needs-replicas': 'three replicas of {image}',
+  'databases.needs-single-server': 'a single server of {image}',
+  'databases.mismatch':
+    'The app of database {database} does not fit its data, which needs {needed}. Shoal deploys that as soon as the data is available.',
+  'databases.other-name':
+    'Links to {database} use its database {name}, so POSTGRES_DB and MARIADB_DATABASE must name that. Remove the change to the variable.',
+  'databases.too-many-copies':
+    'Database {database} already keeps {max} old copies. Delete some with `shoal volume rm {volume} --old-copy`.',
   'databases.other-version':
     '{database} is a database with data of {engine} {version}, and the tag of {image} does not name that version. To move to a new one, use `shoal db upgrade {database}`.',
   'databases.other-mount':
-    '{database} is a database, so it must mount all of its volume {volume} at {path} as the only writer, and must not change PGDATA. To return to a kept volume, remove it and use `shoal db create --volume`.',
+    '{database} is a database, so it must mount all of its volume {volume} at {path} as the only writer, and must not change PGDATA. To return to older data, use `shoal volume switch {fullName}`.',
   'databases.password-managed':
     'This secret is the password of database {database}. To change it in the server and its apps, run `shoal db rotate-password {database}`.',
   'databases.password-changed':
@@ -72,11 +77,11 @@ export const databases = {
     'The accounts in the database mysql were not imported. Create those that you need in `shoal db shell`.',
   'databases.unread-dump': "The database's client exited before the end of the dump.",
   'databases.task-failed': "The database's client failed with exit code {exitCode}: {output}",
-  'databases.switched': 'The database now runs {image} on the volume {volume}. The old volume is kept.',
+  'databases.switched':
+    'The database now runs {image} on the new data. The old data is kept as an old copy of the volume {volume}.',
   'databases.reverted': 'The database is serving its old data.',
   'databases.not-reverted':
-    'The old data is intact, but the database may be stopped. Start it with `shoal deploy {database} --version {version}`.',
-  'databases.new-volume-kept': 'The new volume {volume} is kept, with any writes that reached it.',
+    'The old data is intact, but the database may be stopped. If `shoal volume show {volume}` lists that data as an old copy, run `shoal volume switch {volume}`. Then start it with `shoal deploy {database} --version {version}`.',
   'databases.adopt-mysql':
     '{database} runs MySQL, which `shoal db` does not support. To move to MariaDB, create a database with `shoal db create`, and load a dump with `shoal db import`.',
   'databases.adopt-other-image':

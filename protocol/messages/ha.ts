@@ -31,7 +31,7 @@ export const ha = {
     'Database {database} has no primary, so no replica is known to have every commit. Bring its hosts back, or accept the loss of the latest commits with `shoal db ha {database} --off --force`.',
   'ha.no-data': 'No running replica of {database} has data. Start one, or use `shoal restore`.',
   'ha.may-have-lost':
-    'There was no primary, so the server has the data of replica {replica}. Commits that only the others had are missing. Their data is kept in {volumes}, and in any old copy of {volume}.',
+    'There was no primary, so the server has the data of replica {replica}. Commits that only the others had are missing. Their data is kept in old copies: shoal volume show {volume}',
   'ha.read-url-ended':
     'The connection string for reads no longer works. Links for reads now lead to the single server.',
   'ha.three-replicas':
@@ -39,7 +39,8 @@ export const ha = {
   'ha.managed':
     '{database} is highly available, so Shoal manages its {fields}. Run `shoal db ha {database} --off`, make the change, and run `shoal db ha {database}`.',
   'ha.removed':
-    'The removed database {database} is highly available. Create it again without another image, volume, cluster or standby, and then run `shoal db ha {database} --off`.',
+    'The removed database {database} is highly available. Create it again without another image, cluster or standby, and then run `shoal db ha {database} --off`.',
+  'ha.no-switch': 'The replicas of {database} cannot switch to an old copy. Run `shoal db ha {database} --off` first.',
   'ha.writes-wait':
     'Writes to {database} wait, because fewer than two replicas work. Bring a host back, or continue on one server with `shoal db ha {database} --off --force`',
   'ha.replica-missing':

@@ -11,6 +11,7 @@ export const operationKinds = {
   'operation-kinds.database-convert': 'conversion of database {database}',
   'operation-kinds.database-upgrade': 'upgrade of database {database} to {image}',
   'operation-kinds.database-rotate': 'password rotation of database {database}',
+  'operation-kinds.database-repair': 'repair of database {database}',
   'operation-kinds.database-remove': 'removal of database {database}',
   'operation-kinds.drill': 'drill of stack {stack}',
   'operation-kinds.preheat': 'preheat of {image} on {count} {count|host|hosts}',
@@ -33,5 +34,6 @@ export const operationKinds = {
   'operation-kinds.volume-failover': 'failover of volume {volume}',
   'operation-kinds.volume-move': 'move of volume {volume} from {from} to {to}',
   'operation-kinds.volume-reset': 'reset of volume {volume}',
+  'operation-kinds.volume-switch': 'switch of volume {volume} to its old copy on {host}',
   'operation-kinds.volume-seed': 'copy of a directory to volume {volume}',
 } as const;

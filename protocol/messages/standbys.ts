@@ -48,8 +48,6 @@ export const standbys = {
   'standbys.why-incomplete': 'The standby has not been updated since the volumes or their settings changed.',
   'standbys.not-healthy':
     'The volume is now on {host}, but its app did not become healthy there in time. Check it with shoal status.',
-  'standbys.no-old-copy': 'Volume "{volume}" has no old copy {id}. List them with shoal volume show {volume}.',
-  'standbys.old-copy-unavailable': 'The old copy is on {host}, which is unreachable. Try again when that host is back.',
   'standbys.event-requested': 'failover of volume {volume} was requested',
   'standbys.event-failed-over':
     'Failed over {volumes} from {from} to {host}. The writes after {takenAt} are only in the old copy on {from}. Shoal cannot confirm that the containers there have stopped.',
@@ -61,6 +59,4 @@ export const standbys = {
     '{host} is stopping the writers of volume {volume}, because no majority has confirmed its copy in time',
   'standbys.event-retired':
     'The standby of volume {volume} on {host} is kept as an old copy, because its data may exist nowhere else',
-  'standbys.event-copy-deleted': 'old copy {id} of volume {volume} was deleted',
-  'standbys.event-copy-converted': 'old copy {id} of volume {volume} became the volume {name}',
 } as const;

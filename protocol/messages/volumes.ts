@@ -93,6 +93,20 @@ export const volumes = {
   'volumes.would-split':
     'Volume "{volume}" is mounted together with "{other}", which is on {host}. Choose that host, and move the volumes afterwards.',
   'volumes.not-here': 'This host does not have the current data of volume "{volume}".',
+  'volumes.history-had-writer': 'a container on {host} kept running on it after it was replaced',
+  'volumes.history-was-absent': 'it was replaced without {host}',
+  'volumes.history-unmeasured': 'on {host}',
+  'volumes.history': 'on {host}, last written at {at}',
+  'volumes.second-history':
+    'Volume "{volume}" has two histories. Its apps use the copy {current}. The old copy {id}, {other}, may have writes that they lack, because {cause}. Both are kept. To use the old copy instead, run `shoal volume switch {volume} --to {id}`. To look at it, run `{look}`. To delete it, run `shoal volume rm {volume} --old-copy {id}`.',
+  'volumes.server-does-not-fit':
+    'The server {image} does not fit the data in volume "{volume}", so it was not started. Shoal deploys {needed} instead.',
+  'volumes.switched-not-healthy': 'The old copy on {host} is now current, but its apps are not healthy: {reason}',
+  'volumes.switch-would-split':
+    'Volume "{volume}" is mounted together with "{other}", which has no copy on {host}. Move the volumes there first: shoal volume move {volume} --to {host}',
+  'volumes.old-copy-missing': 'The Docker volume of the old copy {id} is missing on {host}. Nothing was changed.',
+  'volumes.old-copy-unavailable': 'The old copy is on {host}, which is unreachable. Try again when that host is back.',
+  'volumes.no-old-copy': 'Volume "{volume}" has no old copy {id}. List them with shoal volume show {volume}.',
   'volumes.second-writer': 'Container {container} is still writing to volume "{volume}". Stop it first.',
   'volumes.unmanaged-writer':
     'Container {container} writes to the volume, and Shoal does not manage it. Stop it first.',
@@ -132,6 +146,9 @@ export const volumes = {
   'volumes.event-updated': 'volume {volume} was changed',
   'volumes.event-deleted': 'volume {volume} was deleted',
   'volumes.event-reset': 'an empty volume was requested in place of {volume}',
+  'volumes.event-copy-converted': 'old copy {id} of volume {volume} became the volume {name}',
+  'volumes.event-copy-deleted': 'old copy {id} of volume {volume} was deleted',
+  'volumes.event-switch': 'a switch of volume {volume} to its old copy {id} was requested',
   'volumes.event-move': 'a move of volume {volume} to {host} was requested',
   'volumes.event-found': 'a copy of volume {volume} was found on {host}, which has joined again',
   'volumes.event-from-image': 'the image declares {path} as a VOLUME, so its data is kept in volume {volume}',

@@ -9,9 +9,8 @@ import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { flag } from '../../foundation/http/schemas.ts';
-import { databaseRecords } from '../../storage/volumes/records.ts';
+import { databaseRecords, stewardKeyOf } from '../../storage/volumes/records.ts';
 import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
-import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { startAdoption } from './adopt/core/start-adoption.ts';
 import { createDatabase, deleteDatabase, replaceData } from './core/databases.ts';
 import { convertDatabase } from './ha/core/convert.ts';
@@ -124,8 +123,8 @@ export const databaseCommands = [
       tag: 'databases',
       summary: 'Start an import',
       description:
-        'Starts an empty server on a new volume. When the phase is `waiting`, send the dump with `uploadDatabaseDump`. ' +
-        'The database switches to the new volume only if the whole dump has loaded, and keeps the old one. ' +
+        'Starts an empty server on a temporary volume. When the phase is `waiting`, send the dump with `uploadDatabaseDump`. ' +
+        'The database switches to that data only if the whole dump has loaded, and keeps the old data as an old copy. ' +
         'If the dump has several databases and `databaseName` names none of them, `waiting` lists them for up to an hour. ' +
         'Send this request again, with `operationId` and `databaseName`.',
       body: DatabaseImportRequest,

@@ -19,7 +19,7 @@ import { readApp } from '../../workloads/apps/core/apps.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
 import { composeFiles, DATABASE_PASSWORD_VARIABLE } from './compose-files.ts';
-import { passwordSecretOf, volumesOf } from './core/databases.ts';
+import { hasVolume, passwordSecretOf } from './core/databases.ts';
 import { withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';
 import { replicatedDeployOf } from './ha/conversion.ts';
@@ -46,7 +46,7 @@ export async function createDatabase(
   context: CommandContext,
 ): Promise<CommandResult> {
   const { runner, records, secretValues } = deps;
-  const { name, engine, version: _version, image: _image, cluster = 'default', volume, ha, ...others } = request;
+  const { name, engine, version: _version, image: _image, cluster = 'default', ha, ...others } = request;
   const { standbyIntervalMs, autoFailover, failoverDelayMs, user, databaseName, isAdopted, ...settings } = others;
   const standby = {
     ...(standbyIntervalMs !== undefined && { standbyIntervalMs }),
@@ -61,11 +61,11 @@ export async function createDatabase(
     database: name,
     engine,
     image: requestedImage(engine, request) ?? defaultImage(deps, stack, request),
-    ...withoutUndefined({ volume, user, databaseName, isAdopted }),
+    ...withoutUndefined({ user, databaseName, isAdopted }),
     encryptedPassword: secretValues.encrypt(stack, passwordSecretOf(name), password),
   };
   runner.authorize(command, actor);
-  const refused = refuseStandby(records, { stack, name: volume ?? '', ...standby }, standby);
+  const refused = refuseStandby(records, { stack, name: '', ...standby }, standby);
   if (refused !== undefined)
     throw new ShoalError(refused.code, refused.codedDetail, { fieldErrors: refused.fieldErrors });
   const base = { ...(await specOfEngine(engine, passwordSecretOf(name))), ...settings };
@@ -107,11 +107,10 @@ export async function createDatabase(
   return { ...result, ...(warnings && { warnings }) };
 }
 
-function defaultImage({ records }: DatabasesDeps, stack: string, { name, engine, volume }: DatabaseRequest): string {
+function defaultImage({ records }: DatabasesDeps, stack: string, { name, engine }: DatabaseRequest): string {
   const before = readDatabase(records, stack, name);
-  const kept = before && volumesOf(records, before).find((each) => each.volume === (volume ?? before.volume));
   const { repository, defaultVersion } = databaseEngines[engine];
-  return kept !== undefined && before?.engine === engine ? kept.image : `${repository}:${defaultVersion}`;
+  return before?.engine === engine && hasVolume(records, before) ? before.image : `${repository}:${defaultVersion}`;
 }
 
 /** Loads an engine's Compose file. The variables that would hold the password refer to a secret instead. */

@@ -2,15 +2,20 @@ import { connectionStringOf, databaseEngines, databaseHostOf } from '../../../pr
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { Database, DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
-import { databaseOperationOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
-import { databaseRecords } from '../../storage/volumes/records.ts';
+import {
+  databaseOperationOf,
+  fitsContents,
+  listDatabases,
+  readDatabase,
+} from '../../storage/volumes/core/database-owners.ts';
+import { listOldCopies } from '../../storage/volumes/core/old-copies.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { isListed } from '../../workloads/apps/core/stopped-stacks.ts';
 import { decideLocally } from '../../workloads/apps/local-decisions.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
 import type { DatabasesApi } from './api.ts';
 import { peek } from './byte-streams.ts';
-import { deployedVersionOf, keptVolumesOf } from './core/databases.ts';
+import { deployedVersionOf } from './core/databases.ts';
 import { createDatabase, requestedImage } from './create-database.ts';
 import type { DatabasesDeps } from './deps.ts';
 import { databaseDetails } from './extension-points.ts';
@@ -32,10 +37,9 @@ export function createDatabasesApi(deps: DatabasesDeps): DatabasesApi {
   const readStats = createStatsReader(deps);
   const databases: DatabasesApi['databases'] = {
     list: (stack) =>
-      records
-        .list(stack === undefined ? databaseRecords.prefix() : databaseRecords.prefix(stack))
-        .filter(({ value }) => isListed(records, stack, value))
-        .map(({ value }) => present(deps, value)),
+      listDatabases(records, stack)
+        .filter((record) => isListed(records, stack, record))
+        .map((record) => present(deps, record)),
     get(stack, name) {
       const record = readDatabase(records, stack, name);
       return record && present(deps, record);
@@ -99,13 +103,13 @@ function present(deps: DatabasesDeps, record: DatabaseRecord): Database {
   const { records } = deps;
   const { stack, name, engine } = record;
   const operationId = databaseOperationOf(records, record)?.id;
-  const deployed = deployedVersionOf(records, record);
+  const spec = deployedVersionOf(records, record)?.version.spec;
   const containerId = readyContainerOf(deps, record)?.id;
   const app = readApp(records, stack, name);
   return {
     ...record,
-    image: record.ha || !deployed ? record.image : deployed.version.spec.image,
-    keptVolumes: keptVolumesOf(records, record),
+    image: record.ha || !spec || !fitsContents(spec, record.volume, record) ? record.image : spec.image,
+    oldCopies: listOldCopies(records, stack, record.volume),
     health: app === undefined ? 'stopped' : deps.platform.appHealth(app).health,
     status: operationId ? 'busy' : app?.state === 'active' ? 'active' : 'removed',
     host: databaseHostOf(record),

@@ -4,6 +4,7 @@ import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { OperationsServices } from '../../foundation/operations/index.ts';
 import type { BuildsApi } from '../../stacks/builds/api.ts';
 import type { VolumesApi } from '../../storage/volumes/api.ts';
+import type { VolumesServices } from '../../storage/volumes/index.ts';
 import type { Signer } from '../../traffic/certificates/signer.ts';
 import type { AppsPlatform } from '../../workloads/apps/api.ts';
 import type { AppsModuleDeps } from '../../workloads/apps/index.ts';
@@ -15,6 +16,7 @@ export type DatabasesModuleDeps = AppsModuleDeps &
   AccessServices &
   SecretsServices &
   OperationsServices &
+  Pick<VolumesServices, 'volumeHost'> &
   ContainerTasksDeps & {
     readonly platform: Pick<AppsPlatform, 'images' | 'appHealth' | 'plan'> & BuildsApi & VolumesApi;
     readonly signer: Signer;

@@ -8,7 +8,15 @@ import { operationKind } from '../../foundation/operations/extension-points.ts';
 import { adoptDatabase } from './adopt/adopt-database.ts';
 import { databaseCommands } from './commands.ts';
 import { ContainerTasks } from './container-tasks.ts';
-import { appCommands, checkApp, checkSecret, checkVersion, checkVolume, reviewLimits } from './core/check-app.ts';
+import {
+  appCommands,
+  checkApp,
+  checkSecret,
+  checkVersion,
+  checkVolume,
+  reviewLimits,
+  volumeCommands,
+} from './core/check-app.ts';
 import { createDatabasesApi } from './databases-api.ts';
 import type { DatabasesDeps, DatabasesModuleDeps } from './deps.ts';
 import { convertOperation } from './ha/convert-database.ts';
@@ -18,6 +26,7 @@ import { replicateAgain } from './ha/replicate-again.ts';
 import { rotatePassword } from './passwords/rotate-password.ts';
 import { ServerPasswords } from './passwords/server-passwords.ts';
 import { removeDatabase } from './remove-database.ts';
+import { findMismatches, repairDatabases, repairOperation } from './repair-database.ts';
 import { importDatabase, upgradeDatabase } from './replace-data.ts';
 import { databaseRoutes } from './routes.ts';
 import { Uploads } from './uploads.ts';
@@ -28,12 +37,14 @@ export const databasesModule = {
   adds: {
     appNotManaged: commandCheck(...appCommands),
     replicaLimits: commandReview('app.deploy'),
-    volumeNotManaged: commandCheck('volume.update', 'volume.delete', 'volume.reset'),
+    volumeNotManaged: commandCheck(...volumeCommands),
     versionNotNeeded: commandCheck('version.delete'),
     passwordNotManaged: commandCheck('secret.set'),
     rotate: operationKind('database-rotate'),
     secretNotManaged: commandCheck('secret.delete', 'secret.set'),
     replicaProblems: problemCheck,
+    mismatches: problemCheck,
+    repair: operationKind('database-repair'),
     adopt: operationKind('database-adopt'),
     convert: operationKind('database-convert'),
     import: operationKind('database-import'),
@@ -56,6 +67,7 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
   const passwords = new ServerPasswords(deps);
   replaceLostReplicas(deps);
   recordPrimaries(deps);
+  repairDatabases(deps);
   const isOwn = (command: Command) =>
     deps.ownCommands.has(command) ||
     deps.senderOf(command)?.subject.type === 'database' ||
@@ -69,6 +81,8 @@ export function createDatabasesModule(base: DatabasesModuleDeps) {
     rotate: rotatePassword(deps, passwords),
     secretNotManaged: (command) => isOwn(command) || checkSecret(records, command),
     replicaProblems: (state) => findReplicaProblems(deps, state),
+    mismatches: findMismatches,
+    repair: repairOperation(deps),
     adopt: adoptDatabase(deps, passwords),
     convert: convertOperation(deps),
     import: importDatabase(deps),

@@ -3,12 +3,11 @@ import { msg } from '../../../protocol/messages/message.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import { haSecretOf, readDatabase } from '../../storage/volumes/core/database-owners.ts';
-import { databaseRecords } from '../../storage/volumes/records.ts';
+import { databaseRecords, stewardKeyOf } from '../../storage/volumes/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { localContext } from '../../workloads/apps/local-decisions.ts';
 import { deleteSecret } from '../../workloads/secrets/core/secrets.ts';
-import { stewardKeyOf } from '../../workloads/secrets/records.ts';
-import { databaseRemoval, databaseWrite, deployedVersionOf, passwordSecretOf } from './core/databases.ts';
+import { databaseRemoval, passwordSecretOf, recordImage } from './core/databases.ts';
 import type { DatabasesDeps } from './deps.ts';
 
 /** Removes a database's app. The password and the record go last, and only with the data. */
@@ -31,10 +30,9 @@ export const removeDatabase = (deps: DatabasesDeps): OperationKind =>
       await op.commit();
       await op.step(`delete-app ${name}`, async (step) => {
         await step.write(() => {
-          // The record outlives the app, and then has to name the image that can read the data.
+          // The data outlives the app, and then has to name the image that can read it.
           const database = readDatabase(records, stack, name);
-          const image = database && !database.ha && deployedVersionOf(records, database)?.version.spec.image;
-          return database && image && image !== database.image ? [databaseWrite({ ...database, image })] : [];
+          return database ? recordImage(records, database) : [];
         });
         await step.run({ kind: 'app.delete', stack, app: name });
         const what = msg('databases.waiting-for-deletion', { database: `${stack}/${name}` });

@@ -1,10 +1,12 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
+import { ulid } from '../../../protocol/ids.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
-import type { DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
+import type { DatabaseContents, DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
 import type { SequentialRecord } from '../../../protocol/schemas/foundation/operation.ts';
 import type { Version, VersionSpec } from '../../../protocol/schemas/workloads/version.ts';
+import { withoutUndefined } from '../../../protocol/setting-reader.ts';
 import type { Write } from '../../foundation/catalog/core/verdict.ts';
 import { sendToAllHosts } from '../../foundation/hosts/send-to-all-hosts.ts';
 import type { Bytes } from '../../foundation/mesh/byte-streams.ts';
@@ -16,24 +18,34 @@ import type { OperationKind } from '../../foundation/operations/operation-kind.t
 import { defineOperation } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import type { StepOptions } from '../../foundation/operations/steps.ts';
-import { failureOf } from '../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT } from '../../foundation/operations/steps.ts';
 import { inTurn } from '../../stacks/deploys/delete-parts.ts';
-import { currentCopy, readVolume } from '../../storage/volumes/core/copies.ts';
+import {
+  type CopyRef,
+  copiesOf,
+  copyKey,
+  currentCopy,
+  readVolume,
+  runningOperationOf,
+} from '../../storage/volumes/core/copies.ts';
+import { changeCopies } from '../../storage/volumes/core/copy-writes.ts';
 import type { Replacement } from '../../storage/volumes/core/database-owners.ts';
 import {
+  contentsOf,
   databaseImport,
   databaseUpgrade,
   primaryVolumeOf,
   readDatabase,
+  singleServerOf,
+  temporaryNamesOf,
 } from '../../storage/volumes/core/database-owners.ts';
-import { canFailOverAutomatically } from '../../storage/volumes/core/standby-copies.ts';
+import { stewardKeyOf, volumeRecords } from '../../storage/volumes/records.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
-import { stewardKeyOf } from '../../workloads/secrets/records.ts';
 import { Server } from './container-tasks.ts';
-import { databaseWrite, dataOf, deployedVersionOf, fullNameOf, keptVolumesOf } from './core/databases.ts';
-import { helpersOf, isolated, withData } from './core/specs.ts';
+import { dataOriginOf, deployedVersionOf, fullNameOf, recordImage } from './core/databases.ts';
+import { isolated, withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';
 import { currentOf, toSingleServer } from './ha/conversion.ts';
 import { checkHosts } from './ha/convert-database.ts';
@@ -50,7 +62,7 @@ const REVERT_PAUSE_MAX_MS = 60_000;
 /** A server may build indexes for hours after the last byte. Users can cancel. */
 const LOAD = { timeoutMs: Number.POSITIVE_INFINITY };
 
-/** A minority must not return to the old volume while the majority switches to the new one. */
+/** A minority must not return to the old data while the majority switches to the new. */
 export const onSteward = { stewardKey: ({ stack = '' }) => stewardKeyOf(stack), quorum: 'majority' } as const;
 
 const copyDatabase = defineHostTask('databases.copy', {
@@ -74,15 +86,15 @@ export function upgradeDatabase(deps: DatabasesDeps): OperationKind {
     },
     async run(op) {
       const replacer = new DataReplacer(deps, op);
-      const { database, from, to } = op.input;
-      const { source, target } = helpersOf(op.record.id, database);
+      const { database, to } = op.input;
+      const { source, target } = replacer.temporary;
       await replacer.startNewServer();
       await replacer.leaveReplicas();
-      op.undo(`start-again ${database}`, (step) => replacer.startOnOldVolume(step), untilItWorks);
+      op.undo(`start-again ${database}`, (step) => replacer.startOnOldData(step), untilItWorks);
       await op.command(`stop ${database}`, { kind: 'app.undeploy', ...replacer.onApp });
-      await replacer.startTemporary(source, from.volume, () => replacer.oldVersion);
+      await replacer.startTemporary(source, () => replacer.oldServer);
       await op.step(
-        `copy-data ${to.volume}`,
+        `copy-data ${replacer.temporary.volume}`,
         async (step) => {
           const servers = await step.step('check servers', async (inner) => {
             const [from, to] = [await replacer.serverOf(inner, source), await replacer.serverOf(inner, target)];
@@ -112,7 +124,7 @@ export const importDatabase = (deps: DatabasesDeps): OperationKind =>
     async run(op) {
       const replacer = new DataReplacer(deps, op);
       const { id } = op.record;
-      const { target } = helpersOf(id, op.input.database);
+      const { target } = replacer.temporary;
       await replacer.startNewServer();
       const loaded = await op.step(
         'load-dump',
@@ -167,16 +179,20 @@ type Runnable = Pick<Version, 'resolvedImage' | 'platforms' | 'extraImages' | 'e
 /** The steps that imports and upgrades share. */
 class DataReplacer {
   readonly onApp;
-  /** The database that the links use on the new volume. */
+  readonly temporary;
+  /** The database that the links use in the new data. */
   databaseName: string;
   readonly #deps: DatabasesDeps;
   readonly #op: Op<Replacement>;
-  /** The version of the app on the old volume. */
+  /** The version of the app on the old data. */
   #appVersion: number;
+  /** The copy that the switch replaces, and that a failure returns to. */
+  #oldCopyId: string | undefined;
 
   constructor(deps: DatabasesDeps, op: Op<Replacement>) {
     this.#deps = deps;
     this.#op = op;
+    this.temporary = temporaryNamesOf(op.record.id, op.input.database);
     this.databaseName = op.input.to.databaseName;
     this.#appVersion = op.input.from.appVersion;
     this.onApp = { stack: op.stack, app: op.input.database, cluster: op.input.from.cluster };
@@ -194,28 +210,43 @@ class DataReplacer {
     return old;
   }
 
-  /** Starts an empty server on a new volume, while the database still serves. */
+  /** The database's server, without its clients. */
+  get oldServer(): Runnable {
+    return { ...this.oldVersion, spec: isolated(this.oldVersion.spec, this.database.volume) };
+  }
+
+  /** Starts an empty server on a temporary volume, while the database still serves. */
   async startNewServer(): Promise<void> {
     const [op, { records }] = [this.#op, this.#deps];
     const { stack } = op;
-    const { database, from, to } = op.input;
-    await op.step(`check ${database}`, () => {
+    const { target, volume } = this.temporary;
+    await op.step(`check ${op.input.database}`, async (step) => {
       // A member that was cut off may have accepted the operation.
-      if (this.database.volume !== from.volume || !this.#isOnOldVolume || readVolume(records, stack, to.volume))
+      const isSameData = op.input.from.originId === this.#originId;
+      if (!isSameData || !this.#isOnOldVersion || readVolume(records, stack, volume))
         throw new ShoalError('conflict', msg('databases.changed', { database: fullNameOf(this.database) }));
+      await step.write(() => recordImage(records, this.database));
     });
     if (op.input.ha)
-      await op.step('check replica hosts', (step) => checkHosts(this.#deps, this.database, this.#newVersion, step));
-    op.atEnd((record) => this.#finish(record));
-    op.undo(`delete-volume ${to.volume}`, (step) => step.run({ kind: 'volume.delete', stack, volume: to.volume }));
-    await op.step(`create-volume ${to.volume}`, (step) => {
+      await op.step('check replica hosts', (step) => checkHosts(this.#deps, this.database, this.#newVersion(), step));
+    op.atEnd((record) => this.#report(record));
+    this.#deleteVolumeAfterFailure();
+    await op.step(`create-volume ${volume}`, (step) => {
       const plannedHostId = currentCopy(records, stack, primaryVolumeOf(this.database))?.hostId;
-      return step.run({ kind: 'volume.create', stack, volume: to.volume, ...(plannedHostId && { plannedHostId }) });
+      return step.run({ kind: 'volume.create', stack, volume, ...(plannedHostId && { plannedHostId }) });
     });
-    await this.startTemporary(helpersOf(op.record.id, database).target, to.volume, () => this.#newVersion);
+    await this.startTemporary(target, () => {
+      const version = this.#newVersion(volume);
+      return { ...version, spec: isolated(version.spec, volume) };
+    });
   }
 
-  /** Converts a highly available database to a single server, so that the volume that it keeps has the data of its primary. */
+  #deleteVolumeAfterFailure(): void {
+    const [{ stack }, { volume }] = [this.#op, this.temporary];
+    this.#op.undo(`delete-volume ${volume}`, (step) => step.run({ kind: 'volume.delete', stack, volume }));
+  }
+
+  /** Converts a highly available database to a single server, so that the old copy has the data of its primary. */
   async leaveReplicas(): Promise<void> {
     const [deps, op] = [this.#deps, this.#op];
     if (op.input.ha === undefined) return;
@@ -230,17 +261,14 @@ class DataReplacer {
   /** Converts it again. Clients have written to the new data by now, so a failure does not return to the old. */
   async replicate(): Promise<void> {
     const op = this.#op;
-    const { ha, database, to } = op.input;
+    const { ha, database } = op.input;
     if (ha === undefined) return;
     await op.commit();
     const failure = await failureOf(
-      op.step(`replicate ${database}`, async (step) => {
-        await step.write(() => this.#finish(op.record));
-        await replicateAgain(this.#deps, step, this.database, ha);
-      }),
+      op.step(`replicate ${database}`, (step) => replicateAgain(this.#deps, step, this.database, ha)),
     );
     if (failure === undefined) return;
-    op.note(msg('databases.switched', { image: to.image, volume: to.volume }));
+    op.note(this.#switched);
     throw failure;
   }
 
@@ -253,13 +281,13 @@ class DataReplacer {
   }
 
   /** Starts a server without a network. */
-  async startTemporary(app: string, volume: string, versionOf: () => Runnable): Promise<void> {
+  async startTemporary(app: string, versionOf: () => Runnable): Promise<void> {
     const op = this.#op;
     op.undo(`delete-temporary ${app}`, (step) => step.run({ kind: 'app.delete', stack: op.stack, app }), untilItWorks);
     await op.step(`start ${app}`, (step) => {
       const { spec, resolvedImage, platforms } = versionOf();
       const pin = { ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) };
-      return this.#deploy(step, { app, spec: isolated(spec, volume), ...pin });
+      return this.#deploy(step, { app, spec, ...pin });
     });
   }
 
@@ -269,38 +297,67 @@ class DataReplacer {
     return step.wait(what, () => serverOf(this.#deps, database, step.actor), { timeoutMs: SERVER_WAIT_MS });
   }
 
-  /** Starts the database on the new volume. Clients may write to that from here on, so it is kept even if its server fails. */
+  /** Starts the database on the new data. Clients may write to that from here on, so it is kept even if its server fails. */
   async switchOver(temporary: readonly string[]): Promise<void> {
     const op = this.#op;
     const { stack } = op;
-    const { database, from, to } = op.input;
+    const { database } = op.input;
     for (const app of temporary) await op.command(`delete-app ${app}`, { kind: 'app.delete', stack, app });
     await op.commit();
+    this.#deleteVolumeAfterFailure();
     this.#replicateAfterFailure();
-    op.undo(`start-again ${database}`, (step) => this.startOnOldVolume(step), untilItWorks);
-    await op.step(`copy-settings ${to.volume}`, (step) => this.#copySettings(step));
+    op.undo(`start-again ${database}`, (step) => this.startOnOldData(step), untilItWorks);
+    this.#oldCopyId = await op.step('confirm-switch', (step) => this.#stopServer(step), NO_TIMEOUT);
+    await op.step('switch-data', (step) => this.#useNewData(step));
     await op.step(`start ${database}`, async (step) => {
-      // A rollout could return to the old volume by itself.
-      await step.run({ kind: 'app.undeploy', ...this.onApp });
-      const { spec, resolvedImage, platforms, extraImages, extraPlatforms } = this.#newVersion;
-      const pin = { ...(resolvedImage && { resolvedImage }), ...(platforms && { platforms }) };
+      const { spec, resolvedImage, platforms, extraImages, extraPlatforms } = this.#newVersion();
       await this.#deploy(step, {
         spec,
-        ...pin,
-        ...(extraImages && { extraImages }),
-        ...(extraPlatforms && { extraPlatforms }),
+        ...withoutUndefined({ resolvedImage, platforms, extraImages, extraPlatforms }),
       });
-      step.summary = { message: msg('databases.switched', { image: to.image, volume: to.volume }) };
+      step.summary = { message: this.#switched };
     });
-    const failure = await failureOf(
-      op.step(`retire-volume ${from.volume}`, async (step) => {
-        const { volume } = from;
-        const { records } = this.#deps;
-        if (readVolume(records, stack, volume)?.standbyIntervalMs)
-          await step.run({ kind: 'volume.update', stack, volume, standbyIntervalMs: 0 });
-      }),
+  }
+
+  /** Returns the ID of the current copy. The app is undeployed, because a rollout could start its old version again by itself. */
+  async #stopServer(step: StepScope): Promise<string | undefined> {
+    const { records, volumeHost } = this.#deps;
+    const { stack, volume } = this.database;
+    await step.run({ kind: 'app.undeploy', ...this.onApp });
+    await step.wait(
+      msg('databases.waiting-for-volume', { volume }),
+      () => !runningOperationOf(records, { stack, name: volume }),
+      NO_TIMEOUT,
     );
-    if (failure !== undefined) op.note(failure.codedMessage);
+    await volumeHost.confirmSwitch(step, stack, [volume]);
+    return currentCopy(records, stack, volume)?.id;
+  }
+
+  /** One write makes the copy of the temporary volume the next generation of the database's own, and says what it holds. */
+  async #useNewData(step: StepScope): Promise<void> {
+    const { records } = this.#deps;
+    const { pgdata: _, ...database } = singleServerOf(this.database);
+    const { stack } = database;
+    const contents = contentsOf({ ...database, ...this.#op.input.to, databaseName: this.databaseName });
+    const temporary = { key: volumeRecords.key(stack, this.temporary.volume), value: undefined };
+    const hasSwitched = () => currentCopy(records, stack, database.volume)?.operationId === step.record.id;
+    await step.wait(
+      msg('catalog.not-synced'),
+      () => hasSwitched() || currentCopy(records, stack, this.temporary.volume),
+      { timeoutMs: SERVER_WAIT_MS },
+    );
+    await this.#makeCurrent(step, currentCopy(records, stack, this.temporary.volume), contents, temporary);
+  }
+
+  /** Does nothing if an earlier attempt has taken the copy over. */
+  async #makeCurrent(step: StepScope, copy: CopyRef | undefined, contents?: DatabaseContents, ...others: Write[]) {
+    const { records, clock } = this.#deps;
+    const { stack, volume } = this.database;
+    const as = { volume, id: ulid(clock.nowMs(), () => clock.random()) };
+    const facts = { operationId: step.record.id, database: contents };
+    if (copy) await step.write(() => [...changeCopies(records, { do: 'reuse', copy, as, with: facts }), ...others]);
+    // Records arrive in any order, and the next step starts the server.
+    await sendToAllHosts(this.#deps, copiesOf(records, stack, volume).map(copyKey), step);
   }
 
   /** Gives the linked apps the new connection string, if it has changed. */
@@ -310,17 +367,22 @@ class DataReplacer {
     if (names.from === names.to) return;
     const failure = await failureOf(
       op.step('restart-clients', async (step) => {
-        await step.write(() => this.#finish(op.record));
         op.note(msg('databases.links-moved', names));
-        await sendToAllHosts(this.#deps, databaseWrite(this.database).key, step);
         await restartClients(this.#deps, step, this.database);
       }),
     );
     if (failure !== undefined) op.note(msg('databases.links-not-moved', { reason: failure.codedMessage }));
   }
 
-  async startOnOldVolume(step: StepScope): Promise<void> {
-    if (!this.#isOnOldVolume) await step.run({ kind: 'app.undeploy', ...this.onApp });
+  /** Makes the old copy current again if it was replaced, and starts the old version on it. */
+  async startOnOldData(step: StepScope): Promise<void> {
+    const { records } = this.#deps;
+    const { stack, volume } = this.database;
+    const old = records.get(copyKey({ stack, volume, id: this.#oldCopyId ?? '' }));
+    if (old !== undefined && currentCopy(records, stack, volume)?.operationId === step.record.id) {
+      await this.#stopServer(step);
+      await this.#makeCurrent(step, old);
+    } else if (!this.#isOnOldVersion) await step.run({ kind: 'app.undeploy', ...this.onApp });
     await this.#deploy(step, { version: this.#appVersion });
   }
 
@@ -332,14 +394,23 @@ class DataReplacer {
     return database;
   }
 
-  get #isOnOldVolume(): boolean {
+  get #isOnOldVersion(): boolean {
     const { stack, app: name } = this.onApp;
     return deployedVersionOf(this.#deps.records, { stack, name })?.version.number === this.#appVersion;
   }
 
-  get #newVersion(): Runnable {
+  get #originId(): string | undefined {
+    return dataOriginOf(this.#deps.records, this.database);
+  }
+
+  get #switched(): Message {
+    const { stack, volume } = this.database;
+    return msg('databases.switched', { image: this.#op.input.to.image, volume: `${stack}/${volume}` });
+  }
+
+  #newVersion(volume = this.database.volume): Runnable {
     const { resolvedImage: _image, platforms: _platforms, spec, ...old } = this.oldVersion;
-    const to = { ...this.#op.input.to, databaseName: this.databaseName };
+    const to = { ...this.#op.input.to, volume, databaseName: this.databaseName };
     return { ...old, ...to, spec: withData(asSingleServer(spec, this.database), this.database, to) };
   }
 
@@ -350,46 +421,18 @@ class DataReplacer {
     return step.run({ kind: 'app.deploy', ...this.onApp, replicas: 1, ...rollout, ...fields });
   }
 
-  async #copySettings(step: StepScope): Promise<void> {
-    const { records } = this.#deps;
-    const { stack } = this.onApp;
-    const { from, to } = this.#op.input;
-    const old = readVolume(records, stack, from.volume);
-    const {
-      standbyIntervalMs = 0,
-      autoFailover = false,
-      backup = true,
-      backupMode = 'pause',
-      backupCommand = [],
-    } = old ?? {};
-    if (!backup || backupMode !== 'pause' || backupCommand.length > 0)
-      await step.run(
-        { kind: 'volume.update', stack, volume: to.volume, backup, backupMode, backupCommand },
-        { key: 'backup' },
-      );
-    const settings = { standbyIntervalMs, autoFailover: autoFailover && canFailOverAutomatically(records) };
-    const delay = old?.failoverDelayMs !== undefined && { failoverDelayMs: old.failoverDelayMs };
-    if (standbyIntervalMs > 0)
-      await step.run({ kind: 'volume.update', stack, volume: to.volume, ...settings, ...delay });
-  }
-
-  /** The record names the new volume only once the database is healthy on it. It lists the other one, if that exists. */
-  #finish({ problem, isCommitted, steps }: SequentialRecord): Write[] {
-    const [op, { records }] = [this.#op, this.#deps];
-    const to = { ...op.input.to, databaseName: this.databaseName };
-    const database = readDatabase(records, op.stack, op.input.database);
-    if (database === undefined || database.volume === to.volume) return [];
-    const kept = keptVolumesOf(records, database);
-    if (problem === undefined) {
-      const old = { ...dataOf(database), image: this.oldVersion.spec.image };
-      const { pgdata: _, ...others } = database;
-      return [databaseWrite({ ...others, ...dataOf(to), keptVolumes: [...kept, old] })];
-    }
+  /** Says which data the database has after a failure. */
+  #report({ problem, steps }: SequentialRecord): Write[] {
+    const op = this.#op;
+    const database = readDatabase(this.#deps.records, op.stack, op.input.database);
+    if (problem === undefined || database === undefined) return [];
+    // A later failure does not go back.
+    if (findStep(steps, 'switch-data') && findStep(steps, `start-again ${database.name}`) === undefined) return [];
     const isDown = (findStep(steps, `start-again ${database.name}`)?.state ?? 'done') !== 'done';
-    const names = { database: fullNameOf(database), version: this.#appVersion };
+    const volume = `${database.stack}/${database.volume}`;
+    const names = { database: fullNameOf(database), version: this.#appVersion, volume };
     op.note(isDown ? msg('databases.not-reverted', names) : msg('databases.reverted'));
-    if (!isCommitted && findStep(steps, `delete-volume ${to.volume}`)?.state === 'done') return [];
-    op.note(msg('databases.new-volume-kept', { volume: to.volume }));
-    return [databaseWrite({ ...database, keptVolumes: [...kept, dataOf(to)] })];
+    if (findStep(steps, 'switch-data')?.state === 'done') op.note(msg('databases.new-data-kept', { volume }));
+    return [];
   }
 }

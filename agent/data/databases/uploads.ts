@@ -9,7 +9,7 @@ import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
 import { type Bytes, exchangeBytes, ignore, receiveBytes, sendBytes } from '../../foundation/mesh/byte-streams.ts';
 import type { Calls } from '../../foundation/mesh/calls.ts';
 import { defineStream } from '../../foundation/mesh/define-call.ts';
-import { stewardKeyOf } from '../../workloads/secrets/records.ts';
+import { stewardKeyOf } from '../../storage/volumes/records.ts';
 import { drain } from './byte-streams.ts';
 
 /** Concurrent uploads through one member. */

@@ -68,7 +68,7 @@ export function defineAdoptionOperations(
       const names = await step.onHost(adoption.hostId, giveBackTask, adoption);
       if (names.length > 0) op.note(msg('adoption.not-started', { names }));
       await step.write(() => [
-        ...releaseVolumeWrites(records, adoption, now()),
+        ...releaseVolumeWrites(records, adoption),
         { key: adoptedProjectRecords.key(op.stack), value: undefined },
       ]);
       if (op.record.kind === 'stack-adopt')
@@ -100,7 +100,7 @@ export function defineAdoptionOperations(
         );
         const adoptVolumes = withAdoption(op, async (step, adoption) => {
           await step.onHost(adoption.hostId, prepareTask, adoption);
-          await step.write(() => adoptVolumeWrites(adoption, now()));
+          await step.write(() => adoptVolumeWrites(records, adoption, now()));
         });
         stoppedAtMs = await op.step('adopt-volumes', (step) => adoptVolumes(step).then(() => clock.nowMs()));
         await op.step(

@@ -44,7 +44,7 @@ export async function planAdoption(deps: AdoptionDeps, stack: string, request: A
       volumes = adoptedVolumesOf(draft.view, { ...place, stack, mounts }, document, newId);
       const reason = whyNotAdoptable(records, stack, { ...place, volumes });
       if (reason) draft.report('error', reason);
-      draft.write(adoptVolumeWrites({ ...place, stack, volumes }, timestamp({ nowMs: clock.nowMs() })));
+      draft.write(adoptVolumeWrites(draft.view, { ...place, stack, volumes }, timestamp({ nowMs: clock.nowMs() })));
       // Such a network exists only in Docker so far. Projects that are adopted later join the same one.
       return (document.networks ?? []).flatMap(({ name: network, external, at }) => {
         const create = { kind: 'network.create', network } as const;

@@ -51,6 +51,8 @@ interface FakeVolume {
   readonly options: Readonly<Record<string, string>>;
   /** File contents by path. */
   readonly files: Map<string, string>;
+  /** When a file was last set. */
+  writtenAtMs?: number;
 }
 
 interface Entry {
@@ -372,7 +374,15 @@ export class FakeEngine implements Engine {
   }
 
   #ensureVolume({ name, labels, options = {}, plugin }: CreateVolume): FakeVolume {
-    const volume = this.volumes.get(name) ?? { labels, options, files: new Map(), ...(plugin && { plugin }) };
+    const known = this.volumes.get(name);
+    if (known !== undefined) return known;
+    const volume: FakeVolume = { labels, options, files: new Map(), ...(plugin && { plugin }) };
+    Object.defineProperty(volume.files, 'set', {
+      value: (path: string, content: string) => {
+        volume.writtenAtMs = this.#clock.nowMs();
+        return Map.prototype.set.call(volume.files, path, content);
+      },
+    });
     this.volumes.set(name, volume);
     return volume;
   }

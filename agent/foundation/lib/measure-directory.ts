@@ -10,9 +10,9 @@ const BLOCK_BYTES = 512;
 export async function measureDirectory(
   path: string,
   signal: AbortSignal,
-): Promise<{ sizeBytes: number; isEmpty: boolean }> {
+): Promise<{ sizeBytes: number; isEmpty: boolean; writtenAtMs?: number }> {
   if (!(await hasEntries(path))) return { sizeBytes: 0, isEmpty: true };
-  const find = spawn('find', [path, '-xdev', '-ignore_readdir_race', '-printf', '%y %b %n\\n'], {
+  const find = spawn('find', [path, '-xdev', '-ignore_readdir_race', '-printf', '%y %b %n %T@\\n'], {
     stdio: ['ignore', 'pipe', 'pipe'],
     signal,
   });
@@ -22,8 +22,10 @@ export async function measureDirectory(
   });
   let blocks = 0;
   let isEmpty = true;
+  let writtenAtMs = 0;
   createInterface(find.stdout).on('line', (line) => {
-    const [type, size, links] = line.split(' ');
+    const [type, size, links, seconds] = line.split(' ');
+    writtenAtMs = Math.max(writtenAtMs, Math.floor(Number(seconds) * 1_000));
     isEmpty &&= type === 'd';
     // Hard links share their blocks.
     blocks += Number(size) / (type === 'd' ? 1 : Math.max(1, Number(links)));
@@ -31,7 +33,7 @@ export async function measureDirectory(
   const [status] = await once(find, 'close');
   // An incomplete walk gives a usable size, but does not prove that there are no files.
   if (status !== 0 && isEmpty) throw new Error(`find exited with status ${status}: ${stderr.trim()}`);
-  return { sizeBytes: Math.round(blocks) * BLOCK_BYTES, isEmpty };
+  return { sizeBytes: Math.round(blocks) * BLOCK_BYTES, isEmpty, ...(isEmpty ? {} : { writtenAtMs }) };
 }
 
 async function hasEntries(path: string): Promise<boolean> {

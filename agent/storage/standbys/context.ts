@@ -8,9 +8,9 @@ import type { Watch } from '../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../foundation/lib/elapsed.ts';
 import { appRecords, runRecords, versionRecords } from '../../workloads/apps/records.ts';
 import { copyKey } from '../volumes/core/copies.ts';
+import { changeCopies } from '../volumes/core/copy-writes.ts';
 import type { VolumesServices } from '../volumes/index.ts';
 import { copyRecords, volumeRecords } from '../volumes/records.ts';
-import { followUp } from './core/copy-writes.ts';
 import { keyOf, type Standby, type StandbySet, standbySetsOf } from './core/sets.ts';
 
 /** What a witness needs of the container network, to tell a dead host from a dead agent. */
@@ -99,12 +99,11 @@ export function createContext({ forStandbys, dataHosts, pointInTime, dataplane, 
     /** Stores or clears the problem on one of this host's copies, if it has changed. It also records a standby that is `stale`. */
     async setProblem(copy: VolumeCopy, problem: Message | undefined, stale?: Standby): Promise<void> {
       const latest = records.get(copyKey(copy));
-      if (latest === undefined) return;
-      const { standbyProblem: before, ...rest } = latest;
-      const after = problem && toDetail(problem, 1_024);
+      if (latest?.state !== 'active' && latest?.state !== 'standby') return;
+      const standbyProblem = problem && toDetail(problem, 1_024);
       const mark = stale && stale.takenAt !== latest.staleStandbyAt && { staleStandbyAt: stale.takenAt };
-      if (before?.detail !== after?.detail || mark)
-        await write([followUp({ ...rest, ...mark, ...(after && { standbyProblem: after }) })]);
+      if (latest.standbyProblem?.detail !== standbyProblem?.detail || mark)
+        await write(changeCopies(records, { do: 'observe', copy, observed: { ...mark, standbyProblem } }));
     },
   };
 }

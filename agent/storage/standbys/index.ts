@@ -11,7 +11,6 @@ import { gauge, type MetricDefinition } from '../../foundation/lib/module.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
 import { readVolume } from '../volumes/core/copies.ts';
 import { canStartOnCopy, volumeDetails } from '../volumes/extension-points.ts';
-import { copyRecords } from '../volumes/records.ts';
 import { AutoFailover } from './auto-failover.ts';
 import { standbyCommands } from './commands.ts';
 import { createContext, type StandbysContext, type StandbysModuleDeps } from './context.ts';
@@ -30,7 +29,6 @@ export const standbysModule = {
   adds: {
     timedProblemCheck,
     failoverIsPossible: commandCheck('volume.failover'),
-    oldHostIsUp: commandCheck('volume-copy.convert'),
     failOver: operationKind('volume-failover'),
     hasLease: canStartOnCopy,
     standbyStatus: volumeDetails,
@@ -76,12 +74,6 @@ export function createStandbysModule(deps: StandbysModuleDeps) {
       if (readVolume(records, command.stack, command.volume) === undefined) return;
       const plan = planFailover(records, command, stateOf);
       if ('reason' in plan) throw new ShoalError('conflict', plan.reason);
-    },
-    // Until its host has removed the old containers, the copy's record keeps them out of routing.
-    oldHostIsUp: ({ stack, volume, copy: id }) => {
-      const copy = records.get(copyRecords.key(stack, volume, id));
-      if (copy !== undefined && (stateOf(copy.hostId) === 'down' || !view.isHost(copy.hostId)))
-        throw new ShoalError('conflict', msg('standbys.old-copy-unavailable', { host: copy.hostName }));
     },
     failOver: failOverVolumes(context, deps.volumeTasks, receiver),
     hasLease: (copy) => leases.mayStart(copy),

@@ -6,19 +6,21 @@ import { limits } from '../../../protocol/limits.ts';
 import { type Message, msg, toDetail } from '../../../protocol/messages/message.ts';
 import { Bytes, HostIdSchema, Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
 import { codedDetail } from '../../../protocol/schemas/foundation/message.ts';
-import { CopyId, type VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { CopyId } from '../../../protocol/schemas/storage/old-copy.ts';
+import type { CopyFacts, StandbyCopy } from '../../../protocol/schemas/storage/volume.ts';
 import { tenantOfStack } from '../../foundation/access/core/tenants.ts';
 import { timestamp } from '../../foundation/catalog/core/verdict.ts';
 import type { NewEvent } from '../../foundation/events/event-recorder.ts';
 import { watch } from '../../foundation/lib/controllers/controller.ts';
 import { SharedLimit } from '../../foundation/lib/shared-limit.ts';
-import { copiesOf, copyKey, withCurrentOrigin } from '../volumes/core/copies.ts';
+import { copiesOf, copyKey } from '../volumes/core/copies.ts';
+import { type CopyChange, changeCopies } from '../volumes/core/copy-writes.ts';
 import { usesOfAll } from '../volumes/core/mounts.ts';
-import { isFinishedStandby, isStandby, type StandbyCopy } from '../volumes/core/standby-copies.ts';
+import { isFinishedStandby, isStandby } from '../volumes/core/standby-copies.ts';
 import { serveWithRecords } from '../volumes/volume-calls.ts';
 import type { StandbysContext } from './context.ts';
-import { followUp, mustKeep, promotion, retired, successorOf } from './core/copy-writes.ts';
 import { type Standby, type StandbySet, standbyCopiesOf } from './core/sets.ts';
+import { mustKeep, promotion, successorOf } from './core/succession.ts';
 
 /** Each is an idle helper container, and a volume needs two. */
 const SESSIONS_MAX = 256;
@@ -56,7 +58,7 @@ const Committed = Type.Object({
 
 /** The right of one source to write to one copy. It stays open between updates, because it remembers which files the copy has. */
 interface Session {
-  readonly copy: VolumeCopy;
+  readonly copy: CopyFacts;
   readonly sourceId: string;
   readonly ticket: string;
   readonly checkedBytes: number;
@@ -230,28 +232,25 @@ export class StandbyReceiver {
   }
 
   /** Returns the copy that may be overwritten. It creates one if needed, and forgets those that Docker has lost. */
-  async #spareOf(holder: HostId, set: StandbySet, name: string): Promise<VolumeCopy> {
+  async #spareOf(holder: HostId, set: StandbySet, name: string): Promise<CopyFacts> {
     const { records, write, stopped, hostOf } = this.#context;
     const copies = hostOf(holder).localCopies;
     for (const copy of this.#own(holder, set.stack, name)) {
       if (await copies.exists(copy, stopped)) continue;
       this.#sessions.get(copy.id)?.close();
-      await write([{ key: copyKey(copy), value: undefined }]);
+      await write(changeCopies(records, { do: 'forget', copy }));
     }
     const found = this.#own(holder, set.stack, name).find((copy) => !isFinishedStandby(copy));
     // The highest number keeps the copy from being discarded in favour of the standby that it is about to replace.
     const [newest] = standbyCopiesOf(records, set).sort((a, b) => b.standby.sequence - a.standby.sequence);
     if (found !== undefined && newest?.hostId === holder) return found;
-    const spare = {
-      ...(found ?? (await copies.create(set.stack, name, stopped))),
-      standby: { sequence: this.#nextSequence(set) },
-    };
-    await write([followUp(spare)]);
+    const spare = found ?? (await copies.create(set.stack, name, stopped));
+    await this.#store([{ do: 'update-standby', copy: spare, standby: { sequence: this.#nextSequence(set) } }]);
     return spare;
   }
 
   async #open(
-    copy: VolumeCopy,
+    copy: CopyFacts,
     set: StandbySet,
     sourceId: string,
     checkedBytes: number,
@@ -295,12 +294,15 @@ export class StandbyReceiver {
     const set = this.#setOf(request, from);
     const sequence = this.#nextSequence(set);
     await this.#store(
-      received.flatMap(({ spare, sizeBytes, finished }) => [
-        { ...withCurrentOrigin(records, spare), sizeBytes, standby: { sequence, finished } },
+      received.flatMap(({ spare, sizeBytes, finished }): CopyChange[] => [
+        { do: 'update-standby', copy: spare, sizeBytes, standby: { sequence, finished } },
         ...this.#own(holder, set.stack, spare.volume)
           .filter(isFinishedStandby)
-          .map(({ standbyProblem: _problem, ...old }) =>
-            mustKeep(records, old, finished, stateOf) ? retired(old) : { ...old, standby: { sequence } },
+          .map(
+            (copy): CopyChange =>
+              mustKeep(records, copy, finished, stateOf)
+                ? { do: 'retire', copy }
+                : { do: 'update-standby', copy, standby: { sequence } },
           ),
       ]),
     );
@@ -309,15 +311,15 @@ export class StandbyReceiver {
   }
 
   /** Stores the records in one write, which is on this host's disk when it resolves. */
-  async #store(copies: readonly VolumeCopy[]): Promise<void> {
-    const { write, events } = this.#context;
-    const reports = copies
-      .filter(({ standby }) => standby?.isRetired)
+  async #store(changes: readonly CopyChange[]): Promise<void> {
+    const { records, write, events } = this.#context;
+    const reports = changes
+      .flatMap((change) => (change.do === 'retire' && records.get(copyKey(change.copy))) || [])
       .map(({ stack, volume, hostId, hostName: host }) => {
         const message = msg('standbys.event-retired', { volume: `${stack}/${volume}`, host });
         return events.writeOf({ kind: 'volume.standby-kept', message, stack, host: hostId });
       });
-    await write([...reports, ...copies.map(followUp)]);
+    await write([...reports, ...changeCopies(records, ...changes)]);
   }
 
   /** The lost host may be the only one that has the images, or their registry may be down too. */
@@ -337,13 +339,12 @@ export class StandbyReceiver {
 
   /** Deletes or retires a host's standby of a volume once it is turned off, or another host has a newer one. */
   async #discardUnneeded(holder: HostId, stack: string, name: string): Promise<void> {
-    const { records, stateOf, clock, setOf } = this.#context;
+    const { records, stateOf, setOf } = this.#context;
     const own = this.#own(holder, stack, name);
     const successor = successorOf(records, own, stateOf)?.standby.finished;
     if (own.length > 0 && (successor !== undefined || setOf(stack, name) === undefined)) {
-      const expiresAt = timestamp({ nowMs: clock.nowMs() });
       await this.#store(
-        own.map((copy) => (mustKeep(records, copy, successor, stateOf) ? retired(copy) : { ...copy, expiresAt })),
+        own.map((copy) => ({ do: mustKeep(records, copy, successor, stateOf) ? 'retire' : 'discard', copy })),
       );
     }
     const left = this.#own(holder, stack, name);

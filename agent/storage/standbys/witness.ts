@@ -3,7 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { HostIdSchema, Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
-import { CopyId } from '../../../protocol/schemas/storage/volume.ts';
+import { CopyId } from '../../../protocol/schemas/storage/old-copy.ts';
 import { isStaleStandby } from '../../../protocol/standby-age.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { subnetRecords } from '../../foundation/hosts/records.ts';
@@ -73,7 +73,7 @@ export class Witness {
         const replaced = claims.filter(({ stack, volume, id }) => {
           const copy = records.get(copyRecords.key(stack, volume, id));
           // The activation of a copy may not have arrived yet.
-          return copy !== undefined && (copy.generation > 0 ? !isCurrent(records, copy) : copy.expiresAt !== undefined);
+          return copy !== undefined && !['filling', 'standby'].includes(copy.state) && !isCurrent(records, copy);
         });
         return {
           isGranted: this.#since(this.#votedMs, from) >= timing.promiseMs,

@@ -1,9 +1,13 @@
 import { msg } from '../../../protocol/messages/message.ts';
+import { Operation } from '../../../protocol/schemas/foundation/operation.ts';
+import { NoRequest } from '../../../protocol/schemas/foundation/request.ts';
+import { OldCopyConversion } from '../../../protocol/schemas/storage/volume.ts';
 import { defineCommand } from '../../foundation/catalog/core/command.ts';
 import type { Resource } from '../../foundation/catalog/core/permission.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
+import { convertOldCopy, deleteOldCopy, switchToOldCopy } from './core/old-copy-commands.ts';
 import { createVolume, deleteVolume, moveVolume, resetVolume, updateVolume } from './core/volumes.ts';
-import { pluginRecords, stewardKeyOf, volumeRecords } from './records.ts';
+import { copyRecords, pluginRecords, stewardKeyOf, volumeRecords } from './records.ts';
 
 interface OnVolume {
   readonly stack: string;
@@ -14,6 +18,14 @@ const onVolume = {
   resource: ({ stack }: Pick<OnVolume, 'stack'>): Resource => ({ type: 'stack', stack }),
   stewardKey: ({ stack }: Pick<OnVolume, 'stack'>) => stewardKeyOf(stack),
   references: ({ stack, volume }: OnVolume) => [stackRecords.key(stack), volumeRecords.key(stack, volume)],
+};
+
+const onCopy = {
+  ...onVolume,
+  references: (command: OnVolume & { readonly copy: string }) => [
+    ...onVolume.references(command),
+    copyRecords.key(command.stack, command.volume, command.copy),
+  ],
 };
 
 const eventOf =
@@ -59,6 +71,63 @@ export const volumeCommands = [
     event: ({ stack, volume, toHostId }, hostName) => ({
       kind: 'volume.move',
       message: msg('volumes.event-move', { volume: `${stack}/${volume}`, host: hostName(toHostId) }),
+      stack,
+    }),
+  }),
+  defineCommand('volume.switch', {
+    ...onCopy,
+    route: {
+      id: 'switchToOldCopy',
+      at: 'POST /v1/stacks/:stack/volumes/:volume/old-copies/:copy/switch',
+      on: 'stack',
+      tag: 'volumes',
+      description:
+        'Makes an old copy current, and restarts the replicas of the volume on it. The current data becomes an old copy, which is kept until you delete it.',
+      body: NoRequest,
+      returns: { 202: Operation },
+    },
+    // Like a reset, it replaces the data that apps see.
+    action: 'volume.reset',
+    decide: switchToOldCopy,
+    event: ({ stack, volume, copy: id }) => ({
+      kind: 'volume.switch',
+      message: msg('volumes.event-switch', { volume: `${stack}/${volume}`, id }),
+      stack,
+    }),
+  }),
+  defineCommand('volume-copy.delete', {
+    ...onCopy,
+    route: {
+      id: 'deleteOldCopy',
+      at: 'DELETE /v1/stacks/:stack/volumes/:volume/old-copies/:copy',
+      on: 'stack',
+      tag: 'volumes',
+      description: 'Deletes an old copy of a volume. A host that is down deletes it when it returns.',
+    },
+    action: 'volume.delete',
+    decide: deleteOldCopy,
+    event: ({ stack, volume, copy: id }) => ({
+      kind: 'volume.copy-deleted',
+      message: msg('volumes.event-copy-deleted', { volume: `${stack}/${volume}`, id }),
+      stack,
+    }),
+  }),
+  defineCommand('volume-copy.convert', {
+    ...onCopy,
+    route: {
+      id: 'convertOldCopy',
+      at: 'POST /v1/stacks/:stack/volumes/:volume/old-copies/:copy/convert',
+      on: 'stack',
+      tag: 'volumes',
+      description: 'Turns an old copy into a new volume on the same host, which apps can mount.',
+      body: OldCopyConversion,
+      example: { name: 'data-old' },
+    },
+    action: 'volume.create',
+    decide: convertOldCopy,
+    event: ({ stack, volume, copy: id, name }) => ({
+      kind: 'volume.copy-converted',
+      message: msg('volumes.event-copy-converted', { volume: `${stack}/${volume}`, id, name: `${stack}/${name}` }),
       stack,
     }),
   }),

@@ -12,11 +12,23 @@ import { adoptionRecords } from '../../workloads/apps/records.ts';
 import type { VolumesContext } from './context.ts';
 import { POLL } from './context.ts';
 import type { CopyRecorder } from './copy-recorder.ts';
-import { copiesOf, copyKey, isCurrent, isUsable, readVolume, runningOperationOf } from './core/copies.ts';
+import {
+  type CopyRef,
+  copiesOf,
+  copyKey,
+  generationOf,
+  isActive,
+  isCurrent,
+  isDisposable,
+  isUsable,
+  readVolume,
+  runningOperationOf,
+} from './core/copies.ts';
 import { restoreRecordOfCopy } from './core/deletions.ts';
-import { isUnfinished } from './core/expired-copies.ts';
+import { isSecondHistory, othersNaming, retirementOf, secondHistoriesOf } from './core/old-copies.ts';
 import type { LocalCopies } from './local-copies.ts';
 import { copyRecords, deletionRecords, stewardKeyOf, volumeRecords } from './records.ts';
+import type { VolumeUsage } from './volume-files.ts';
 
 /** How often a copy with data is checked and measured, at most. */
 const CHECK_MS = 15_000;
@@ -24,6 +36,8 @@ const CHECK_MS = 15_000;
 const MEASURE_SHARE = 200;
 /** A smaller change of size is not worth a catalog write. */
 const SIZE_STEP = 0.02;
+/** The same for the time of the last write to a current copy. */
+const WRITTEN_STEP_MS = 60_000;
 /** How often a copy that is not current is checked for its expiry. */
 const EXPIRY_CHECK_MS = 60_000;
 /** The records of one change arrive within this time. */
@@ -47,6 +61,8 @@ export class CopyReconciler {
   readonly #reserved = new Map<string, { readonly containerId: ContainerId; readonly atMs: number }>();
   /** The disposable copies on which a container has been ready, even if only between two checks. */
   readonly #started = new Set<string>();
+  /** The second histories that this agent has measured. */
+  readonly #examined = new Set<string>();
 
   constructor(context: VolumesContext, copies: LocalCopies, copyRecorder: CopyRecorder) {
     this.#context = context;
@@ -82,7 +98,8 @@ export class CopyReconciler {
         copy.hostId === hostId ? this.#reconcile(copy, signal) : this.#reclaim(copy, signal),
       ),
       forget: (key) => {
-        for (const byId of [this.#dueMs, this.#reserved, this.#started]) byId.delete(key.split('/')[3] ?? '');
+        for (const byId of [this.#dueMs, this.#reserved, this.#started, this.#examined])
+          byId.delete(key.split('/')[3] ?? '');
       },
     });
     // Measuring a large volume takes minutes, so it has its own queue.
@@ -98,7 +115,7 @@ export class CopyReconciler {
     });
   }
 
-  reserve({ id }: VolumeCopy, containerId: ContainerId): void {
+  reserve({ id }: CopyRef, containerId: ContainerId): void {
     this.#reserved.set(id, { containerId, atMs: this.#context.clock.monotonicMs() });
   }
 
@@ -108,14 +125,14 @@ export class CopyReconciler {
     for (const [id, reserved] of this.#reserved) if (reserved.containerId === containerId) this.#reserved.delete(id);
     const disposable = records
       .list(copyRecords.prefix(stack))
-      .flatMap(({ value }) => (value.hostId === hostId && value.isDisposable ? value : []));
+      .flatMap(({ value }) => (value.hostId === hostId && isDisposable(value) ? value : []));
     // The controller retries, and reports a lasting failure.
     for (const copy of disposable) await this.#reconcile(copy, this.#context.stopped).catch(() => undefined);
   }
 
   /** Checks whether a copy stays as it is until a record of its volume changes. */
   #isKept(copy: VolumeCopy): boolean {
-    return copy.isDisposable !== true && isCurrent(this.#context.records, copy);
+    return !isDisposable(copy) && isCurrent(this.#context.records, copy);
   }
 
   /** Takes over a copy that this machine held under an earlier identity. Its generation stays, so a replaced copy stays replaced. */
@@ -134,19 +151,35 @@ export class CopyReconciler {
       const isDiskShort = diskShortage.bytesOf('volumes') > 0;
       const fate = isCurrent(records, copy) ? 'kept' : await this.#copyRecorder.fateOf(copy, isDiskShort);
       if (fate === 'undecided') return POLL;
-      if (fate === 'expired') {
-        await this.#removeContainers(copy, true, signal);
-        await this.#delete(copy, signal);
-        const volume = `${copy.stack}/${copy.volume}`;
-        this.#context.log.info({ volume, dockerName: copy.dockerName }, 'deleted an expired copy of a volume');
-        if (isUnfinished(copy) && copy.expiresAt === undefined)
-          this.#context.recordCleanup([msg('runtime.removed-unfinished-copy', { volume })]);
-      } else if (copy.generation > 0) {
-        if (!isUsable(records, copy)) await this.#removeContainers(copy, false, signal);
-        if (copy.isDisposable === true) await this.#settle(copy, signal);
-      }
-      return copy.isDisposable === true ? POLL : { requeueAfterMs: EXPIRY_CHECK_MS };
+      if (fate === 'taken-over') return this.#copyRecorder.forget(copy);
+      if (fate === 'expired') await this.#expire(copy, signal);
+      else if (generationOf(copy) > 0) await this.#keep(copy, signal);
+      const isChanging = isActive(copy) && (copy.isDisposable || copy.confirmedFor) && !isSecondHistory(records, copy);
+      return isChanging ? POLL : { requeueAfterMs: EXPIRY_CHECK_MS };
     });
+  }
+
+  async #expire(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+    const { log, recordCleanup } = this.#context;
+    await this.#removeContainers(copy, true, signal);
+    await this.#delete(copy, signal);
+    const volume = `${copy.stack}/${copy.volume}`;
+    log.info({ volume, dockerName: copy.dockerName }, 'deleted an expired copy of a volume');
+    if (copy.state === 'filling') recordCleanup([msg('runtime.removed-unfinished-copy', { volume })]);
+  }
+
+  /** Takes containers off a copy that was replaced, and records what has become of it. */
+  async #keep(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+    const { records } = this.#context;
+    const mayHaveWriter = isActive(copy) && !copy.hadWriter && isSecondHistory(records, copy);
+    if (mayHaveWriter && (await this.#hasWriter(copy, signal))) await this.#copies.observe(copy, { hadWriter: true });
+    if (!isUsable(records, copy)) await this.#removeContainers(copy, false, signal);
+    if (isDisposable(copy)) await this.#settle(copy, signal);
+    else if (retirementOf(records, copy) !== undefined) await this.#copyRecorder.retire(copy);
+  }
+
+  async #hasWriter(copy: VolumeCopy, signal: AbortSignal): Promise<boolean> {
+    return (await this.#copies.users([copy], signal)).some(({ isRunning, isWriter }) => isRunning && isWriter);
   }
 
   async #removeContainers(copy: VolumeCopy, includesCompleted: boolean, signal: AbortSignal): Promise<void> {
@@ -188,26 +221,47 @@ export class CopyReconciler {
     return phase === undefined ? clock.monotonicMs() - reserved.atMs < 5_000 : phase !== 'failed';
   }
 
+  /** This is the only place that removes the Docker volume of a recorded copy. */
   async #delete(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
-    if (await this.#copies.exists(copy, signal)) await this.#context.engine.removeVolume(copy.dockerName, signal);
+    const { records, engine } = this.#context;
+    if ((await this.#copies.exists(copy, signal)) && othersNaming(records, copy).length === 0)
+      await engine.removeVolume(copy.dockerName, signal);
     await this.#copyRecorder.forget(copy);
   }
 
+  /** Measures a current copy again and again, and a second history until its writers have stopped. */
   async #measure(copy: VolumeCopy, signal: AbortSignal): Promise<Result> {
-    const { clock, volumeFiles, hostId } = this.#context;
-    if (copy.hostId !== hostId || !this.#isKept(copy)) return;
+    const { clock, records, volumeFiles, hostId } = this.#context;
+    const isHistory = isSecondHistory(records, copy);
+    if (copy.hostId !== hostId || !(isHistory || this.#isKept(copy))) return;
+    if (isHistory && this.#examined.has(copy.id)) return;
+    if (isHistory && (await this.#hasWriter(copy, signal))) return POLL;
     const [startMs, dueMs = 0] = [clock.monotonicMs(), this.#dueMs.get(copy.id)];
-    if (startMs < dueMs) return { requeueAfterMs: dueMs - startMs };
+    if (startMs < dueMs && !isHistory) return { requeueAfterMs: dueMs - startMs };
     this.#dueMs.set(copy.id, startMs + CHECK_MS);
     const isMissing = !(await this.#copies.exists(copy, signal));
     if (isMissing !== (copy.isMissing ?? false)) await this.#copies.observe(copy, { isMissing });
     if (!isMissing) {
-      const { sizeBytes } = await volumeFiles.measure(copy.dockerName, signal);
+      const usage = await volumeFiles.measure(copy.dockerName, signal);
       this.#dueMs.set(copy.id, startMs + Math.max(CHECK_MS, MEASURE_SHARE * (clock.monotonicMs() - startMs)));
-      if (Math.abs(sizeBytes - (copy.sizeBytes ?? -1)) > sizeBytes * SIZE_STEP)
-        await this.#copies.observe(copy, { sizeBytes });
+      await this.#recordUsage(copy, usage);
     }
+    if (isHistory) this.#examined.add(copy.id);
     return { requeueAfterMs: CHECK_MS };
+  }
+
+  async #recordUsage(copy: VolumeCopy, { sizeBytes, writtenAtMs }: VolumeUsage): Promise<void> {
+    const { clock, records } = this.#context;
+    const hasOtherSize = Math.abs(sizeBytes - (copy.sizeBytes ?? -1)) > sizeBytes * SIZE_STEP;
+    // A container can give its files any time.
+    const nowMs = writtenAtMs === undefined ? undefined : Math.max(0, Math.min(writtenAtMs, clock.nowMs()));
+    const stepMs = isCurrent(records, copy) ? WRITTEN_STEP_MS : 1;
+    const hasOtherTime =
+      nowMs !== undefined &&
+      !(Math.abs(nowMs - Date.parse(copy.writtenAt ?? '')) < stepMs) &&
+      secondHistoriesOf(records, copy.stack, copy.volume).length > 0;
+    if (hasOtherSize || hasOtherTime)
+      await this.#copies.observe(copy, { sizeBytes, ...(hasOtherTime && { writtenAt: timestamp({ nowMs }) }) });
   }
 }
 

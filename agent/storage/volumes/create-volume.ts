@@ -2,8 +2,11 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import type { StepName } from '../../../protocol/schemas/foundation/operation-step.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
+import { NO_TIMEOUT } from '../../foundation/operations/steps.ts';
+import type { ConfirmSwitch } from './confirm-switch.ts';
 import type { VolumesContext } from './context.ts';
-import { activation, copyKey, isCurrent } from './core/copies.ts';
+import { currentCopy, generationOf, isCurrent } from './core/copies.ts';
+import { type CopyChange, changeCopies } from './core/copy-writes.ts';
 import type { CreateInput } from './core/operations.ts';
 import { volumeCreation, volumeReset } from './core/operations.ts';
 import { copyRecords } from './records.ts';
@@ -38,11 +41,21 @@ export function createVolumeOnHost(context: VolumesContext, tasks: VolumeTasks):
 }
 
 /** Replaces the current copy of a volume with an empty one. */
-export function resetVolumeOnHost(context: VolumesContext, tasks: VolumeTasks): OperationKind {
+export function resetVolumeOnHost(
+  context: VolumesContext,
+  tasks: VolumeTasks,
+  confirmSwitch: ConfirmSwitch,
+): OperationKind {
   tasks.serve(resetTask, ({ operation, replaceCopy }) => replaceCopy(async () => {}, operation.createdAt));
   return defineVolumeOperation(context, volumeReset, {
-    plan: ({ volumes }) => [`reset-volume ${volumes[0]}`],
-    run: ({ op, onHost }) => onHost(`reset-volume ${op.input.volumes[0]}`, resetTask),
+    plan: ({ volumes }) => ['confirm-switch', `reset-volume ${volumes[0]}`],
+    async run({ op, operation: { stack, hostId }, onHost }) {
+      const [volume = ''] = op.input.volumes;
+      // On its own host, the reset confirms the switch as it makes it.
+      const isElsewhere = () => currentCopy(context.records, stack, volume)?.hostId !== hostId;
+      await op.step('confirm-switch', (step) => confirmSwitch(step, stack, isElsewhere() ? [volume] : []), NO_TIMEOUT);
+      await onHost(`reset-volume ${volume}`, resetTask);
+    },
   });
 }
 
@@ -56,11 +69,10 @@ async function adoptVolume({ records, write }: VolumesContext, task: TaskContext
     .list(copyRecords.prefix())
     .flatMap(({ value }) => (value.hostId === hostId && value.dockerName === name ? value : []));
   // An old copy of the same stack can be adopted, to get its data back. It then no longer expires.
-  const owner = known.find((copy) => copy.stack !== stack || copy.generation === 0 || isCurrent(records, copy));
+  const owner = known.find((copy) => copy.stack !== stack || generationOf(copy) === 0 || isCurrent(records, copy));
   if (owner !== undefined)
     throw new ShoalError('conflict', msg('volumes.adopt-taken', { name, volume: `${owner.stack}/${owner.volume}` }));
-  await write([
-    ...known.map((copy) => ({ key: copyKey(copy), value: undefined })),
-    activation(records, { ...copies.describe(stack, task.volume, name), operationId: id, isAdopted: true }),
-  ]);
+  const copy = { ...copies.describe(stack, task.volume, name), isAdopted: true };
+  const releases = known.map((old): CopyChange => ({ do: 'release', copy: old }));
+  await write(changeCopies(records, ...releases, { do: 'activate', copy, with: { operationId: id } }));
 }

@@ -1,6 +1,6 @@
 import type { HostId } from '../../../protocol/ids.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
-import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import type { CopyFacts } from '../../../protocol/schemas/storage/volume.ts';
 import type { VolumesContext } from './context.ts';
 import type { LocalCopies } from './local-copies.ts';
 import type { FrozenVolume, PointInTime } from './point-in-time.ts';
@@ -14,7 +14,7 @@ export interface DataHost {
   readonly name: string;
   readonly localCopies: Pick<
     LocalCopies,
-    'describe' | 'create' | 'stage' | 'exists' | 'observe' | 'current' | 'whileStopped'
+    'describe' | 'create' | 'stage' | 'exists' | 'observe' | 'current' | 'whileStopped' | 'confirmSwitch'
   >;
   readonly volumeFiles: Pick<VolumeFiles, 'measure' | 'inspect' | 'archive' | 'extract' | 'update'>;
   readonly pointInTime: Pick<PointInTime, 'take' | 'readInPlace'>;
@@ -22,11 +22,11 @@ export interface DataHost {
   claim(id: string, signal: AbortSignal): Promise<{ readonly lost: AbortSignal } & Disposable>;
   /** Checks whether a Docker volume is on the host's own disk. Returns undefined if there is none. */
   isPlain(dockerName: string, signal: AbortSignal): Promise<boolean | undefined>;
-  replicasOn(copies: readonly VolumeCopy[], signal: AbortSignal): Promise<ContainerState[]>;
+  replicasOn(copies: readonly CopyFacts[], signal: AbortSignal): Promise<ContainerState[]>;
   /** Runs a backup's command in a container that mounts a volume. Returns false if none runs. @throws ShoalError if it fails */
   runCommand(dockerName: string, command: readonly string[], signal: AbortSignal): Promise<boolean>;
   /** Checks that nothing writes to these copies, or will until their move has ended, even if this member is lost. */
-  confirmHandover(copies: readonly VolumeCopy[], signal: AbortSignal): Promise<void>;
+  confirmHandover(copies: readonly CopyFacts[], signal: AbortSignal): Promise<void>;
   /** See `VolumeFiles.receive`. */
   receive(dockerName: string, sizeBytes: number, from: HostId, signal: AbortSignal): Promise<string>;
   send(dockerName: string, to: HostId, options: Omit<SendOptions, 'addresses'>, signal: AbortSignal): Promise<void>;

@@ -19,6 +19,7 @@ import { containerVolumes } from '../../workloads/runtime/extension-points.ts';
 import type { VolumesApi } from './api.ts';
 import { chooseHost, rankHosts, whyCannotStart } from './choose-host.ts';
 import { volumeCommands } from './commands.ts';
+import { serveSwitchConfirmations } from './confirm-switch.ts';
 import { createContext, type VolumesContext, type VolumesModuleDeps } from './context.ts';
 import { CopyReconciler, restoreVolumeRecords } from './copy-reconciler.ts';
 import { createCopyRecorder } from './copy-recorder.ts';
@@ -46,11 +47,12 @@ import { resolveNfsServer } from './nfs-volumes.ts';
 import { encryptPlugin } from './plugin-options.ts';
 import { PluginVolumes } from './plugin-volumes.ts';
 import type { PointInTime } from './point-in-time.ts';
-import { findVolumeProblems } from './problems.ts';
+import { findSecondHistories, findVolumeProblems } from './problems.ts';
 import { copyRecords, databaseRecords, deletionRecords, volumeRecords } from './records.ts';
 import { findAppsApart, preferenceOf, warningsOfMove } from './related-hosts.ts';
 import { volumeRoutes } from './routes.ts';
 import { StartGuard } from './start-guard.ts';
+import { switchVolumes } from './switch-volume.ts';
 import { UnrecordedCopies } from './unrecorded-copies.ts';
 import { VolumeMounter } from './volume-mounter.ts';
 import type { VolumeSequence } from './volume-steps.ts';
@@ -83,14 +85,17 @@ export const volumesModule = {
   routes: [volumeRoutes],
   adds: {
     problemCheck,
+    secondHistories: problemCheck,
     tiedApps: problemCheck,
     createVolume: commandHandler('volume.create'),
     sharingIsExplicit: commandCheck(...writerCommands),
     copyCanMove: commandCheck('volume.move'),
+    oldHostIsUp: commandCheck('volume-copy.convert', 'volume.switch'),
     acknowledgeDeletions: extraWrites,
     create: operationKind('volume-create'),
     reset: operationKind('volume-reset'),
     move: operationKind('volume-move'),
+    switch: operationKind('volume-switch'),
     containerVolumes,
     stackHasNoVolumes: stackEmptyCheck,
     operationWarnings,
@@ -114,8 +119,15 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   const source: MoveSource = new MoveSource(context, hostOf, () => target);
   const target: MoveTarget = new MoveTarget(context, local, (id) => source.switchOver(id));
   const tasks = new VolumeTasks(context, hostOf);
+  const confirmSwitch = serveSwitchConfirmations(context, hostOf);
   restoreVolumeRecords(context);
-  const guard = new StartGuard(context, copies, deps.isWorkerHost ? createWorkerArrivals(context) : target, plugins);
+  const guard = new StartGuard(
+    context,
+    copies,
+    deps.isWorkerHost ? createWorkerArrivals(context) : target,
+    plugins,
+    copyRecorder,
+  );
   const stepServer = deps.isWorkerHost ? serveSteps(context, copies, local) : undefined;
   if (!deps.isWorkerHost) serveWorkerCalls(context, copyRecorder, target);
   serveRelayedTransfers(context);
@@ -146,6 +158,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
   };
   const adds: Implementations<typeof volumesModule.adds> = {
     problemCheck: (state) => findVolumeProblems(state, api.volumes.list()),
+    secondHistories: findSecondHistories,
     tiedApps: () => findAppsApart(context),
     createVolume: async (command, sender) => {
       if (command.nfs !== undefined && sender.actor.role !== 'admin')
@@ -158,6 +171,12 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
       const problem = copy && problemOfCopy(copy, stateOf, records);
       if (problem !== undefined) throw new ShoalError('conflict', problem.reason);
     },
+    // Until its host has removed the old containers, the copy's record keeps them out of routing.
+    oldHostIsUp: ({ stack, volume, copy: id }) => {
+      const copy = records.get(copyRecords.key(stack, volume, id));
+      if (copy !== undefined && ['down', 'gone'].includes(stateOf(copy.hostId)))
+        throw new ShoalError('conflict', msg('volumes.old-copy-unavailable', { host: copy.hostName }));
+    },
     stackHasNoVolumes: (stack) => {
       const names = records.list(volumeRecords.prefix(stack)).map(({ value }) => value.name);
       if (names.length > 0)
@@ -168,8 +187,9 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
     },
     acknowledgeDeletions: (writes) => acknowledgeDeletions(records, writes),
     create: createVolumeOnHost(context, tasks),
-    reset: resetVolumeOnHost(context, tasks),
+    reset: resetVolumeOnHost(context, tasks, confirmSwitch),
     move: moveVolumes(context, tasks, source),
+    switch: switchVolumes(context, tasks, confirmSwitch),
     containerVolumes: localVolumes,
     operationWarnings: (operation) => warningsOfMove(context, operation),
   };
@@ -189,7 +209,7 @@ export function createVolumesModule(deps: VolumesModuleDeps) {
         watches: context.performerWatches,
       },
       volumeHosts: { rank: rankHosts.bind(undefined, context), whyUnfit: whyCannotStart.bind(undefined, context) },
-      volumeHost: { write: context.write, waitUntil: context.waitUntil, stateOf },
+      volumeHost: { write: context.write, waitUntil: context.waitUntil, stateOf, confirmSwitch },
       pointInTime,
       /** What the standbys module shares with this one. */
       forStandbys: { context, copies, stepServer },

@@ -4,14 +4,16 @@ import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { isJob } from '../../../protocol/run-state.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
-import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import type { ActiveCopy, CopyFacts } from '../../../protocol/schemas/storage/volume.ts';
 import type { VolumeUser } from '../../foundation/docker/engine.ts';
 import { KeyedQueue } from '../../foundation/lib/keyed-queue.ts';
 import { readApp } from '../../workloads/apps/core/apps.ts';
 import { labelKeys, stackLabels } from '../../workloads/runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
-import type { CopyRecorder, Observation } from './copy-recorder.ts';
-import { copyWrite, currentCopy, isCurrent } from './core/copies.ts';
+import type { CopyRecorder } from './copy-recorder.ts';
+import { ignoreFullDisk } from './copy-recorder.ts';
+import { currentCopy, isCurrent, labelOf } from './core/copies.ts';
+import { changeCopies, type Observation } from './core/copy-writes.ts';
 import { problemOfCopy } from './core/locations.ts';
 import { retryTimeouts } from './retry-timeouts.ts';
 
@@ -26,8 +28,7 @@ const RESTART_MS = 2 * 60_000;
 type User = VolumeUser & { readonly replica: ContainerState | undefined };
 
 /** Returns the Docker name that a new copy gets if its own is taken. */
-export const suffixedNameOf = ({ id, dockerName }: VolumeCopy): string =>
-  `${dockerName}.${id.slice(-10).toLowerCase()}`;
+export const suffixedNameOf = ({ id, dockerName }: CopyFacts): string => `${dockerName}.${id.slice(-10).toLowerCase()}`;
 
 /** The Docker volumes that hold this host's copies, and the containers that use them. */
 export class LocalCopies {
@@ -36,10 +37,10 @@ export class LocalCopies {
   readonly #queue = new KeyedQueue(4 * limits.containersPerHost);
   /** The copies on which no container may start, once for each reason. An agent restart ends their operations, so memory is enough. */
   readonly #held = new Set<{ readonly id: string }>();
-  readonly #beforeCreate: (copy: VolumeCopy) => Promise<void>;
+  readonly #beforeCreate: (copy: CopyFacts) => Promise<void>;
 
   /** @param beforeCreate gets each new copy before its Docker volume exists */
-  constructor(context: VolumesContext, copyRecorder: CopyRecorder, beforeCreate = async (_copy: VolumeCopy) => {}) {
+  constructor(context: VolumesContext, copyRecorder: CopyRecorder, beforeCreate = async (_copy: CopyFacts) => {}) {
     this.#beforeCreate = beforeCreate;
     this.#context = context;
     this.#copyRecorder = copyRecorder;
@@ -53,8 +54,8 @@ export class LocalCopies {
       : this.#queue.run(`${stack}/${first}`, () => this.exclusively(stack, rest, work));
   }
 
-  /** Returns the record of a new copy on this host, which is not current. */
-  describe(stack: string, volume: string, dockerName: string): VolumeCopy {
+  /** Describes a new copy on this host, which has no record yet. */
+  describe(stack: string, volume: string, dockerName: string): CopyFacts {
     const { clock, hostId, name: hostName } = this.#context;
     return {
       stack,
@@ -63,12 +64,11 @@ export class LocalCopies {
       hostId,
       hostName,
       dockerName,
-      generation: 0,
     };
   }
 
   /** Creates an empty Docker volume named `STACK.NAME`, with a suffix if that is taken. It writes no record. */
-  async create(stack: string, volume: string, signal: AbortSignal): Promise<VolumeCopy> {
+  async create(stack: string, volume: string, signal: AbortSignal): Promise<CopyFacts> {
     const { engine, records } = this.#context;
     const copy = this.describe(stack, volume, `${stack}.${volume.replace('@', '.')}`.slice(0, 240));
     const labels = { ...stackLabels(records, stack), [COPY_LABEL]: copy.id };
@@ -80,28 +80,30 @@ export class LocalCopies {
   }
 
   /** Creates and records a copy for an operation to fill. */
-  async stage(stack: string, volume: string, operationId: OperationId, signal: AbortSignal): Promise<VolumeCopy> {
-    const copy = { ...(await this.create(stack, volume, signal)), operationId };
-    await this.#context.write([copyWrite(copy)]);
+  async stage(stack: string, volume: string, operationId: OperationId, signal: AbortSignal): Promise<CopyFacts> {
+    const { records, write } = this.#context;
+    const copy = await this.create(stack, volume, signal);
+    await write(changeCopies(records, { do: 'stage', copy, operationId }));
     return copy;
   }
 
   /** Checks that this engine has the copy. The label tells it from an empty volume that Docker created under the same name. */
-  async exists({ id, dockerName, isAdopted, hostId, hostName }: VolumeCopy, signal: AbortSignal): Promise<boolean> {
+  async exists(copy: CopyFacts, signal: AbortSignal): Promise<boolean> {
+    const { dockerName, isAdopted, hostId, hostName } = copy;
     const found = await this.#context.engine.findVolume(dockerName, signal);
     if (found === undefined) return false;
     // Docker cannot add a label to an existing volume.
     return isAdopted === true
       ? hostId === this.#context.hostId || hostName === this.#context.name
-      : found.labels[COPY_LABEL] === id;
+      : found.labels[COPY_LABEL] === labelOf(copy);
   }
 
-  observe(copy: VolumeCopy, change: Observation): Promise<void> {
+  observe(copy: CopyFacts, change: Observation): Promise<void> {
     return this.#copyRecorder.observe(copy, change);
   }
 
   /** Returns the current copy of a volume. @throws ShoalError conflict unless it is on this host and intact */
-  async current(stack: string, name: string, signal: AbortSignal): Promise<VolumeCopy> {
+  async current(stack: string, name: string, signal: AbortSignal): Promise<ActiveCopy> {
     const { records, hostId, stateOf } = this.#context;
     const copy = currentCopy(records, stack, name);
     if (copy?.hostId === hostId) {
@@ -114,13 +116,13 @@ export class LocalCopies {
   }
 
   /** @throws ShoalError conflict if a move, restore or reset has replaced one of these copies */
-  requireCurrent(copies: readonly VolumeCopy[]): void {
+  requireCurrent(copies: readonly CopyFacts[]): void {
     const replaced = copies.find((copy) => !isCurrent(this.#context.records, copy));
     if (replaced !== undefined)
       throw new ShoalError('conflict', msg('volumes.not-here', { volume: `${replaced.stack}/${replaced.volume}` }));
   }
 
-  async users(copies: readonly Pick<VolumeCopy, 'dockerName'>[], signal: AbortSignal): Promise<User[]> {
+  async users(copies: readonly Pick<CopyFacts, 'dockerName'>[], signal: AbortSignal): Promise<User[]> {
     const { engine, findLocalContainer } = this.#context;
     const users = await Promise.all(copies.map(({ dockerName }) => engine.volumeUsers(dockerName, signal)));
     return users
@@ -129,20 +131,20 @@ export class LocalCopies {
   }
 
   /** Lists Shoal's running containers that mount a copy: writers first, and then main containers before sidecars. */
-  async runningUsers(copy: Pick<VolumeCopy, 'dockerName'>, signal: AbortSignal): Promise<User[]> {
+  async runningUsers(copy: Pick<CopyFacts, 'dockerName'>, signal: AbortSignal): Promise<User[]> {
     const isMain = ({ engineId, replica }: User) => Number(engineId === replica?.engineId);
     return (await this.users([copy], signal))
       .filter(({ isRunning, replica }) => isRunning && replica !== undefined)
       .sort((a, b) => Number(b.isWriter) - Number(a.isWriter) || isMain(b) - isMain(a));
   }
 
-  isHeld({ id }: VolumeCopy): boolean {
+  isHeld({ id }: CopyFacts): boolean {
     return [...this.#held].some((hold) => hold.id === id);
   }
 
   /** Stops the containers that use these copies, runs `work`, and starts them again. Running jobs are left to finish first. */
   async whileStopped<T>(
-    copies: readonly VolumeCopy[],
+    copies: readonly CopyFacts[],
     signal: AbortSignal,
     work: () => Promise<T>,
     whom: 'all' | 'writers' = 'all',
@@ -181,9 +183,17 @@ export class LocalCopies {
     }
   }
 
+  /** Stops what uses a copy, and records that an operation may replace it. The next start on the copy takes that back. */
+  confirmSwitch(copy: CopyFacts, operationId: OperationId, signal: AbortSignal): Promise<void> {
+    const { records, write } = this.#context;
+    return this.whileStopped([copy], signal, () =>
+      write(changeCopies(records, { do: 'confirm', copy, operationId })).catch(ignoreFullDisk),
+    );
+  }
+
   /** Like `whileStopped`. On success, it waits until the replicas that were ready are ready again. */
   async whileStoppedUntilReady<T>(
-    copies: readonly VolumeCopy[],
+    copies: readonly CopyFacts[],
     signal: AbortSignal,
     work: () => Promise<T>,
   ): Promise<T> {

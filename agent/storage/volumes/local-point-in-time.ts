@@ -1,4 +1,4 @@
-import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import type { CopyFacts } from '../../../protocol/schemas/storage/volume.ts';
 import { pause } from '../../foundation/lib/pause.ts';
 import type { VolumesContext } from './context.ts';
 import { type Barrier, CopyBarriers } from './copy-barriers.ts';
@@ -75,7 +75,7 @@ export class LocalPointInTime implements PointInTime {
     await using stack = new AsyncDisposableStack();
     using barrier = this.#barriers.join(options.together);
     const sources = await this.#currentCopies(refs, signal);
-    const pairs: { source: VolumeCopy; clone: VolumeClone }[] = [];
+    const pairs: { source: CopyFacts; clone: VolumeClone }[] = [];
     for (const source of sources)
       pairs.push({ source, clone: stack.use(await volumeFiles.clone(source.dockerName, signal)) });
     const clones = pairs.map(({ clone }) => clone);
@@ -110,15 +110,15 @@ export class LocalPointInTime implements PointInTime {
     await (stop ? this.#copies.whileStoppedUntilReady(sources, signal, work) : work());
   }
 
-  async #describe(source: VolumeCopy, dockerName: string, signal: AbortSignal): Promise<FrozenVolume> {
+  async #describe(source: CopyFacts, dockerName: string, signal: AbortSignal): Promise<FrozenVolume> {
     const { volumeFiles, records } = this.#context;
     const { stack, volume: name, id: copyId } = source;
     const dataSince = source.dataSince ?? readVolume(records, stack, name)?.createdAt;
     return { stack, name, copyId, dockerName, ...(await volumeFiles.measure(dockerName, signal)), dataSince };
   }
 
-  async #currentCopies(refs: readonly VolumeRef[], signal: AbortSignal): Promise<VolumeCopy[]> {
-    const copies: VolumeCopy[] = [];
+  async #currentCopies(refs: readonly VolumeRef[], signal: AbortSignal): Promise<CopyFacts[]> {
+    const copies: CopyFacts[] = [];
     for (const { stack, name } of refs) copies.push(await this.#copies.current(stack, name, signal));
     return copies;
   }
@@ -161,7 +161,7 @@ export class LocalPointInTime implements PointInTime {
     if (clock.monotonicMs() - startMs > SHORT_PASS_MS) await this.#converge(passes);
   }
 
-  async #finishPaused(sources: readonly VolumeCopy[], barrier: Barrier, passes: Passes, signal: AbortSignal) {
+  async #finishPaused(sources: readonly CopyFacts[], barrier: Barrier, passes: Passes, signal: AbortSignal) {
     // Hosts take their turns in the order of their ids, so two overlapping copies cannot each hold what the other needs.
     await barrier.waitFor('earlier', 'first', TURN_MS, signal);
     return this.#pauses.run(
@@ -182,7 +182,7 @@ export class LocalPointInTime implements PointInTime {
   }
 
   async #finishStopped(
-    sources: readonly VolumeCopy[],
+    sources: readonly CopyFacts[],
     barrier: Barrier,
     passes: Passes,
     signal: AbortSignal,

@@ -1,12 +1,13 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
-import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import type { FillingCopy, VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import { firstStarts } from '../../workloads/apps/core/deploy/lifecycle.ts';
 import { readVersion } from '../../workloads/apps/core/versions.ts';
 import { checkTarget } from './choose-host.ts';
 import type { VolumesContext } from './context.ts';
-import { activation, copyKey, copyWrite, currentCopy, isCurrent, withCurrentOrigin } from './core/copies.ts';
+import { copyKey, currentCopy, isCurrent } from './core/copies.ts';
+import { type CopyChange, changeCopies } from './core/copy-writes.ts';
 import { isContainerOf, usesOfAll } from './core/mounts.ts';
 import type { MoveInput, VolumeMove } from './core/operations.ts';
 import { readVolumeMove } from './core/operations.ts';
@@ -144,11 +145,12 @@ export class MoveSource {
     if (!isSwitchable || sources.length === 0 || readVolumeMove(records, id)?.state !== 'running')
       return this.#switching;
     this.#switchable.delete(id);
-    const activations = copies.map(({ handover: _handover, ...copy }) => {
+    const confirmations = sources.map((copy): CopyChange => ({ do: 'confirm', copy, operationId: id }));
+    const activations = copies.map((copy): CopyChange => {
       const sizeBytes = currentCopy(records, copy.stack, copy.volume)?.sizeBytes ?? 0;
-      return activation(records, { ...withCurrentOrigin(records, copy), sizeBytes });
+      return { do: 'activate', copy, with: { sizeBytes }, isSameData: true };
     });
-    this.#switching = write(activations);
+    this.#switching = write(changeCopies(records, ...confirmations, ...activations));
     return this.#switching;
   }
 
@@ -256,18 +258,19 @@ export class MoveSource {
   }
 
   /** Tells placement and workers how far the hand-over is. The apps do not wait for the disk: if the write is lost, the move fails. */
-  #announce(transfers: readonly Transfer[], handover: NonNullable<VolumeCopy['handover']>): void {
-    const { write, log } = this.#context;
-    const copies = this.#targetCopiesOf(transfers);
-    write(copies.map((copy) => ({ ...copyWrite({ ...copy, handover }), isFollowUp: true }))).catch((error: unknown) =>
+  #announce(transfers: readonly Transfer[], handover: NonNullable<FillingCopy['handover']>): void {
+    const { records, write, log } = this.#context;
+    const changes = this.#targetCopiesOf(transfers).map((copy): CopyChange => ({ do: 'hand-over', copy, handover }));
+    write(changeCopies(records, ...changes)).catch((error: unknown) =>
       log.warn({ error }, 'failed to store the hand-over of a volume'),
     );
   }
 
-  #targetCopiesOf(transfers: readonly Transfer[]): VolumeCopy[] {
-    return transfers.flatMap(
-      ({ source, copyId }) => this.#context.records.get(copyKey({ ...source, id: copyId })) ?? [],
-    );
+  /** Lists the copies on the target that have not been discarded. */
+  #targetCopiesOf(transfers: readonly Transfer[]): FillingCopy[] {
+    return transfers
+      .map(({ source, copyId }) => this.#context.records.get(copyKey({ ...source, id: copyId })))
+      .filter((copy) => copy?.state === 'filling');
   }
 
   #retrying<T>({ signal }: Task, step: () => Promise<T>): Promise<T> {

@@ -4,12 +4,13 @@ import { imagesOf } from '../../../protocol/extra-containers.ts';
 import type { HostId, OperationId } from '../../../protocol/ids.ts';
 import { msg } from '../../../protocol/messages/message.ts';
 import { Bytes, OperationIdSchema, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
+import { CopyId } from '../../../protocol/schemas/storage/old-copy.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
-import { CopyId } from '../../../protocol/schemas/storage/volume.ts';
 import { operationRecords } from '../../foundation/catalog/records.ts';
 import { isLost } from '../../foundation/docker/engine.ts';
 import type { VolumesContext } from './context.ts';
-import { copiesMadeBy, expiry, hasTakenEffect } from './core/copies.ts';
+import { copiesMadeBy, hasTakenEffect } from './core/copies.ts';
+import { type CopyChange, changeCopies } from './core/copy-writes.ts';
 import { usesOfAll } from './core/mounts.ts';
 import type { VolumeMove } from './core/operations.ts';
 import { readVolumeMove } from './core/operations.ts';
@@ -33,7 +34,7 @@ export async function takeOver(
   signal: AbortSignal,
   requestSwitch: (move: VolumeMove) => Promise<boolean>,
 ): Promise<void> {
-  for (const { operationId } of copies.filter(({ generation }) => generation === 0)) {
+  for (const { operationId } of copies.filter(({ state }) => state === 'filling')) {
     const isDecided = async () => {
       const move = readVolumeMove(records, operationId);
       return move?.state !== 'running' || hasTakenEffect(records, move) || requestSwitch(move);
@@ -113,7 +114,7 @@ export class MoveTarget implements Arrivals {
 
   /** Starts a container. If Docker refuses the very first start after a move, nothing was written, so the source is current again. */
   async start(copies: readonly VolumeCopy[], start: () => Promise<void>): Promise<void> {
-    const { records, write, clock } = this.#context;
+    const { records, write } = this.#context;
     const id = copies.find(({ operationId }) => operationId && this.#incoming.has(operationId))?.operationId;
     const incoming = id && this.#incoming.get(id);
     if (incoming === undefined) return start();
@@ -125,7 +126,9 @@ export class MoveTarget implements Arrivals {
       incoming.starts -= 1;
       const move = readVolumeMove(records, id);
       if (incoming.starts === 0 && move?.state === 'running')
-        await write(copiesMadeBy(records, move).map((copy) => expiry({ ...copy, generation: 0 }, clock.nowMs())));
+        await write(
+          changeCopies(records, ...copiesMadeBy(records, move).map((copy): CopyChange => ({ do: 'delete', copy }))),
+        );
       throw error;
     }
   }

@@ -1,11 +1,9 @@
 import { msg } from '../../../protocol/messages/message.ts';
-import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
-import type { CatalogView } from '../../foundation/catalog/core/verdict.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { replicasLock, whyMustKeepRunning } from '../../workloads/apps/core/planned-stops.ts';
 import type { VolumesContext } from './context.ts';
-import { copiesMadeBy, copiesOf, expiry, hasTakenEffect, KEEP_REPLACED_MS } from './core/copies.ts';
+import { copiesMadeBy, hasTakenEffect } from './core/copies.ts';
 import { isContainerOf } from './core/mounts.ts';
 import type { VolumeMove } from './core/operations.ts';
 import { volumeMove } from './core/operations.ts';
@@ -20,22 +18,20 @@ const handOverTask = defineVolumeTask('volumes.hand-over', volumeMove);
 
 /** Moves volumes to another host. The whole hand-over is one task, so the apps are never stopped while they wait for the steward. */
 export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source: MoveSource): OperationKind {
-  const { records, clock } = context;
   tasks.serve(checkTask, (task) => source.check(task));
   tasks.serve(copyTask, (task) => source.copy(task));
   tasks.serve(handOverTask, (task) => source.handOver(task));
   return defineVolumeOperation(context, volumeMove, {
-    plan: ({ hostName, toHostName }) => [
+    plan: ({ toHostName }) => [
       `check-target ${toHostName}`,
       `copy-live ${toHostName}`,
       `stop-and-hand-over ${toHostName}`,
       `wait-for-apps ${toHostName}`,
-      `expire-copy ${hostName}`,
     ],
     retry: ({ input: { toHostId } }, volume) => ({ kind: 'volume.move', ...volume, toHostId }),
     async run(steps) {
       const { op, operation: move, onHost } = steps;
-      const { hostName, toHostId, toHostName } = op.input;
+      const { toHostId, toHostName } = op.input;
       await onHost(`check-target ${toHostName}`, checkTask);
       await onHost(`copy-live ${toHostName}`, copyTask);
       if (move.locks?.some((lock) => lock.startsWith(replicasLock(''))))
@@ -46,11 +42,6 @@ export function moveVolumes(context: VolumesContext, tasks: VolumeTasks, source:
         hostName: toHostName,
         hasSwitched: () => hasSwitched(context, move),
         notHealthy: (reason) => msg('volumes.not-healthy', { host: toHostName, reason }),
-      });
-      await op.commit();
-      await op.step(`expire-copy ${hostName}`, async (step) => {
-        await step.wait(msg('catalog.not-synced'), () => hasSwitched(context, move));
-        await step.write(() => replacedBy(records, move).map((copy) => expiry(copy, clock.nowMs() + KEEP_REPLACED_MS)));
       });
     },
   });
@@ -75,11 +66,6 @@ async function waitForReplicas(context: VolumesContext, step: StepScope, move: V
 function hasSwitched(context: VolumesContext, move: VolumeMove): boolean {
   const { records } = context;
   if (hasTakenEffect(records, move)) return true;
-  if (copiesMadeBy(records, move).some(({ expiresAt }) => expiresAt === undefined)) return false;
+  if (copiesMadeBy(records, move).some(({ state }) => state !== 'deleted')) return false;
   throw notStarted(move, failureOn(context, move, move.input.toHostId) ?? msg('volumes.start-refused'));
 }
-
-const replacedBy = (view: CatalogView, move: VolumeMove): VolumeCopy[] =>
-  copiesMadeBy(view, move).flatMap(({ stack, volume, generation }) =>
-    copiesOf(view, stack, volume).filter((copy) => copy.hostId === move.hostId && copy.generation === generation - 1),
-  );

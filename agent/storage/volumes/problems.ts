@@ -1,7 +1,10 @@
-import { optionalMessage } from '../../../protocol/messages/message.ts';
-import type { Volume } from '../../../protocol/schemas/storage/volume.ts';
+import { type Message, msg, optionalMessage } from '../../../protocol/messages/message.ts';
+import type { Volume, VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
 import { causeAmong } from '../../foundation/hosts/problems.ts';
+import { currentCopy, isActive } from './core/copies.ts';
+import { isSecondHistory } from './core/old-copies.ts';
+import { copyRecords } from './records.ts';
 
 /** Finds the volumes whose data is missing or cannot be reached. */
 export function* findVolumeProblems({ view }: CheckedState, volumes: readonly Volume[]): Generator<Finding> {
@@ -21,3 +24,26 @@ export function* findVolumeProblems({ view }: CheckedState, volumes: readonly Vo
     };
   }
 }
+
+/** Finds the second histories that their hosts have examined since they came back. An empty one is no problem. */
+export function* findSecondHistories({ records, view }: CheckedState): Generator<Finding> {
+  for (const { value: copy } of records.list(copyRecords.prefix())) {
+    if (!isActive(copy) || copy.writtenAt === undefined || !view.isHost(copy.hostId)) continue;
+    const current = currentCopy(records, copy.stack, copy.volume);
+    if (current === undefined || !isSecondHistory(records, copy)) continue;
+    const { stack, id } = copy;
+    const volume = `${stack}/${copy.volume}`;
+    const message = msg('volumes.second-history', {
+      volume,
+      id,
+      current: historyOf(current),
+      other: historyOf(copy),
+      cause: msg(copy.hadWriter ? 'volumes.history-had-writer' : 'volumes.history-was-absent', { host: copy.hostName }),
+      look: `shoal volume create ${stack}/NAME --from-old-copy ${copy.volume}:${id}`,
+    });
+    yield { kind: copy.hadWriter ? 'volume.split-brain' : 'volume.diverged', subject: volume, key: id, stack, message };
+  }
+}
+
+const historyOf = ({ hostName: host, writtenAt: at }: VolumeCopy): Message =>
+  at === undefined ? msg('volumes.history-unmeasured', { host }) : msg('volumes.history', { host, at });

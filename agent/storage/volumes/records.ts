@@ -1,5 +1,5 @@
 import { limits } from '../../../protocol/limits.ts';
-import { DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
+import { StoredDatabase } from '../../../protocol/schemas/data/database.ts';
 import { VolumeCopy, VolumeDeletion, VolumeRecord } from '../../../protocol/schemas/storage/volume.ts';
 import { volumePlugins } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
@@ -14,7 +14,7 @@ export const volumeRecords = defineRecordKind({
   topics: ['volumes'],
 });
 
-/** Each copy has its own key, so that no merge after a partition can lose track of data. */
+/** Each copy has its own key, so that no merge after a partition can lose track of data. Only `changeCopies` writes them. */
 export const copyRecords = defineRecordKind({
   name: 'volumecopies',
   schema: VolumeCopy,
@@ -39,10 +39,10 @@ export const pluginRecords = resourceRecords(volumePlugins);
 /** The volumes of a stack share one steward, because volumes that a replica mounts together are placed and moved together. */
 export const stewardKeyOf = (stack: string): string => volumeRecords.prefix(stack);
 
-/** The databases that own volumes. Deploys and backups respect these records; the `databases` module writes them. */
+/** The databases that own volumes. Read them with `readDatabase` or `listDatabases`. The `databases` module writes them. */
 export const databaseRecords = defineRecordKind({
   name: 'databases',
-  schema: DatabaseRecord,
+  schema: StoredDatabase,
   isPerStack: true,
   path: (stack: string, name: string) => `${stack}/${name}`,
   idOf: ({ stack, name }) => [stack, name] as const,

@@ -1,12 +1,26 @@
 import { ShoalError } from '../../../protocol/errors.ts';
-import { msg } from '../../../protocol/messages/message.ts';
+import { extraNameIn } from '../../../protocol/extra-containers.ts';
+import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { ContainerState } from '../../../protocol/schemas/foundation/host.ts';
 import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { type ContainerIdentity, runsOnce } from '../../workloads/runtime/core/container.ts';
 import { labelKeys } from '../../workloads/runtime/labels.ts';
 import type { VolumesContext } from './context.ts';
-import { copiesOf, copyKey, isAwaitingSwitch, isHandingOver, isUsable, readVolume } from './core/copies.ts';
+import type { CopyRecorder } from './copy-recorder.ts';
+import {
+  copiesOf,
+  copyKey,
+  currentCopy,
+  isActive,
+  isAwaitingSwitch,
+  isCurrent,
+  isHandingOver,
+  isSwitching,
+  isUsable,
+  readVolume,
+} from './core/copies.ts';
+import { fitsContents } from './core/database-owners.ts';
 import { isContainerOf, isExclusive, isSoleWriter, normalPath, usesOfAll } from './core/mounts.ts';
 import { canStartOnCopy } from './extension-points.ts';
 import type { LocalCopies } from './local-copies.ts';
@@ -31,18 +45,26 @@ export interface Arrivals {
   start(copies: readonly VolumeCopy[], start: () => Promise<void>): Promise<void>;
 }
 
-/** The last check before every start: no container starts on an outdated copy, during a final copy, or as a second writer. */
+/** The last check before every start: no container starts on an outdated copy, during a switch, as a second writer, or on a database that it does not fit. */
 export class StartGuard {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
   readonly #target: Arrivals;
   readonly #plugins: PluginVolumes;
+  readonly #copyRecorder: CopyRecorder;
 
-  constructor(context: VolumesContext, copies: LocalCopies, target: Arrivals, plugins: PluginVolumes) {
+  constructor(
+    context: VolumesContext,
+    copies: LocalCopies,
+    target: Arrivals,
+    plugins: PluginVolumes,
+    copyRecorder: CopyRecorder,
+  ) {
     this.#context = context;
     this.#copies = copies;
     this.#target = target;
     this.#plugins = plugins;
+    this.#copyRecorder = copyRecorder;
   }
 
   async start(
@@ -65,6 +87,7 @@ export class StartGuard {
         throw new ShoalError('cancelled', msg('apps.cancelled'));
       if (copies.some((copy) => this.#copies.isHeld(copy))) return false;
       if (names.some((name) => isAwaitingSwitch(records, identity.stack, name))) return false;
+      if (this.#latestOf(copies).some((copy) => isSwitching(records, copy))) return false;
       if (isWorkerHost && copies.some((copy) => isHandingOver(records, copy))) return false;
       if (!this.#context.extensions.all(canStartOnCopy).every((canStart) => copies.every(canStart))) return false;
       for (const each of mounted) {
@@ -77,6 +100,11 @@ export class StartGuard {
         );
       }
       for (const copy of copies) this.#checkUsable(copy);
+      const misfit = this.#misfitOf(identity, mounted);
+      // The record of a conversion can arrive after its container.
+      if (misfit !== undefined && clock.monotonicMs() < deadlineMs) return false;
+      if (misfit !== undefined) throw new ShoalError('create-failed', misfit);
+      if (!(await this.#resume(copies))) return false;
       await this.#target.start(copies, () => this.#withSubpaths(identity, engineId, mounted, masked, signal));
       return true;
     };
@@ -122,7 +150,12 @@ export class StartGuard {
       if (plugin !== undefined && plugin.dockerName !== dockerName) throw outdated({ stack, volume: mount.volume });
       let copy: VolumeCopy | undefined;
       for (const each of copiesOf(records, stack, mount.volume))
-        if (each.dockerName === dockerName && (await this.#copies.exists(each, signal))) copy = each;
+        if (
+          each.dockerName === dockerName &&
+          !(copy && isCurrent(records, copy)) &&
+          (await this.#copies.exists(each, signal))
+        )
+          copy = each;
       if (plugin !== undefined) await this.#plugins.provide(stack, mount.volume, plugin, signal);
       else if (nfs !== undefined) await checkNfsVolume(this.#context, stack, dockerName, nfs, signal);
       else if (copy === undefined && mount.isFromImage === true) continue;
@@ -130,6 +163,32 @@ export class StartGuard {
       mounted.push({ mount, dockerName, copy });
     }
     return mounted;
+  }
+
+  #latestOf(copies: readonly VolumeCopy[]): VolumeCopy[] {
+    return copies.flatMap((copy) => this.#context.records.get(copyKey(copy)) ?? []);
+  }
+
+  /** Records that copies get writes again, if this host had confirmed a switch that did not happen. Returns false if it must wait. */
+  async #resume(copies: readonly VolumeCopy[]): Promise<boolean> {
+    for (const copy of this.#latestOf(copies))
+      if (isActive(copy) && copy.confirmedFor !== undefined && !(await this.#copyRecorder.resume(copy))) return false;
+    return true;
+  }
+
+  /** Returns why a database's server would misread its data. The copy of the first replica says what all replicas hold. */
+  #misfitOf({ stack, app, name, spec }: ContainerIdentity, mounted: readonly Mounted[]): Message | undefined {
+    if (extraNameIn(name) !== undefined) return undefined;
+    for (const { mount } of mounted) {
+      const { database } = currentCopy(this.#context.records, stack, mount.name) ?? {};
+      if (database?.name === app && !fitsContents(spec, mount.name, database))
+        return msg('volumes.server-does-not-fit', {
+          volume: `${stack}/${mount.name}`,
+          image: spec.image,
+          needed: database.ha?.image ?? database.image,
+        });
+    }
+    return undefined;
   }
 
   #checkUsable(copy: VolumeCopy): void {

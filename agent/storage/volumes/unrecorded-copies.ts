@@ -1,4 +1,4 @@
-import { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import { CopyFacts } from '../../../protocol/schemas/storage/volume.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { Controller, Result } from '../../foundation/lib/controllers/controller.ts';
 import { ignore } from '../../foundation/mesh/byte-streams.ts';
@@ -12,7 +12,7 @@ const PREFIX = 'new-copy/';
 /** How long a new Docker volume may lack its record. The steward of its stack may have to be replaced first. */
 const GRACE_MS = 120_000;
 
-const copyCodec = jsonCodec(VolumeCopy, 'new copy');
+const copyCodec = jsonCodec(CopyFacts, 'new copy');
 
 /**
  * Removes the empty Docker volumes that this host has created and never recorded, for example because it lost power in between.
@@ -22,7 +22,7 @@ export class UnrecordedCopies {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
   /** By the id of the copy. `dueMs` is on the monotonic clock. */
-  readonly #pending = new Map<string, { readonly copy: VolumeCopy; readonly dueMs: number }>();
+  readonly #pending = new Map<string, { readonly copy: CopyFacts; readonly dueMs: number }>();
   readonly #controller: Controller;
 
   constructor(context: VolumesContext, copies: LocalCopies) {
@@ -44,11 +44,11 @@ export class UnrecordedCopies {
 
   async init(): Promise<void> {
     for await (const [, value] of this.#context.store.entries(PREFIX))
-      this.#startGrace(copyCodec.decode(value) as VolumeCopy);
+      this.#startGrace(copyCodec.decode(value) as CopyFacts);
   }
 
   /** Call this before the Docker volume is created. A full disk does not keep a replica from starting. */
-  async add(copy: VolumeCopy): Promise<void> {
+  async add(copy: CopyFacts): Promise<void> {
     await this.#context.store
       .write([{ type: 'put', key: PREFIX + copy.id, value: copyCodec.encode(copy) }])
       .catch(ignore);
@@ -56,7 +56,7 @@ export class UnrecordedCopies {
     this.#controller.wake(copy.id, GRACE_MS);
   }
 
-  #startGrace(copy: VolumeCopy): Result {
+  #startGrace(copy: CopyFacts): Result {
     this.#pending.set(copy.id, { copy, dueMs: this.#context.clock.monotonicMs() + GRACE_MS });
     return { requeueAfterMs: GRACE_MS };
   }
@@ -79,11 +79,11 @@ export class UnrecordedCopies {
   }
 
   /** Its stack may have been renamed. */
-  #isRecorded({ id }: VolumeCopy): boolean {
+  #isRecorded({ id }: CopyFacts): boolean {
     return this.#context.catalog.keys(copyRecords.prefix()).some((key) => key.endsWith(`/${id}`));
   }
 
-  async #remove(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+  async #remove(copy: CopyFacts, signal: AbortSignal): Promise<void> {
     const { engine, volumeFiles, log } = this.#context;
     for (const dockerName of [copy.dockerName, suffixedNameOf(copy)]) {
       if (!(await this.#copies.exists({ ...copy, dockerName }, signal))) continue;

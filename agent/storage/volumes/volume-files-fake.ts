@@ -58,7 +58,8 @@ export class FakeVolumeFiles implements VolumeFiles {
 
   async measure(volume: string, signal: AbortSignal): Promise<VolumeUsage> {
     const files = this.#files(volume, signal);
-    return { sizeBytes: sizeOf(files), isEmpty: files.size === 0 };
+    const { writtenAtMs = this.#clock.nowMs() } = this.#engine.volumes.get(volume) ?? {};
+    return { sizeBytes: sizeOf(files), isEmpty: files.size === 0, ...(files.size > 0 && { writtenAtMs }) };
   }
 
   async receive(volume: string, sizeBytes: number, signal: AbortSignal): Promise<string> {

@@ -7,6 +7,8 @@ export interface VolumeUsage {
   readonly sizeBytes: number;
   /** True if it holds nothing but directories. */
   readonly isEmpty: boolean;
+  /** When a file or directory last changed, in milliseconds since the Unix epoch. Absent if it is empty. */
+  readonly writtenAtMs?: number;
 }
 
 export interface SubpathMount {

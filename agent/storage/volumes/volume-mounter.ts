@@ -131,7 +131,9 @@ export class VolumeMounter {
     const { records, hostId } = this.#context;
     const move = runningMoveOf(records, stack, name);
     if (move?.input.toHostId !== hostId || !isArriving(records, move)) return undefined;
-    return copiesOf(records, stack, name).find(({ operationId, handover }) => operationId === move.id && handover);
+    return copiesOf(records, stack, name).find(
+      (copy) => copy.operationId === move.id && copy.state === 'filling' && copy.handover,
+    );
   }
 
   /** Offers an empty copy until the steward accepts it or shows that the volume's data is elsewhere. */

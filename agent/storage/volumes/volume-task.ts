@@ -8,7 +8,9 @@ import type { Method } from '../../foundation/mesh/define-call.ts';
 import type { HostTask, Progress } from '../../foundation/operations/host-tasks.ts';
 import { defineHostTask } from '../../foundation/operations/host-tasks.ts';
 import type { VolumesContext } from './context.ts';
-import { activation, currentCopy, expiry, KEEP_REPLACED_MS } from './core/copies.ts';
+import { currentCopy } from './core/copies.ts';
+import { type CopyChange, changeCopies } from './core/copy-writes.ts';
+import { isOfReplica } from './core/database-owners.ts';
 import type { OnVolumes, VolumeOperation, VolumeOperationType } from './core/operations.ts';
 import { isVolumeOperation } from './core/operations.ts';
 import type { DataHost } from './data-host.ts';
@@ -80,11 +82,11 @@ export interface TaskContext<Input extends OnVolumes = OnVolumes> {
 }
 
 export function createTaskContext<Input extends OnVolumes>(
-  { records, clock, write }: VolumesContext,
+  { records, write }: VolumesContext,
   base: Pick<TaskContext<Input>, 'operation' | 'host' | 'signal' | 'report'>,
 ): TaskContext<Input> {
   const { operation, host, signal } = base;
-  const { id, kind, stack } = operation;
+  const { id, stack } = operation;
   const [volume = ''] = operation.input.volumes;
   const copies = host.localCopies;
   const current = () => copies.current(stack, volume, signal);
@@ -97,11 +99,12 @@ export function createTaskContext<Input extends OnVolumes>(
       const copy = await copies.stage(stack, volume, id, signal);
       await fill(copy.dockerName);
       signal.throwIfAborted();
-      const replaced = kind === 'volume-seed' ? currentCopy(records, stack, volume) : undefined;
-      await write([
-        activation(records, dataSince ? { ...copy, dataSince } : copy),
-        ...(replaced ? [expiry(replaced, clock.nowMs() + KEEP_REPLACED_MS)] : []),
-      ]);
+      const replaced = currentCopy(records, stack, volume);
+      const confirmations: CopyChange[] =
+        replaced?.hostId === host.hostId ? [{ do: 'confirm', copy: replaced, operationId: id }] : [];
+      // The replica of a database clones the primary again.
+      const isSameData = isOfReplica(records, copy);
+      await write(changeCopies(records, ...confirmations, { do: 'activate', copy, with: { dataSince }, isSameData }));
     },
   };
 }

@@ -220,8 +220,8 @@ export class VolumeTasks {
   }
 
   async #cleanUp(operation: VolumeOperation): Promise<void> {
-    const { records, clock, write, stopped, log } = this.#context;
-    const writes = stopped.aborted ? [] : cleanupWrites(records, operation, clock.nowMs());
+    const { records, write, stopped, log } = this.#context;
+    const writes = stopped.aborted ? [] : cleanupWrites(records, operation);
     if (writes.length === 0) return;
     await write(writes).catch((error: unknown) =>
       log.warn({ operation: operation.id, error }, 'failed to discard the unfinished copies of a volume operation'),

@@ -1,7 +1,7 @@
 import { ShoalError } from '../../../protocol/errors.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { msg } from '../../../protocol/messages/message.ts';
-import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
+import type { CopyFacts } from '../../../protocol/schemas/storage/volume.ts';
 import { isLost, type VolumeUser } from '../../foundation/docker/engine.ts';
 import { KeyedQueue } from '../../foundation/lib/keyed-queue.ts';
 import type { VolumesContext } from './context.ts';
@@ -43,7 +43,7 @@ export class WriterPauses {
   }
 
   /** @throws ShoalError timeout if `during` is too slow, or conflict if a writer ran meanwhile */
-  async run<T>(copies: readonly VolumeCopy[], steps: PauseSteps<T>, signal: AbortSignal): Promise<Paused<T>> {
+  async run<T>(copies: readonly CopyFacts[], steps: PauseSteps<T>, signal: AbortSignal): Promise<Paused<T>> {
     const { clock, volumeFiles } = this.#context;
     const askedAtMs = clock.monotonicMs();
     const turn = Promise.withResolvers<void>();
@@ -90,7 +90,7 @@ export class WriterPauses {
     return unlessAborted(promise, signal);
   }
 
-  #withoutStarts<T>(copies: readonly VolumeCopy[], work: () => Promise<T>): Promise<T> {
+  #withoutStarts<T>(copies: readonly CopyFacts[], work: () => Promise<T>): Promise<T> {
     const [stack] = copies.map((copy) => copy.stack).sort();
     if (stack === undefined) return work();
     const names = copies.flatMap((copy) => (copy.stack === stack ? copy.volume : []));
@@ -99,7 +99,7 @@ export class WriterPauses {
   }
 
   /** Lists the writers that need a pause. One that a user has paused stays as it is. */
-  async #writers(copies: readonly VolumeCopy[], signal: AbortSignal): Promise<VolumeUser[]> {
+  async #writers(copies: readonly CopyFacts[], signal: AbortSignal): Promise<VolumeUser[]> {
     const users = await this.#copies.users(copies, signal);
     const writers = users.filter(({ isRunning, isWriter, isPaused }) => isRunning && isWriter && !isPaused);
     return [...new Map(writers.map((writer) => [writer.engineId, writer])).values()];

@@ -4,13 +4,11 @@ import { Health } from '../foundation/health.ts';
 import { detailOf } from '../foundation/message.ts';
 import { command, requestBody } from '../foundation/request.ts';
 import { Platforms, ResolvedImageName } from '../images/image.ts';
-import { standbySettings } from '../storage/volume.ts';
+import { OldCopy } from '../storage/old-copy.ts';
+import { standbySettings } from '../storage/standby-settings.ts';
 import { SecretVersionRecord } from '../workloads/secret.ts';
 import { SecretName } from '../workloads/secret-ref.ts';
 import { VersionSpec } from '../workloads/version.ts';
-
-/** How many earlier volumes a database can keep. */
-export const KEPT_VOLUMES_MAX = 16;
 
 export const DatabaseEngine = Type.Union([
   Type.Literal('postgres'),
@@ -37,9 +35,8 @@ const image = Type.String({
 export const LINKED_NAME = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}$/;
 export const LinkedName = Type.String({ pattern: LINKED_NAME.source });
 
-/** A volume, with the major version that can read it, the image that it was created with, and the database that links use in it. */
+/** The major version that can read some data, the image that created it, and the database that links use in it. */
 export const DatabaseData = Type.Object({
-  volume: AppName,
   version,
   image,
   databaseName: LinkedName,
@@ -68,29 +65,53 @@ export const databaseImagePin = {
 };
 
 /** The image that was built for the replicas, and the digest of the one that it was built from. */
-export const HighAvailability = Type.Object({
+const replicaImage = {
   image: ResolvedImageName,
   platforms: Type.Optional(Platforms),
   base: Type.Object(databaseImagePin),
-  /** The replica that was last seen as the primary. It has the newest data while all are stopped. */
-  primary: Type.Optional(Type.Object({ replica: Type.Integer({ minimum: 0, maximum: 2 }), since: Timestamp })),
-});
+};
+
+/** The replica that was last seen as the primary. It has the newest data while all are stopped. */
+const primary = Type.Optional(Type.Object({ replica: Type.Integer({ minimum: 0, maximum: 2 }), since: Timestamp }));
+
+export const HighAvailability = Type.Object({ ...replicaImage, primary });
 export type HighAvailability = Type.Static<typeof HighAvailability>;
 
-/** Marks the app of the same name as a database. The record outlives the app, until the data is deleted too. */
-export const DatabaseRecord = Type.Object({
-  stack: Name,
+/** What a copy of a database's volume holds. Only a server that fits it starts on the copy. */
+export const DatabaseContents = Type.Object({
   name: DatabaseName,
   engine: DatabaseEngine,
   ...DatabaseData.properties,
   user: LinkedName,
+  ha: Type.Optional(Type.Object(replicaImage)),
+});
+export type DatabaseContents = Type.Static<typeof DatabaseContents>;
+
+/** What stays the same for the life of a database. */
+const identity = {
+  stack: Name,
+  name: DatabaseName,
+  volume: AppName,
   isAdopted: adoption.isAdopted,
   passwordSecret: SecretName,
-  /** The volumes that imports and upgrades have replaced, oldest first. */
-  keptVolumes: Type.Array(DatabaseData, { maxItems: KEPT_VOLUMES_MAX }),
+  createdAt: Timestamp,
+};
+
+/** Marks the app of the same name as a database. The record outlives the app, until the data is deleted too. */
+export const StoredDatabase = Type.Object({
+  ...identity,
+  /** What the first copy of the volume gets. Once there is a current copy, its contents count instead. */
+  firstContents: DatabaseContents,
+  primary,
+});
+export type StoredDatabase = Type.Static<typeof StoredDatabase>;
+
+/** A stored database together with the contents of its current copy. */
+export const DatabaseRecord = Type.Object({
+  ...identity,
+  ...DatabaseContents.properties,
   /** Present while it runs as three replicas under Patroni. `volume` is then per replica, and `image` is the base of theirs. */
   ha: Type.Optional(HighAvailability),
-  createdAt: Timestamp,
 });
 export type DatabaseRecord = Type.Static<typeof DatabaseRecord>;
 
@@ -103,6 +124,9 @@ export type RecoveryRange = Type.Static<typeof RecoveryRange>;
 export const Database = Type.Object(
   {
     ...DatabaseRecord.properties,
+    oldCopies: Type.Array(OldCopy, {
+      description: 'Those of its volume, such as the data from before an import or an upgrade.',
+    }),
     health: Health,
     status: Type.Enum(['active', 'busy', 'removed'], {
       description: '`busy`: the operation `operationId` is running. `removed`: only the data and the password exist.',
@@ -171,9 +195,6 @@ export const DatabaseRequest = requestBody(
     engine: DatabaseEngine,
     ...choice,
     cluster: Type.Optional(Name),
-    volume: Type.Optional(
-      Type.String({ ...AppName, description: 'A kept volume of the removed database to start on.' }),
-    ),
     ...Type.Pick(VersionSpec, ['memoryBytes', 'constraints']).properties,
     ...standbySettings,
     ha: Type.Optional(ha),
@@ -222,7 +243,6 @@ export const databaseCommands = [
   databaseCommand('database.create', {
     engine: DatabaseEngine,
     image,
-    volume: Type.Optional(AppName),
     ...adoption,
     pgdata: DatabaseData.properties.pgdata,
     encryptedPassword: SecretVersionRecord.properties.encrypted,

@@ -6,7 +6,7 @@ import { StackPlan, stackDeployFields } from '../stacks/stack.ts';
 import { deployOptions } from '../stacks/stack-options.ts';
 import { acceptedRisks } from '../stacks/stack-review.ts';
 import { ComposeSource } from '../stacks/stack-source.ts';
-import { CopyId, DockerVolumeName } from '../storage/volume.ts';
+import { CopyId, DockerVolumeName } from '../storage/old-copy.ts';
 
 const closed = { additionalProperties: false } as const;
 const ITEMS_MAX = 256;

@@ -1,13 +1,15 @@
 import Type from 'typebox';
 import { limits } from '../../limits.ts';
 import { BackupId, RestoredData } from '../data/backups/stored-data.ts';
-import { AppName, Bytes, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
+import { DatabaseContents } from '../data/database.ts';
+import { AppName, HostIdSchema, Name, OperationIdSchema, Timestamp, VolumeName } from '../foundation/common.ts';
 import { codedDetail } from '../foundation/message.ts';
 import { command, PARTIAL_UPDATE, requestBody } from '../foundation/request.ts';
 import { VolumeSharing } from '../workloads/version.ts';
+import { CopyId, CopyPlace, DockerVolumeName, OldCopy } from './old-copy.ts';
+import { standbySettings } from './standby-settings.ts';
 import { DriverName, PluginRequest, StoredPlugin } from './volume-plugin.ts';
 
-export const DockerVolumeName = Type.String({ pattern: '^[a-zA-Z0-9][a-zA-Z0-9_.-]+$', maxLength: 255 });
 const hostChoice = (description: string) => Type.String({ minLength: 1, maxLength: 128, description });
 
 export const NfsShare = Type.Object(
@@ -28,30 +30,6 @@ export const NfsShare = Type.Object(
   { additionalProperties: false },
 );
 export type NfsShare = Type.Static<typeof NfsShare>;
-
-export const CopyId = Type.String({ pattern: '^[0-9A-Z]{26}$' });
-export const standbyIntervalsMs = { min: 10_000, max: 86_400_000 } as const;
-
-export const standbySettings = {
-  standbyIntervalMs: Type.Optional(
-    Type.Integer({
-      minimum: 0,
-      maximum: standbyIntervalsMs.max,
-      description: 'Keeps a copy on another host, and updates it this often. At least 10 s, or 0 to turn it off.',
-    }),
-  ),
-  autoFailover: Type.Optional(
-    Type.Boolean({
-      description:
-        'Starts the replicas on the standby when the host is lost. Needs three members. A host that thaws from a freeze can still acknowledge writes for some seconds, which are lost.',
-    }),
-  ),
-  failoverDelayMs: Type.Optional(
-    Type.Integer({
-      description: 'How long an automatic failover waits for the host. From 30 s to 24 h. Default: 120 s.',
-    }),
-  ),
-};
 
 /** How a backup makes the data of a volume consistent. */
 export const backupPreparation = {
@@ -111,85 +89,118 @@ export const VolumeRecord = Type.Object({
 });
 export type VolumeRecord = Type.Static<typeof VolumeRecord>;
 
-/** One Docker volume that holds, or held, the data of a volume. */
-export const VolumeCopy = Type.Object({
+/** What a copy has in every state. */
+export const CopyFacts = Type.Object({
   stack: Name,
   volume: VolumeName,
-  /** A ULID. The Docker volume carries it as a label, unless it was adopted. */
+  /** A ULID. The Docker volume carries it as a label, unless it was adopted or has a `labelId`. */
   id: CopyId,
-  hostId: HostIdSchema,
-  hostName: Name,
-  dockerName: DockerVolumeName,
-  /** Grows with every move and restore. 0 means that the copy is still being filled, is a standby, or was deleted. */
-  generation: Type.Integer({ minimum: 0 }),
-  /** The operation that created the copy. */
+  /** Present if the Docker volume was created for another copy, from which this one has taken it over. */
+  labelId: Type.Optional(CopyId),
+  ...CopyPlace.properties,
+  /** The operation that created the copy, or made it current. */
   operationId: Type.Optional(OperationIdSchema),
-  /**
-   * On the target of a move, until the switch: the source has `stopped` its containers, or they may be `starting` here. Only the
-   * source writes this. It has no effect once the copy has expired, or the move has ended.
-   */
-  handover: Type.Optional(Type.Enum(['stopped', 'starting'])),
-  /** True while there is nothing to keep: the copy is empty, and is for an image's `VOLUME` or an app that has not started. */
-  isDisposable: Type.Optional(Type.Boolean()),
   isAdopted: Type.Optional(Type.Boolean()),
   /** True if it came with an adopted project. A mesh admin has chosen it, so its team needs no grant. */
   isFromHost: Type.Optional(Type.Boolean()),
-  /** Present if the Docker volume stands for this directory of its host. Shoal never deletes it, and copies no files to it. */
-  directory: Type.Optional(Type.String({ maxLength: 1_024 })),
   /** True if its host no longer finds the Docker volume. */
   isMissing: Type.Optional(Type.Boolean()),
-  sizeBytes: Type.Optional(Bytes),
-  /** When the copy stopped being disposable. */
-  keptSince: Type.Optional(Timestamp),
+  /** When a file last changed, by its host's clock. It is recorded only while the volume has a second history. */
+  writtenAt: Type.Optional(Timestamp),
   /** When the volume was reset. The copy that replaces this one inherits it. Default: when the volume was created. */
   dataSince: Type.Optional(Timestamp),
   /** The first copy of the data that moves, standbys and failovers have passed on to this one. Default: its own id. */
   originId: Type.Optional(CopyId),
-  /** When its host deletes the copy. */
-  expiresAt: Type.Optional(Timestamp),
-  /** True if the copy was current when its volume was deleted. */
-  wasCurrent: Type.Optional(Type.Boolean()),
-  /** Present if the copy only stands for the data of the mesh that this one was restored from. Without a `source`, no backup has that. */
-  awaited: Type.Optional(Type.Object({ source: Type.Optional(Type.Object({ backup: BackupId, data: RestoredData })) })),
-  /** Present on both copies of a standby. One is finished, and the other receives the next update. Only their host writes this. */
-  standby: Type.Optional(
-    Type.Object({
-      /** Orders the updates without a clock. Copies that were taken in one pause have the same number. */
-      sequence: Type.Integer({ minimum: 0 }),
-      finished: Type.Optional(
-        Type.Object({
-          takenAt: Timestamp,
-          /** The copy from which it was taken. */
-          sourceId: CopyId,
-          isEmpty: Type.Boolean(),
-          /** True if the source's host knew that it must stop its writers when it loses the majority. */
-          isFenced: Type.Boolean(),
-          pausedMs: Type.Optional(Type.Integer({ minimum: 0 })),
-        }),
-      ),
-      /** True if it is kept as an old copy, because its data may exist nowhere else. */
-      isRetired: Type.Optional(Type.Boolean()),
-    }),
-  ),
+  /** Present if it holds the data of a database. The current copy decides which server runs. */
+  database: Type.Optional(DatabaseContents),
+  /** When a failover replaced the copy. */
+  failedOverAt: Type.Optional(Timestamp),
+});
+export type CopyFacts = Type.Static<typeof CopyFacts>;
+
+const copyIn = <State extends string, Fields extends Type.TProperties>(state: State, fields: Fields) =>
+  Type.Object({ ...CopyFacts.properties, state: Type.Literal(state), ...fields });
+
+const standbyHealth = {
   /** On a current copy, why its standby is not updated. On a standby, why it is not promoted automatically. */
   standbyProblem: Type.Optional(Type.Object({ detail: Type.String({ maxLength: 1_024 }), codedDetail })),
   /** The `takenAt` of a standby that this copy's host has seen become stale. It outlasts a restart of all agents. */
   staleStandbyAt: Type.Optional(Timestamp),
-  /** When a failover replaced the copy. */
-  failedOverAt: Type.Optional(Timestamp),
+};
+
+/** An operation is filling it. No container has started on it. */
+const FillingCopy = copyIn('filling', {
+  operationId: OperationIdSchema,
+  /** On the target of a move: the source has `stopped` its containers, or they may be `starting` here. Only the source writes this. */
+  handover: Type.Optional(Type.Enum(['stopped', 'starting'])),
 });
+export type FillingCopy = Type.Static<typeof FillingCopy>;
+
+/** One of the two copies of a standby. One is finished, and the other receives the next update. */
+const StandbyCopy = copyIn('standby', {
+  standby: Type.Object({
+    /** Orders the updates without a clock. Copies that were taken in one pause have the same number. */
+    sequence: Type.Integer({ minimum: 0 }),
+    finished: Type.Optional(
+      Type.Object({
+        takenAt: Timestamp,
+        /** The copy from which it was taken. */
+        sourceId: CopyId,
+        isEmpty: Type.Boolean(),
+        /** True if the source's host knew that it must stop its writers when it loses the majority. */
+        isFenced: Type.Boolean(),
+        pausedMs: Type.Optional(Type.Integer({ minimum: 0 })),
+      }),
+    ),
+  }),
+  ...standbyHealth,
+});
+export type StandbyCopy = Type.Static<typeof StandbyCopy>;
+
+/** Containers may have written to it. The active copy with the highest generation is current. */
+const ActiveCopy = copyIn('active', {
+  generation: Type.Integer({ minimum: 1 }),
+  /** True while there is nothing to keep: the copy is empty, and is for an image's `VOLUME` or an app that has not started. */
+  isDisposable: Type.Optional(Type.Boolean()),
+  /** When the copy stopped being disposable. */
+  keptSince: Type.Optional(Timestamp),
+  /** Present if the copy only stands for the data of the mesh that this one was restored from. Without a `source`, no backup has that. */
+  awaited: Type.Optional(Type.Object({ source: Type.Optional(Type.Object({ backup: BackupId, data: RestoredData })) })),
+  /** Its host has agreed that this operation replaces the copy, and has started no container on it since. */
+  confirmedFor: Type.Optional(OperationIdSchema),
+  /** True if its host found a writer running on it after it was replaced. */
+  hadWriter: Type.Optional(Type.Boolean()),
+  ...standbyHealth,
+});
+export type ActiveCopy = Type.Static<typeof ActiveCopy>;
+
+/** Its own host has confirmed that it was replaced. */
+const RetiredCopy = copyIn('retired', {
+  /** Absent if it was a standby. */
+  generation: Type.Optional(ActiveCopy.properties.generation),
+  /** When its host deletes it. Without this, it stays until a user deletes it. */
+  expiresAt: Type.Optional(Timestamp),
+});
+export type RetiredCopy = Type.Static<typeof RetiredCopy>;
+
+/** Its host removes the Docker volume, and then the record. */
+const DeletedCopy = copyIn('deleted', {
+  /** True if the copy was current when its volume was deleted. */
+  wasCurrent: Type.Optional(Type.Boolean()),
+});
+
+/** One Docker volume that holds, or held, the data of a volume. */
+export const VolumeCopy = Type.Union([FillingCopy, StandbyCopy, ActiveCopy, RetiredCopy, DeletedCopy]);
 export type VolumeCopy = Type.Static<typeof VolumeCopy>;
 
 /** A deleted volume and its current copy, as they were before the deletion. */
 export const VolumeDeletion = Type.Object({
   volume: VolumeRecord,
-  copy: Type.Optional(VolumeCopy),
+  copy: Type.Optional(ActiveCopy),
   /** The uids of the apps that began to use the name after they saw the deletion, and therefore expect a new volume. */
   seenBy: Type.Array(Type.String({ maxLength: 64 }), { maxItems: limits.appsPerStack }),
 });
 export type VolumeDeletion = Type.Static<typeof VolumeDeletion>;
-
-const place = Type.Pick(VolumeCopy, ['hostId', 'hostName', 'dockerName', 'directory', 'sizeBytes']);
 
 const StandbyStatus = Type.Object({
   state: Type.Union([Type.Literal('pending'), Type.Literal('current'), Type.Literal('stale')], {
@@ -215,7 +226,7 @@ export const Volume = Type.Object(
   {
     ...Type.Omit(VolumeRecord, ['isAutomatic', 'plannedHostId', 'plugin']).properties,
     plugin: Type.Optional(Type.Object({ driver: DriverName, hasOptions: Type.Boolean() })),
-    ...Type.Partial(place).properties,
+    ...Type.Partial(CopyPlace).properties,
     status: Type.Union(
       [
         Type.Literal('unplaced'),
@@ -240,8 +251,7 @@ export const Volume = Type.Object(
     operationId: Type.Optional(OperationIdSchema),
     /** The apps that mount the volume. */
     users: Type.Array(Type.Object({ app: AppName, target: Type.String(), readOnly: Type.Boolean() })),
-    /** Copies that are no longer current. One without `expiresAt` is kept until a user deletes it. */
-    oldCopies: Type.Array(Type.Object({ id: CopyId, ...place.properties, expiresAt: VolumeCopy.properties.expiresAt })),
+    oldCopies: Type.Array(OldCopy),
     /** Present if the volume has a standby, by its own settings or by those of a volume that it belongs with. */
     standby: Type.Optional(StandbyStatus),
     lastBackupAt: Type.Optional(Timestamp),
@@ -268,6 +278,10 @@ export const VolumeResetRequest = requestBody('VolumeResetRequest', {
   to: Type.Optional(hostChoice("Default: the volume's host if it is alive, otherwise a host that can run its apps.")),
 });
 
+export const OldCopyConversion = requestBody('OldCopyConversion', {
+  name: Type.String({ ...AppName, description: 'The name of the new volume, in the same stack.' }),
+});
+
 const volume = { stack: Name, volume: VolumeName };
 
 export const volumeCommands = [
@@ -282,4 +296,7 @@ export const volumeCommands = [
   command('volume.delete', volume),
   command('volume.move', { ...volume, toHostId: HostIdSchema, drainId: Type.Optional(OperationIdSchema) }),
   command('volume.reset', { ...volume, toHostId: HostIdSchema }),
+  command('volume.switch', { ...volume, copy: CopyId }),
+  command('volume-copy.delete', { ...volume, copy: CopyId }),
+  command('volume-copy.convert', { ...volume, copy: CopyId, name: AppName }),
 ] as const;

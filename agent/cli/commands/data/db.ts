@@ -16,6 +16,7 @@ import { linkedTargetsOf } from '../../view/database-links.ts';
 import { formatAge, formatBytes } from '../../view/format.ts';
 import { fetchProblems, problemLines } from '../../view/problems.ts';
 import { type Column, fieldLines, tableLines } from '../../view/table.ts';
+import { oldCopyText } from '../storage/old-copies.ts';
 import { explainFailover, type StandbyFlags, standbyOfFlags, withStandbyFlags } from '../storage/volume-standbys.ts';
 import { addAccessCommands } from './db-access.ts';
 import { addDumpCommands } from './db-dumps.ts';
@@ -29,7 +30,6 @@ interface ImageFlags extends DetachFlag {
 interface CreateFlags extends ImageFlags, StandbyFlags {
   readonly engine: DatabaseEngine;
   readonly cluster?: string;
-  readonly volume?: string;
   readonly ha?: boolean;
   readonly memory?: number;
   readonly constraint?: readonly string[];
@@ -58,8 +58,7 @@ function addDb(program: Command, handle: Handle): void {
     .option('--ha', 'PostgreSQL only: run three replicas with synchronous replication and automatic failover')
     .option('--cluster <name>', 'Cluster to run in')
     .addOption(option('--memory <size>', 'Memory limit', parseMemory))
-    .addOption(repeatable('--constraint <rule>', 'Require a host label, such as disk==ssd', parseConstraint))
-    .option('--volume <name>', 'Start a removed database on one of its kept volumes');
+    .addOption(repeatable('--constraint <rule>', 'Require a host label, such as disk==ssd', parseConstraint));
   handle(withImageFlags(withStandbyFlags(create)), createDatabase);
   const adopt = db
     .command('adopt')
@@ -76,7 +75,7 @@ function addDb(program: Command, handle: Handle): void {
   addAccessCommands(onDatabase, handle);
   addLinkCommands(db, handle);
   addDumpCommands(db, handle);
-  const upgrade = onDatabase('upgrade', 'Move to a new major version by dump and import, and keep the old volume');
+  const upgrade = onDatabase('upgrade', 'Move to a new major version by dump and import, and keep the old data');
   handle(withConfirmFlags(withImageFlags(upgrade)), upgradeDatabase);
   const convert = onDatabase('ha', 'Convert PostgreSQL to three replicas with automatic failover, or back')
     .option('--off', 'Return to a single server, with the data of the primary')
@@ -92,7 +91,7 @@ const nameOf = ({ stack, name }: Pick<Database, 'stack' | 'name'>): string => `$
 async function createDatabase(session: Session, flags: CreateFlags, args: readonly string[]): Promise<void> {
   const [text] = positionals(args);
   const { stack, database: name } = parseDatabase(text);
-  const { engine, version, image, cluster, volume, ha, memory: memoryBytes } = flags;
+  const { engine, version, image, cluster, ha, memory: memoryBytes } = flags;
   const constraints = flags.constraint?.length ? flags.constraint.map((rule) => parseConstraint(rule)) : undefined;
   const body = {
     name,
@@ -100,7 +99,6 @@ async function createDatabase(session: Session, flags: CreateFlags, args: readon
     version,
     image,
     cluster,
-    volume,
     ha,
     memoryBytes,
     constraints,
@@ -140,7 +138,7 @@ async function listDatabases(session: Session, _flags: object, [text]: readonly 
       { title: 'NOTE', cell: noteOf },
       {
         title: 'VOLUME',
-        cell: ({ volume, keptVolumes: { length } }) => (length > 0 ? `${volume} (+${length} kept)` : volume),
+        cell: ({ volume, oldCopies: { length } }) => (length > 0 ? `${volume} (+${length} old)` : volume),
       },
       { title: 'AGE', cell: ({ createdAt }) => formatAge(createdAt, Date.now()) },
     ],
@@ -187,7 +185,7 @@ async function showDatabase(
   const stats = await api.call('getDatabaseStats', { params });
   const lastBackup = await fetchLastBackup(api, database.stack, database.name);
   if (session.options.json === true) return session.json({ ...database, stats, links, problems, lastBackup });
-  const { engine, version, health, keptVolumes } = database;
+  const { engine, version, health, oldCopies } = database;
   const fields = [
     ['database', nameOf(database)],
     ['engine', `${databaseEngines[engine].label} ${version} (${database.image})`],
@@ -201,23 +199,15 @@ async function showDatabase(
     ['size', stats.sizeBytes === undefined ? undefined : formatBytes(stats.sizeBytes)],
     ['connections', stats.maxConnections ? `${stats.connections} of ${stats.maxConnections}` : stats.problem?.detail],
     ['volume', database.volume],
+    ...oldCopies.map((copy) => ['old copy', oldCopyText(copy)] as const),
     ['restorable', database.recovery && recoveryText(database.recovery)],
     ['last backup', lastBackupText(lastBackup)],
     ['linked to', linkedTargetsOf(links) || undefined],
   ] as const;
-  const kept = tableLines(
-    [
-      { title: 'KEPT VOLUME', cell: ({ volume }) => volume },
-      { title: 'IMAGE', cell: ({ image }) => image },
-    ],
-    keptVolumes,
-    session.paint,
-  );
   session.lines([
     ...problemLines(problems, session.paint),
     ...fieldLines(fields, session.paint),
     ...(stats.replicas.length === 0 ? [] : ['', ...tableLines(replicaColumns, stats.replicas, session.paint)]),
-    ...(keptVolumes.length === 0 ? [] : ['', ...kept]),
   ]);
 }
 
@@ -234,7 +224,7 @@ async function upgradeDatabase(
   await confirm(session, flags, text, `Clients cannot connect to ${text} while its data is copied.`);
   const response = await (await session.api()).send('upgradeDatabase', { params, body: { version, image } });
   await followOperation(session, flags, response, '');
-  if (flags.detach !== true) session.info(`the old volume is kept; shoal db show ${text} lists it`);
+  if (flags.detach !== true) session.info(`the old data is kept as an old copy; shoal db show ${text} lists it`);
 }
 
 async function convertDatabase(
@@ -263,8 +253,8 @@ async function removeDatabase(
   const [text] = positionals(args);
   const params = parseDatabase(text);
   const api = await session.api();
-  const { engine, volume, keptVolumes } = await api.call('getDatabase', { params });
-  const volumes = [volume, ...keptVolumes.map((kept) => kept.volume)].join(', ');
+  const { engine, volume, oldCopies } = await api.call('getDatabase', { params });
+  const volumes = oldCopies.length > 0 ? `${volume}, with its old copies` : volume;
   const loss = flags.volumes ? `, and deletes its data for good: ${volumes}.` : '. Its data and its password are kept.';
   await confirm(session, flags, text, `This removes the database ${text}${loss}`);
   await followOperation(

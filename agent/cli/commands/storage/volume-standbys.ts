@@ -1,13 +1,12 @@
 import type { Command } from 'commander';
 import { formatMessage, msg } from '../../../../protocol/messages/message.ts';
-import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
 import { usageError } from '../../cli-error.ts';
 import { type Handle, positionals } from '../../command-module.ts';
 import { type ConfirmFlags, confirm, withConfirmFlags } from '../../flags/confirm.ts';
 import { type DetachFlag, followOperation, withDetachFlag } from '../../flags/detach.ts';
 import { option } from '../../flags/option.ts';
-import { parseAppName, parseDuration } from '../../parse/values.ts';
+import { parseDuration } from '../../parse/values.ts';
 import { parseVolumeName } from '../../parse/volume.ts';
 import type { Session } from '../../session.ts';
 import { formatAge } from '../../view/format.ts';
@@ -82,40 +81,4 @@ async function failOver(session: Session, flags: ConfirmFlags & DetachFlag, args
     if (status !== 'ready' && (flags.yes ?? flags.confirm)) session.info(consequence);
   }
   await followOperation(session, flags, await api.send('failOverVolume', { params, body: {} }), '');
-}
-
-async function findOldCopy(session: Session, text: string, wanted: string) {
-  const params = parseVolumeName(text);
-  const { oldCopies }: Volume = await (await session.api()).call('getVolume', { params });
-  const [copy, other] = oldCopies.filter(({ id, hostName }) => ['', id, hostName].includes(wanted));
-  const next = `shoal volume show ${text}`;
-  if (copy === undefined) throw usageError(`${text} has no ${wanted ? `old copy '${wanted}'` : 'old copies'}`, next);
-  if (other !== undefined) throw usageError(`${text} has several old copies; give the id of one`, next);
-  return { hostName: copy.hostName, params: { ...params, copy: copy.id } };
-}
-
-/** Turns an old copy, which `source` names as `VOLUME` or `VOLUME:COPY`, into a new volume of the same stack. */
-export async function convertOldCopy(session: Session, text: string, source: string): Promise<void> {
-  const { stack, volume } = parseVolumeName(text);
-  const name = parseAppName(volume, 'volume');
-  const [, from = '', wanted = ''] = /^([^:]*):?(.*)$/.exec(source) ?? [];
-  const path = from.includes('/') ? from : `${stack}/${from}`;
-  if (parseVolumeName(path).stack !== stack)
-    throw usageError(`--from-old-copy must name a volume in the stack ${stack}`);
-  const { params, hostName } = await findOldCopy(session, path, wanted);
-  await (await session.api()).call('convertOldCopy', { params, body: { name } });
-  session.done(`the old copy on ${hostName} is now the volume ${params.stack}/${name}`);
-}
-
-/** Deletes an old copy. `wanted` is its id or its host, or empty if the volume has only one. */
-export async function removeOldCopy(
-  session: Session,
-  flags: ConfirmFlags,
-  text: string,
-  wanted: string,
-): Promise<void> {
-  const { params, hostName } = await findOldCopy(session, text, wanted);
-  await confirm(session, flags, text, `This permanently deletes the old copy of ${text} on ${hostName}.`);
-  await (await session.api()).call('deleteOldCopy', { params });
-  session.done(`old copy of ${text} on ${hostName} removed`);
 }

@@ -27,11 +27,10 @@ import {
   volumeProblems,
 } from '../../view/volumes.ts';
 import { addTarCommands } from '../data/backup-files.ts';
+import { addSwitchCommand, convertOldCopy, oldCopyText, removeOldCopy } from './old-copies.ts';
 import {
   addStandbyCommands,
-  convertOldCopy,
   explainFailover,
-  removeOldCopy,
   type StandbyFlags,
   standbyOfFlags,
   withStandbyFlags,
@@ -129,9 +128,10 @@ function addVolume(program: Command, handle: Handle): void {
   handle(withConfirmFlags(withDetachFlag(reset)), resetVolume);
   const remove = subcommand('rm', 'Delete a volume that no app uses, with its data').option(
     '--old-copy [copy]',
-    'Delete only an old copy, which a failover, move, restore or reset has replaced; give its id or host if there are several',
+    'Delete only an old copy, such as the data from before a failover, restore or import; give its id or host if there are several',
   );
   handle(withConfirmFlags(remove), removeVolume);
+  addSwitchCommand(volume, handle);
   addStandbyCommands(volume, handle);
   addTarCommands(volume, handle);
 }
@@ -166,13 +166,6 @@ async function listVolumes(
     'no volumes',
   );
   for (const problem of volumeProblems(volumes)) session.info(`warning: ${problem}`);
-}
-
-function oldCopyText(copy: Volume['oldCopies'][number]): string {
-  const until = `kept until ${copy.expiresAt ?? 'you delete it'}`;
-  return [`${copy.dockerName} on ${copy.hostName}`, sizeOf(copy), until, copy.id && `id ${copy.id}`]
-    .filter(Boolean)
-    .join(', ');
 }
 
 async function showVolume(session: Session, _flags: object, args: readonly string[]): Promise<void> {

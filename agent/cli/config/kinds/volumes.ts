@@ -22,9 +22,7 @@ interface Place {
 
 const databaseOf = async ({ stack, name }: Volume, mesh: Mesh) =>
   (await mesh.list('listDatabases')).find(
-    (each) =>
-      each.stack === stack &&
-      ([each.volume, `${each.volume}-etcd`].includes(name) || each.keptVolumes.some(({ volume }) => volume === name)),
+    (each) => each.stack === stack && [each.volume, `${each.volume}-etcd`].includes(name),
   );
 
 /** Replicas and images create these by themselves. */
@@ -108,8 +106,7 @@ const settingsIn = (place: Place): Kind =>
 
 async function volumeOmissions(volume: Volume, of: Stack, mesh: Mesh): Promise<string[]> {
   const database = await databaseOf(volume, mesh);
-  if (database && (database.status === 'removed' || database.keptVolumes.some((kept) => kept.volume === volume.name)))
-    return [`all of it, because it has the old data of database ${database.name}`];
+  if (database?.status === 'removed') return [`all of it, because it has the old data of database ${database.name}`];
   const { backup, backupMode, backupCommand, standbyIntervalMs } = volume;
   const hasSettings = (backup ?? backupMode ?? backupCommand) !== undefined || standbyIntervalMs;
   if (hasSettings && isLeftOver(ofSource, volume) && (await ofSource.nameOf(volume, of, mesh)))

@@ -15,7 +15,12 @@ import {
   stackDataOf,
   type VolumeRef,
 } from '../../../stacks/deploys/core/stack-data.ts';
-import { databaseOperationOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import {
+  contentsOf,
+  databaseOperationOf,
+  readDatabase,
+  singleServerOf,
+} from '../../../storage/volumes/core/database-owners.ts';
 import { linkedVolumes } from '../../../storage/volumes/core/mounts.ts';
 import { volumeLockOf } from '../../../storage/volumes/core/operations.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
@@ -35,22 +40,16 @@ export type BackupOrder = BackupInput & {
 export type PlannedVolume = StackVolume & VolumeRef & { readonly origin: BackupOrigin };
 
 /** Returns what a backup of a stack would have now. `unknown` lists the names in `only` that have no data. */
-export function planStackBackup(
-  view: CatalogView,
-  stack: string,
-  { only, cause, isOfMeshBackup, replaced }: BackupOrder,
-) {
+export function planStackBackup(view: CatalogView, stack: string, { only, cause, replaced }: BackupOrder) {
   const data = stackDataOf(view, stack);
   const ofRestore = replaced?.flatMap((each) => {
-    const { volumes, retired } = each.stack === stack ? data : stackDataOf(view, each.stack);
-    return [...volumes, ...retired].filter(({ volume }) => keyOfVolume(volume) === keyOfVolume(each));
+    const { volumes } = each.stack === stack ? data : stackDataOf(view, each.stack);
+    return volumes.filter(({ volume }) => keyOfVolume(volume) === keyOfVolume(each));
   });
-  const all = (ofRestore ?? [...data.volumes, ...(only || isOfMeshBackup ? data.retired : [])]).map(
-    (each): PlannedVolume => {
-      const { stack, name } = each.volume;
-      return { ...each, stack, name, origin: backupOriginOf(view, stack) };
-    },
-  );
+  const all = (ofRestore ?? data.volumes).map((each): PlannedVolume => {
+    const { stack, name } = each.volume;
+    return { ...each, stack, name, origin: backupOriginOf(view, stack) };
+  });
   const wanted = all.filter(({ isOptedOut }) => !isOptedOut || cause === 'restore' || cause === 'fork');
   const { selected, unknown } = only ? selectParts(view, stack, all, only) : { selected: wanted, unknown: [] };
   const deploy = currentDeployOf(view, stack);
@@ -92,13 +91,14 @@ export const hasNewPrimary = (view: CatalogView, { database }: PlannedVolume): b
   database?.ha !== undefined &&
   readDatabase(view, database.stack, database.name)?.ha?.primary?.since !== database.ha.primary?.since;
 
-/** Lists the volumes of a backup whose database has switched to other data since, or is doing so. */
+/** Lists the volumes of a backup whose database needs another server by now, or is switching to other data. */
 export const switchedDatabases = (view: CatalogView, { volumes }: BackupRecord): BackedUpVolume[] =>
   volumes.filter(({ stack, name, database }) => {
     const now = database && readDatabase(view, stack, database.name);
-    return (
-      now && (now.volume !== name || now.version !== database.version || databaseOperationOf(view, now)?.isCommitted)
-    );
+    if (database === undefined || now === undefined) return false;
+    const isSame =
+      now.volume === name && now.version === database.version && now.databaseName === database.databaseName;
+    return !isSame || databaseOperationOf(view, now)?.isCommitted;
   });
 
 /** Splits items into sets. Two items are in one set if a chain of shared keys joins them. */
@@ -148,7 +148,7 @@ export function describePlanned(of: string, { stack, name, volume, copy, databas
     hostName: copy.hostName,
     settings,
     ...(database && {
-      database: { name: database.name, engine: database.engine, version: database.version, image: database.image },
+      database: singleServerOf(contentsOf(database)),
     }),
   };
 }

@@ -3,14 +3,15 @@ import { fromDetail, type Message, msg } from '../../../../protocol/messages/mes
 import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { RestoredData } from '../../../../protocol/schemas/data/backups/stored-data.ts';
 import type { OperationRecord } from '../../../../protocol/schemas/foundation/operation.ts';
-import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import type { ActiveCopy, VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { isAsleep } from '../../../../protocol/sleep.ts';
 import { RecordIndex } from '../../../foundation/catalog/record-index.ts';
 import { operationRecords } from '../../../foundation/catalog/records.ts';
 import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { type Result, watch } from '../../../foundation/lib/controllers/controller.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
-import { copyKey, currentCopy, isCurrent, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
+import { currentCopy, isActive, isCurrent, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
+import { changeCopies } from '../../../storage/volumes/core/copy-writes.ts';
 import { isContainerOf, linkedVolumes, usesOfAll } from '../../../storage/volumes/core/mounts.ts';
 import { isVolumeWork, volumesOf } from '../../../storage/volumes/core/operations.ts';
 import { copyRecords, stewardKeyOf } from '../../../storage/volumes/records.ts';
@@ -25,7 +26,7 @@ const RETRY_MS = { first: 10_000, max: 30 * 60_000 };
 const MOVE_RETRY_MS = 5 * 60_000;
 const HOSTS_NAMED_MAX = 3;
 
-type PendingCopy = VolumeCopy & { readonly backup: string; readonly data: RestoredData };
+type PendingCopy = ActiveCopy & { readonly backup: string; readonly data: RestoredData };
 
 /** What happens next to volumes that replicas mount together. */
 type Step =
@@ -52,7 +53,9 @@ export class VolumeRestorer {
   constructor(deps: MeshRestoreDeps) {
     this.#deps = deps;
     const { catalog, controllers, runningOperations, hostChanges } = deps;
-    this.#byStack = new RecordIndex(catalog, copyRecords.prefix(), (copy) => (copy.awaited ? [copy.stack] : []));
+    this.#byStack = new RecordIndex(catalog, copyRecords.prefix(), (copy) =>
+      isActive(copy) && copy.awaited ? [copy.stack] : [],
+    );
     this.#operations = new RecordIndex(catalog, operationRecords.prefix(), (operation) =>
       isVolumeWork(operation) ? volumesOf(operation).map((name) => `${operation.stack}/${name}`) : [],
     );
@@ -74,16 +77,15 @@ export class VolumeRestorer {
   }
 
   /** Lists the placeholders of one stack or of all stacks. Those of volumes that are mounted together form one unit. */
-  units(only?: string): VolumeCopy[][] {
+  units(only?: string): ActiveCopy[][] {
     return (only === undefined ? this.#byStack.terms().sort() : [only]).flatMap((stack) => {
-      // The generation of a deleted volume is 0, and its deletion can still be undone.
-      const placeholders = this.#byStack.get(stack).flatMap(({ value }) => (value.generation > 0 ? value : []));
+      const placeholders = this.#byStack.get(stack).flatMap(({ value }) => (isActive(value) ? value : []));
       const firstOf = ({ volume }: VolumeCopy) => linkedVolumes(this.#deps.records, stack, volume).sort()[0];
       return [...Map.groupBy(placeholders, firstOf).values()];
     });
   }
 
-  async nextStep(unit: readonly VolumeCopy[], signal: AbortSignal): Promise<Step> {
+  async nextStep(unit: readonly ActiveCopy[], signal: AbortSignal): Promise<Step> {
     const { records, clock } = this.#deps;
     const operations = unit.flatMap((copy) => this.#lastOperationOn(copy) ?? []);
     if (operations.some(({ state }) => state === 'running')) return { kind: 'busy' };
@@ -173,7 +175,7 @@ export class VolumeRestorer {
       const replaced = step.kind === 'done' ? unit.filter((copy) => !isCurrent(records, copy)) : [];
       if (replaced.length === 0) continue;
       await steward.change(stewardKeyOf(stack), () =>
-        replaced.flatMap((copy) => (isCurrent(records, copy) ? [] : { key: copyKey(copy), value: undefined })),
+        replaced.flatMap((copy) => (isCurrent(records, copy) ? [] : changeCopies(records, { do: 'release', copy }))),
       );
       for (const { id } of replaced) this.#attempts.delete(id);
     }

@@ -11,8 +11,8 @@ import type { CatalogRecord } from '../../../foundation/mesh/core/records/record
 import { readOperation } from '../../../foundation/operations/core/lifecycle.ts';
 import { defineHostTask, type TaskContext } from '../../../foundation/operations/host-tasks.ts';
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
-import { copiesOf, copyKey, expiry, isCurrent } from '../../../storage/volumes/core/copies.ts';
-import { isUnfinished } from '../../../storage/volumes/core/expired-copies.ts';
+import { copiesOf, copyKey, isCurrent } from '../../../storage/volumes/core/copies.ts';
+import { type CopyChange, changeCopies } from '../../../storage/volumes/core/copy-writes.ts';
 import type { DataHost } from '../../../storage/volumes/data-host.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { requireDiskSpace } from '../places/deps.ts';
@@ -45,11 +45,11 @@ function recordsOfRestore(deps: RestoreDeps, restore: RestoreRecord): CatalogRec
 
 /** Deletes the copies that the restore has filled on a host, unless they may become current. */
 async function discard(deps: RestoreDeps, { restore, host }: Share): Promise<undefined> {
-  const unfinished = copiesOfTargets(deps, restore).filter(
-    (copy) => copy.operationId === restore.id && copy.hostId === host.hostId && isUnfinished(copy),
-  );
-  if (unfinished.length > 0 && !restore.isCommitted)
-    await deps.volumeHost.write(unfinished.map((copy) => expiry(copy, deps.clock.nowMs())));
+  const changes = copiesOfTargets(deps, restore)
+    .filter((copy) => copy.operationId === restore.id && copy.hostId === host.hostId)
+    .map((copy): CopyChange => ({ do: 'discard', copy }));
+  const writes = restore.isCommitted ? [] : changeCopies(deps.records, ...changes);
+  if (writes.length > 0) await deps.volumeHost.write(writes);
 }
 
 /** Fills new copies, and returns their ids. @throws ShoalError disk-full, and the errors of places */
@@ -72,7 +72,7 @@ async function fill(deps: RestoreDeps, share: Share): Promise<string[]> {
         await place.fill(ref, { host, dockerName: copy.dockerName }, { signal, onProgress });
       } catch (error) {
         // The next place needs an empty copy.
-        await deps.volumeHost.write([expiry(copy, deps.clock.nowMs())]);
+        await deps.volumeHost.write(changeCopies(deps.records, { do: 'discard', copy }));
         throw error;
       }
       return copy;
@@ -85,12 +85,12 @@ async function fill(deps: RestoreDeps, share: Share): Promise<string[]> {
   return copyIds;
 }
 
-/** Asks Docker that nothing uses the current copies. The host's start guard keeps it so, because it now has the operation's record. */
+/** Asks Docker that nothing uses the current copies, and confirms their switch. The host's start guard keeps it so, because it now has the operation's record. */
 async function confirmStop(deps: RestoreDeps, { restore, host, signal }: Share): Promise<undefined> {
   const current = copiesOfTargets(deps, restore).filter(
     (copy) => copy.hostId === host.hostId && isCurrent(deps.records, copy),
   );
-  for (const copy of current) await host.localCopies.whileStopped([copy], signal, async () => {});
+  for (const copy of current) await host.localCopies.confirmSwitch(copy, restore.id, signal);
 }
 
 /** Serves the work of restores on this host, and returns the functions with which a step has it done on any host. */

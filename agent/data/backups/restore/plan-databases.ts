@@ -5,8 +5,7 @@ import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/r
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { recreationIn } from '../../../stacks/deploys/running-stack.ts';
-import { haSecretOf, haVolumesOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
-import { databaseRecords } from '../../../storage/volumes/records.ts';
+import { databaseOn, haSecretOf, haVolumesOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { type SavedServer, serverFor } from '../../databases/core/saved-server.ts';
 import { withSingleServers } from '../../databases/ha/core/single-servers.ts';
@@ -14,7 +13,7 @@ import { readSecret } from '../../forks/copy-definition.ts';
 import { linksTo } from '../../links/core/links.ts';
 import type { RestoredDatabase } from './core/changes.ts';
 import type { SavedStack } from './core/saved-stack.ts';
-import { otherClientsOf, savedDatabaseOf, targetFor } from './core/targets.ts';
+import { otherClientsOf, targetFor } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
 
 /** A database whose data is replaced. It has a server if that is deployed again. */
@@ -42,16 +41,14 @@ export function planDatabase(
 ): PlannedDatabase[] {
   const records = withSingleServers(deps.records);
   const { stack, volume } = targetFor(records, stored, into);
-  const current = records.list(databaseRecords.prefix(stack)).find(({ value }) => value.volume === volume)?.value;
-  const { saved, data } = savedDatabaseOf(old, stored);
+  const current = databaseOn(records, stack, volume);
+  const saved = old && stored.database && readDatabase(old, stored.stack, stored.database.name);
   if (current === undefined && stored.database === undefined) return [];
   const base = into ? current : (saved ?? current);
   if (base === undefined) return [];
   const { name, passwordSecret } = base;
   const database = `${stack}/${name}`;
-  const { engine, version, image, databaseName, user } = { ...base, ...saved, ...data };
-  // PGDATA belongs to the data, which may be that of a kept volume.
-  const { pgdata } = saved?.keptVolumes.find((kept) => kept.volume === stored.name) ?? saved ?? base;
+  const { engine, version, image, databaseName, user, pgdata } = stored.database ?? base;
   if (current && !saved) {
     // With a tar file or --into, the user has chosen this volume.
     if (into || !old) draft.report('warning', msg('restores.database-unchecked', { database, image }));
@@ -59,7 +56,6 @@ export function planDatabase(
   }
   if (current === undefined && readApp(records, stack, name))
     draft.report('error', msg('databases.app-exists', { database }));
-  const keptVolumes = current?.engine === engine ? current.keptVolumes : [];
   const { pgdata: _, ...others } = base;
   const record = {
     ...others,
@@ -69,7 +65,6 @@ export function planDatabase(
     databaseName,
     user,
     ...(pgdata && { pgdata }),
-    keptVolumes,
     createdAt: (current ?? base).createdAt,
   };
   // A restore must not bring back a password that was rotated. MariaDB and MongoDB cannot be opened without that of their data.

@@ -21,7 +21,8 @@ import { fullNameOf } from '../../../stacks/deploys/core/stack-data.ts';
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { describeApp } from '../../../stacks/deploys/present.ts';
 import { isError } from '../../../stacks/deploys/stack-planner.ts';
-import { activation, copiesOf, copyKey, currentCopy, volumeWrite } from '../../../storage/volumes/core/copies.ts';
+import { copiesOf, currentCopy, volumeWrite } from '../../../storage/volumes/core/copies.ts';
+import { changeCopies } from '../../../storage/volumes/core/copy-writes.ts';
 import { haDatabaseOn, primaryVolumeOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
@@ -38,7 +39,7 @@ import { plannedHostOf } from '../../forks/core/copy-volumes.ts';
 import { cronSettingsOf } from '../../forks/core/cron-settings.ts';
 import { scheduleCommandsOf } from '../schedules/core/schedules.ts';
 import type { RestoreChanges } from './core/changes.ts';
-import { switchWrites } from './core/changes.ts';
+import { activationWrites, switchWrites } from './core/changes.ts';
 import {
   newerSeedDeletionsOf,
   savedLinksOf,
@@ -174,7 +175,11 @@ export class InPlacePlanner {
     const misplaced = targets
       .filter((target) => isMisplaced(restored, target, hosts))
       .filter((target) => usersOf(records, [target]).every((app) => includesApp(undeployed, app)));
-    this.#draft.write(misplaced.map((target) => ({ key: copyKey(draftCopyOf(records, target)), value: undefined })));
+    this.#draft.write(
+      misplaced.flatMap((target) =>
+        changeCopies(this.#draft.view, { do: 'release', copy: draftCopyOf(records, target) }),
+      ),
+    );
     return misplaced;
   }
 
@@ -231,8 +236,8 @@ export class InPlacePlanner {
         .map(({ plannedHostId: _, ...volume }) => volumeWrite(volume)),
       ...targets
         .flatMap(({ stack, volume }) => copiesOf(records, stack, volume))
-        .map((copy) => ({ key: copyKey(copy), value: undefined })),
-      ...placed.map((target) => activation(records, draftCopyOf(records, target))),
+        .flatMap((copy) => changeCopies(records, { do: 'release', copy })),
+      ...placed.flatMap((target) => activationWrites(records, draftCopyOf(records, target), target, switched)),
     ]);
     const images = apply(definition || servers.length > 0 ? imageCommandsOf(records, this.#saved) : []);
     const deletions = this.#databases.flatMap((database) => replicaDeletionsOf(records, database));

@@ -18,6 +18,7 @@ import { fullNameOf, keyOfVolume } from '../../../stacks/deploys/core/stack-data
 import { runningOperationOf } from '../../../stacks/deploys/core/stacks.ts';
 import { containersOf } from '../../../stacks/deploys/stop-stack.ts';
 import { copiesOf, copyKey, currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
+import { changeCopies } from '../../../storage/volumes/core/copy-writes.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../../storage/volumes/core/locations.ts';
 import { stewardKeyOf, volumeRecords } from '../../../storage/volumes/records.ts';
@@ -25,6 +26,7 @@ import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { deployStateOf } from '../../../workloads/apps/core/stacks.ts';
 import { localContext } from '../../../workloads/apps/local-decisions.ts';
+import { replicaCopiesOf, setAside } from '../../databases/ha/core/replicas.ts';
 import { backUpStack } from '../take/back-up-stack.ts';
 import { activationWrites, type RestoreChanges, switchWrites } from './core/changes.ts';
 import { refuseTarget, restoreOperation } from './core/start-restore.ts';
@@ -188,21 +190,39 @@ class Restore {
 
   async #switch(step: StepScope, copyIds: readonly string[]): Promise<void> {
     const [deps, { stack, input }] = [this.#deps, this.#op];
-    const { records, clock } = deps;
+    const { records } = deps;
     const filled = () =>
-      input.volumes.flatMap(({ stack, volume, dataSince, data }) => {
-        const copy = copiesOf(records, stack, volume).find(({ id }) => copyIds.includes(id));
-        return copy ? { ...copy, sizeBytes: data.sizeBytes, ...(dataSince && { dataSince }) } : [];
+      input.volumes.flatMap((target) => {
+        const copy = copiesOf(records, target.stack, target.volume).find(({ id }) => copyIds.includes(id));
+        return copy ? { copy, target } : [];
       });
     await step.wait(msg('catalog.not-synced'), () => filled().length === input.volumes.length);
-    const keys = new Set<string>(filled().map(copyKey));
+    const lost = filled().find(({ copy }) => copy.state === 'deleted');
+    if (lost !== undefined)
+      throw new ShoalError('conflict', msg('restores.changed', { name: fullNameOf(lost.target) }));
+    const keys = new Set<string>(filled().map(({ copy }) => copyKey(copy)));
     await step.write(() => {
       const writes = switchWrites(records, stack, this.#changes, localContext(deps, step.actor));
       for (const { key } of writes) keys.add(key);
-      return [...writes, ...activationWrites(records, filled(), clock.nowMs())];
+      const activations = filled().flatMap(({ copy, target }) =>
+        activationWrites(records, copy, target, this.#changes),
+      );
+      return [...writes, ...this.#keepAbsentReplicas(step), ...activations];
     });
     // Records arrive in any order, and the next step lets the apps start.
     await sendToAllHosts(deps, [...keys], step);
+  }
+
+  /** The restore deletes the volumes of a database's replicas. One that it cannot reach may have taken commits, so its data stays. */
+  #keepAbsentReplicas(step: StepScope): Write[] {
+    const { records, volumeHost } = this.#deps;
+    return this.#changes.databases.flatMap(({ record: { stack, name } }) => {
+      const database = readDatabase(records, stack, name);
+      const absent = database?.ha
+        ? replicaCopiesOf(records, database).filter(({ hostId }) => volumeHost.stateOf(hostId) === 'down')
+        : [];
+      return database ? changeCopies(records, ...setAside(database, absent, localContext(this.#deps, step.actor))) : [];
+    });
   }
 
   /** A member that is cut off may have switched to the new copies. Then they are left to expire after a day. */

@@ -14,8 +14,8 @@ import { stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
 import { sourceOf } from '../../../stacks/deploys/source/stored-source.ts';
 import { latestChanges } from '../../../stacks/deploys/stored-changes.ts';
 import { readVolume } from '../../../storage/volumes/core/copies.ts';
-import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
-import { databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { listDatabases, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { linksOf } from '../../../traffic/network/core/database-links.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
@@ -65,7 +65,7 @@ function definitionIn({ cipher, secretValues }: TransferDeps, view: CatalogView,
   const linked = volumes.flatMap(
     (each) => (each.stack !== stack && each.database && readDatabase(view, each.stack, each.database.name)) || [],
   );
-  const databases = [...valuesUnder(view, databaseRecords.prefix(stack)), ...linked];
+  const databases = [...listDatabases(view, stack), ...linked];
   const apps = [
     ...valuesUnder(view, appRecords.prefix(stack)),
     ...linked.flatMap((each) => readApp(view, each.stack, each.name) ?? []),

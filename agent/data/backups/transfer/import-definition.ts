@@ -6,7 +6,7 @@ import { parseImageReference, parseResolvedImage, resolvedImage } from '../../..
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { parseCachedName } from '../../../../protocol/upstream-cache.ts';
-import { overlay } from '../../../foundation/catalog/core/overlay.ts';
+import { EMPTY_VIEW, overlay } from '../../../foundation/catalog/core/overlay.ts';
 import { projectOfStack, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { actingIn, mayPull, mayUseLocalImage, repositoryFor } from '../../../images/registry/core/image-access.ts';
@@ -16,8 +16,9 @@ import { splitContent } from '../../../stacks/deploys/core/stacks.ts';
 import { stackNeeds } from '../../../stacks/deploys/extension-points.ts';
 import { chunkRecords } from '../../../stacks/deploys/records.ts';
 import { encodeChanges } from '../../../stacks/deploys/stored-changes.ts';
-import { copyKey } from '../../../storage/volumes/core/copies.ts';
-import { databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { changeCopies } from '../../../storage/volumes/core/copy-writes.ts';
+import { databaseWrite } from '../../../storage/volumes/core/database-owners.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { routeRecords } from '../../../traffic/ingress/records.ts';
 import { linkRecords } from '../../../traffic/network/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
@@ -59,19 +60,11 @@ export function importDefinition(deps: TransferDeps, upload: Upload, from: Porta
     ...definition.versions.map((value) => ({ key: versionRecords.key(stack, value.app, value.number), value })),
     ...definition.routes.map((value) => ({ key: routeRecords.key(stack, value.app, value.id), value })),
     ...definition.links.map((value) => ({ key: linkRecords.key(value), value })),
-    ...definition.databases.map((value) => ({ key: databaseRecords.key(stack, value.name), value })),
+    ...definition.databases.map(databaseWrite),
     ...definition.volumes.map((value) => ({ key: volumeRecords.key(stack, value.name), value })),
-    ...definition.filled.map((volume) => {
-      const value = {
-        stack,
-        volume,
-        id: ulid,
-        hostId,
-        hostName: view.nameOf(hostId),
-        dockerName: 'uploaded',
-        generation: 1,
-      };
-      return { key: copyKey(value), value };
+    ...definition.filled.flatMap((volume) => {
+      const copy = { stack, volume, id: ulid, hostId, hostName: view.nameOf(hostId), dockerName: 'uploaded' };
+      return changeCopies(EMPTY_VIEW, { do: 'activate', copy });
     }),
     ...definition.files.map((value) => {
       const sha256 = value.chunk?.sha256 ?? hash('sha256', Buffer.from(value.contentBase64, 'base64'));
@@ -87,10 +80,7 @@ export function importDefinition(deps: TransferDeps, upload: Upload, from: Porta
     }),
   ];
   checkUnique(writes.map(({ key }) => key));
-  return [
-    ...writes,
-    ...stackWrites(deps, upload, definition, overlay({ get: () => undefined, list: () => [] }, writes)),
-  ];
+  return [...writes, ...stackWrites(deps, upload, definition, overlay(EMPTY_VIEW, writes))];
 }
 
 /** @throws ShoalError conflict */

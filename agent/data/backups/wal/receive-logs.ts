@@ -16,14 +16,15 @@ import { defineCall } from '../../../foundation/mesh/define-call.ts';
 import { union } from '../../../stacks/deploys/core/inventory.ts';
 import { allowedHostsOf } from '../../../storage/archives/core/allowed-hosts.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
-import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
-import { databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { fitsContents, listDatabases, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { stackRecords } from '../../../workloads/apps/records.ts';
 import { drain } from '../../databases/byte-streams.ts';
 import type { Server } from '../../databases/container-tasks.ts';
 import type { DatabaseId } from '../../databases/core/databases.ts';
 import { deployedVersionOf } from '../../databases/core/databases.ts';
 import { readyContainerOf } from '../../databases/server-of.ts';
+import { watchDatabases } from '../../databases/watch-databases.ts';
 import { scheduleRecords } from '../schedules/records.ts';
 import { pieceKeyOf, walArchiveOf, walPiecesOf, whyNotArchived } from './core/chains.ts';
 import type { WalDeps } from './deps.ts';
@@ -52,9 +53,7 @@ export function databaseOfKey(key: string): DatabaseId {
 /** Lists the PostgreSQL databases, and the archives that have outlasted theirs. */
 export const archiveKeysOf = ({ records }: WalDeps): string[] =>
   union(
-    records
-      .list(databaseRecords.prefix())
-      .flatMap(({ value }) => (value.engine === 'postgres' ? `${value.stack}/${value.name}` : [])),
+    listDatabases(records).flatMap(({ engine, stack, name }) => (engine === 'postgres' ? `${stack}/${name}` : [])),
     records.list(walArchiveRecords.prefix()).map(({ value }) => `${value.stack}/${value.database}`),
   );
 
@@ -150,11 +149,10 @@ export function receiveLogs(deps: WalDeps, stopped: AbortSignal): void {
       receivers.delete(key);
     }
     if (!isMine || database?.engine !== 'postgres') return void withoutSlot.delete(key);
-    // Until an import or an upgrade ends, the record does not name the server's volume.
-    const isOnItsVolume = deployedVersionOf(records, id)?.version.spec.volumes?.some(
-      ({ name }) => name === database.volume,
-    );
-    if (isOn && ready && isOnItsVolume && !receivers.has(key))
+    // The server of an upgrade can be known here before its copy.
+    const spec = deployedVersionOf(records, id)?.version.spec;
+    const isFitting = spec !== undefined && fitsContents(spec, database.volume, database);
+    if (isOn && ready && isFitting && !receivers.has(key))
       receivers.set(key, new LogReceiver(deps, database, asServer(ready), tailBytes, stopped));
     if (!isOn || receivers.has(key)) await dropSlots(key, isOn ? 'standby' : 'any', signal);
   }
@@ -163,7 +161,6 @@ export function receiveLogs(deps: WalDeps, stopped: AbortSignal): void {
     name: 'wal-receivers',
     watches: [
       watchRecords(catalog, [
-        databaseRecords,
         stackRecords,
         volumeRecords,
         scheduleRecords,
@@ -171,6 +168,7 @@ export function receiveLogs(deps: WalDeps, stopped: AbortSignal): void {
         resourceRecords(defaultBackups),
       ]),
       watch(hostChanges.record, (_, apps) => (apps.size > 0 ? keys().filter((key) => apps.has(key)) : [])),
+      watchDatabases(catalog),
       watch(hostChanges.status),
     ],
     keys,

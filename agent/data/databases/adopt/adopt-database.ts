@@ -11,7 +11,7 @@ import { readVolume, volumeWrite } from '../../../storage/volumes/core/copies.ts
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { askServer } from '../ask-server.ts';
-import { databaseWrite, deployedVersionOf, fullNameOf, passwordSecretOf } from '../core/databases.ts';
+import { deployedVersionOf, describeDatabase, fullNameOf, passwordSecretOf } from '../core/databases.ts';
 import { newPassword, specOfEngine } from '../create-database.ts';
 import type { DatabasesDeps } from '../deps.ts';
 import type { ServerPasswords } from '../passwords/server-passwords.ts';
@@ -140,10 +140,10 @@ async function probeServer(deps: DatabasesDeps, step: StepScope, candidate: Cand
   return parseProbe(await ask(deps, step, candidate, command, { input, timeoutMs: PROBE_MS }));
 }
 
-/** A volume that stayed that of an image's `VOLUME` would be mounted again after an upgrade has replaced it. */
+/** A volume that stayed that of an image's `VOLUME` would be mounted twice after an upgrade has changed the path. */
 function adoptionWrites(view: CatalogView, record: DatabaseRecord): Write[] {
   const stored = readVolume(view, record.stack, record.volume);
-  if (stored?.image === undefined) return [databaseWrite(record)];
+  if (stored?.image === undefined) return describeDatabase(view, record);
   const { image: _, ...volume } = stored;
-  return [databaseWrite(record), volumeWrite({ ...volume, sharing: 'shared' })];
+  return [...describeDatabase(view, record), volumeWrite({ ...volume, sharing: 'shared' })];
 }

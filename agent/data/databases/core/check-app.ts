@@ -9,10 +9,10 @@ import {
   HA_REPLICAS,
   haSecretOf,
   haVolumesOf,
-  nextDataOf,
+  listDatabases,
   readDatabase,
+  temporaryVolumeOf,
 } from '../../../storage/volumes/core/database-owners.ts';
-import { databaseRecords } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { specOfCommand } from '../../../workloads/apps/core/command-spec.ts';
 import {
@@ -23,6 +23,7 @@ import {
   unsupportedFieldsOf,
 } from '../ha/core/specs.ts';
 import { type DatabaseId, deployedVersionOf, fullNameOf, refuseBusy } from './databases.ts';
+import { namesOtherDatabase } from './specs.ts';
 
 /** The commands that start a database's app, or delete what an operation would return to. */
 export const appCommands = [
@@ -82,8 +83,11 @@ function whyNotSpec(view: CatalogView, record: DatabaseRecord, command: AppComma
   // The versions from before an adoption have their own password, and may not read the append-only file.
   if (record.isAdopted && !spec.secrets?.some(({ name }) => name === record.passwordSecret))
     return msg('databases.needs-password', { database, secret: record.passwordSecret });
+  if (namesOtherDatabase(spec, record)) return msg('databases.other-name', { database, name: record.databaseName });
   const path = dataPathOf(engine, version);
-  return mountsData(spec, record, path) ? undefined : msg('databases.other-mount', { database, volume, path });
+  return mountsData(spec, record, path)
+    ? undefined
+    : msg('databases.other-mount', { database, volume, path, fullName: `${record.stack}/${volume}` });
 }
 
 function whyNotReplicas(spec: VersionSpec, record: DatabaseRecord): Message | undefined {
@@ -120,12 +124,24 @@ export function checkVersion(view: CatalogView, { stack, app }: CommandOf<'versi
   checkNotBusy(view, { stack, name: app });
 }
 
+/** The commands that change a database's volume, or the old copy that an operation would return to. */
+export const volumeCommands = [
+  'volume.update',
+  'volume.delete',
+  'volume.reset',
+  'volume.switch',
+  'volume-copy.delete',
+  'volume-copy.convert',
+] as const;
+
 /** Keeps a database's volumes for one writer, and out of other commands' reach during an operation. @throws ShoalError */
-export function checkVolume(view: CatalogView, command: CommandOf<'volume.update' | 'volume.delete' | 'volume.reset'>) {
-  for (const { value: record } of view.list(databaseRecords.prefix(command.stack))) {
+export function checkVolume(view: CatalogView, command: CommandOf<(typeof volumeCommands)[number]>) {
+  for (const record of listDatabases(view, command.stack)) {
     const ofReplicas = record.ha ? haVolumesOf(view, record) : [];
-    if (![record.volume, ...ofReplicas, nextDataOf(view, record)?.volume].includes(command.volume)) continue;
+    if (![record.volume, ...ofReplicas, temporaryVolumeOf(view, record)].includes(command.volume)) continue;
     checkNotBusy(view, record);
+    if (record.ha && command.kind === 'volume.switch')
+      throw new ShoalError('conflict', msg('ha.no-switch', { database: fullNameOf(record) }));
     if (record.ha && command.kind === 'volume.update' && command.standbyIntervalMs)
       throw new ShoalError('conflict', msg('ha.no-standby'));
     if (command.kind === 'volume.update' && ofReplicas.includes(command.volume))
@@ -140,11 +156,11 @@ export function checkSecret(
   view: CatalogView,
   { kind, stack, secret }: CommandOf<'secret.delete' | 'secret.set'>,
 ): void {
-  for (const { value } of view.list(databaseRecords.prefix(stack)))
+  for (const value of listDatabases(view, stack))
     if (value.ha && secret === haSecretOf(value.name))
       throw new ShoalError('conflict', msg('ha.managed', { database: fullNameOf(value), fields: [secret] }));
   if (kind === 'secret.set') return;
-  const record = view.list(databaseRecords.prefix(stack)).find(({ value }) => value.passwordSecret === secret)?.value;
+  const record = listDatabases(view, stack).find(({ passwordSecret }) => passwordSecret === secret);
   if (record !== undefined)
     throw new ShoalError('conflict', msg('databases.password-in-use', { database: fullNameOf(record) }));
 }

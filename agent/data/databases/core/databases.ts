@@ -2,14 +2,9 @@ import Type from 'typebox';
 import { compareMajorVersions, databaseEngines, majorVersionOf } from '../../../../protocol/database-engines.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import {
-  type DatabaseData,
-  type DatabaseEngine,
-  DatabaseName,
-  type DatabaseRecord,
-  KEPT_VOLUMES_MAX,
-} from '../../../../protocol/schemas/data/database.ts';
+import { type DatabaseEngine, DatabaseName, type DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import { VolumeName } from '../../../../protocol/schemas/foundation/common.ts';
+import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import {
   accept,
   type CatalogView,
@@ -23,15 +18,19 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { refuseLocked } from '../../../foundation/operations/core/locks.ts';
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';
-import { copiesOf, readVolume } from '../../../storage/volumes/core/copies.ts';
+import { copiesOf, currentCopy, originOf, readVolume } from '../../../storage/volumes/core/copies.ts';
+import { changeCopies } from '../../../storage/volumes/core/copy-writes.ts';
 import {
+  contentsOf,
   databaseImport,
   databaseLock,
   databaseUpgrade,
+  databaseWrite,
+  fitsContents,
   haVolumesOf,
   readDatabase,
 } from '../../../storage/volumes/core/database-owners.ts';
-import { databaseRecords } from '../../../storage/volumes/records.ts';
+import { listOldCopies } from '../../../storage/volumes/core/old-copies.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
@@ -43,22 +42,19 @@ export interface DatabaseId {
   readonly name: string;
 }
 
-export const databaseWrite = (value: DatabaseRecord): Write => ({
-  key: databaseRecords.key(value.stack, value.name),
-  value,
-});
+/** Each keeps a copy of the data, so their number is limited. */
+const OLD_COPIES_MAX = 16;
+
+/** Returns the writes that store a database whose existing data has been converted, or is read by another image from now on. */
+export function describeDatabase(view: CatalogView, database: DatabaseRecord): [Write, ...Write[]] {
+  const copy = currentCopy(view, database.stack, database.volume);
+  const described = copy ? changeCopies(view, { do: 'describe', copy, with: { database: contentsOf(database) } }) : [];
+  return [databaseWrite(database), ...described];
+}
 
 export const fullNameOf = ({ stack, name }: DatabaseId): string => `${stack}/${name}`;
 
 export const passwordSecretOf = (name: string): string => `${name}.database-password`;
-
-export const dataOf = ({ volume, version, image, databaseName, pgdata }: DatabaseData): DatabaseData => ({
-  volume,
-  version,
-  image,
-  databaseName,
-  ...(pgdata && { pgdata }),
-});
 
 /** Returns the deployment of a database's app, with its version. */
 export function deployedVersionOf(view: CatalogView, { stack, name }: DatabaseId) {
@@ -68,21 +64,28 @@ export function deployedVersionOf(view: CatalogView, { stack, name }: DatabaseId
   return deployment && version && { deployment, version };
 }
 
-/** Lists the kept volumes that no user has deleted. */
-export const keptVolumesOf = (view: CatalogView, { stack, keptVolumes }: DatabaseRecord): DatabaseData[] =>
-  keptVolumes.filter(({ volume }) => readVolume(view, stack, volume) !== undefined);
+/** Returns the writes that make a single server's copy name the image that runs on it, which a deploy may have changed. */
+export function recordImage(view: CatalogView, database: DatabaseRecord): Write[] {
+  const spec = deployedVersionOf(view, database)?.version.spec;
+  if (spec === undefined || database.ha || spec.image === database.image) return [];
+  return fitsContents(spec, database.volume, database)
+    ? describeDatabase(view, { ...database, image: spec.image })
+    : [];
+}
 
-/** Lists the volumes of a database that exist, starting with the current one. */
-export const volumesOf = (view: CatalogView, database: DatabaseRecord): DatabaseData[] => [
-  ...(readVolume(view, database.stack, database.volume) === undefined ? [] : [dataOf(database)]),
-  ...keptVolumesOf(view, database),
-];
+/** Identifies the data of a database. It stays the same in a move or a failover. */
+export function dataOriginOf(view: CatalogView, { stack, volume }: DatabaseRecord): string | undefined {
+  const copy = currentCopy(view, stack, volume);
+  return copy && originOf(copy);
+}
 
-/** Returns a name that no volume of the stack has, and that sorts after the database's other volumes. */
-function nextVolumeName(view: CatalogView, { stack, name }: DatabaseId, before: DatabaseRecord | undefined): string {
-  const used = before === undefined ? [] : [before, ...before.keptVolumes];
-  const last = Math.max(0, ...used.map(({ volume }) => Number(/-data-(\d{1,9})$/.exec(volume)?.[1] ?? 0)));
-  for (let number = last + 1; ; number++) {
+/** Checks whether the volume of a database exists. A user may have deleted that of a removed database. */
+export const hasVolume = (view: CatalogView, { stack, volume }: DatabaseRecord): boolean =>
+  readVolume(view, stack, volume) !== undefined;
+
+/** Returns a name that no volume of the stack has. */
+function freeVolumeName(view: CatalogView, { stack, name }: DatabaseId): string {
+  for (let number = 1; ; number++) {
     const volume = `${name}-data-${number}`;
     if (readVolume(view, stack, volume) === undefined && copiesOf(view, stack, volume).length === 0) return volume;
   }
@@ -124,17 +127,11 @@ export function createDatabase(
       '/name',
       msg(before ? 'databases.exists' : 'databases.app-exists', { database }),
     );
-  const existing = before === undefined ? [] : volumesOf(view, before);
-  const kept = existing.find(({ volume }) => volume === (command.volume ?? before?.volume));
-  if (command.volume !== undefined && kept === undefined)
-    return refuseField('not-found', '/volume', msg('databases.no-such-volume', { database, volume: command.volume }));
-  if (before !== undefined && existing.length > 0 && (before.engine !== engine || (kept && kept.version !== version))) {
-    const stored = { engine: before.engine, version: (kept ?? before).version };
-    return refuse('conflict', msg('databases.other-data', { database, ...stored }));
-  }
+  const kept = before && hasVolume(view, before) ? before : undefined;
+  if (kept && (kept.engine !== engine || kept.version !== version))
+    return refuse('conflict', msg('databases.other-data', { database, engine: kept.engine, version: kept.version }));
   // Any of the replicas may have the newest data.
-  if (before?.ha && (image !== before.image || (command.volume ?? before.volume) !== before.volume))
-    return refuse('conflict', msg('ha.removed', { database }));
+  if (before?.ha && image !== before.image) return refuse('conflict', msg('ha.removed', { database }));
   const passwordSecret = passwordSecretOf(name);
   const password =
     liveSecret(view, stack, passwordSecret) === undefined
@@ -148,13 +145,12 @@ export function createDatabase(
   const isKeyValue = engine === 'redis' || engine === 'valkey';
   // A second request that overlaps with the first must choose the same volume.
   const unused = before !== undefined && copiesOf(view, stack, before.volume).length === 0 ? before.volume : undefined;
-  const { user = 'app', isAdopted } = before && existing.length > 0 ? before : command;
-  const { pgdata } = kept ?? command;
+  const { user = 'app', isAdopted, pgdata } = kept ?? command;
   const record: DatabaseRecord = {
     stack,
     name,
     engine,
-    volume: kept?.volume ?? unused ?? nextVolumeName(view, { stack, name }, before),
+    volume: kept?.volume ?? unused ?? freeVolumeName(view, { stack, name }),
     version,
     image,
     user: isKeyValue ? 'default' : user,
@@ -162,11 +158,10 @@ export function createDatabase(
     ...(pgdata && { pgdata }),
     databaseName: kept?.databaseName ?? command.databaseName ?? (isKeyValue ? '0' : 'app'),
     passwordSecret,
-    keptVolumes: existing.filter((each) => each !== kept).slice(-KEPT_VOLUMES_MAX),
     ...(before?.ha && { ha: before.ha, volume: before.volume }),
     createdAt: before?.createdAt ?? timestamp(context),
   };
-  return accept(record, databaseWrite(record), ...(password?.writes ?? []));
+  return accept(record, ...describeDatabase(view, record), ...(password?.writes ?? []));
 }
 
 /** Returns what all operations on a database state. */
@@ -190,7 +185,7 @@ export function deleteDatabase(
 ): Verdict {
   const database = readDatabase(view, command.stack, command.database);
   if (database === undefined) return refuseUnknown(command);
-  const volumes = [...volumesOf(view, database).map(({ volume }) => volume), ...haVolumesOf(view, database)];
+  const volumes = [...(hasVolume(view, database) ? [database.volume] : []), ...haVolumesOf(view, database)];
   // Without data, there is no reason to keep the record.
   const isTotal = command.volumes === true || volumes.length === 0;
   const title = msg('operation-kinds.database-remove', { database: fullNameOf(database) });
@@ -198,7 +193,7 @@ export function deleteDatabase(
   return databaseRemoval.start({ ...onDatabase(database), title, input }, view, context);
 }
 
-/** Starts an import or an upgrade. Both fill a new volume, and then switch the app to it. */
+/** Starts an import or an upgrade. Both fill a temporary volume, whose copy then becomes the database's next generation. */
 export function replaceData(
   command: CommandOf<'database.import' | 'database.upgrade'>,
   view: CatalogView,
@@ -213,8 +208,10 @@ export function replaceData(
   if (!deployed?.deployment.replicas) return refuse('conflict', msg('databases.not-running', { database }));
   const id = runningOperation(view, deployed.deployment)?.id;
   if (id !== undefined) return refuse('in-progress', msg('databases.busy', { database, id }));
-  if (keptVolumesOf(view, record).length >= KEPT_VOLUMES_MAX)
-    return refuse('conflict', msg('databases.too-many-volumes', { database, max: KEPT_VOLUMES_MAX }));
+  if (listOldCopies(view, record.stack, record.volume).length >= OLD_COPIES_MAX) {
+    const volume = `${record.stack}/${record.volume}`;
+    return refuse('conflict', msg('databases.too-many-copies', { database, volume, max: OLD_COPIES_MAX }));
+  }
   const isUpgrade = command.kind === 'database.upgrade';
   const { ha } = record;
   const { image } = isUpgrade ? command : ha ? record : deployed.version.spec;
@@ -223,14 +220,16 @@ export function replaceData(
   if (typeof version !== 'string') return version;
   if (isUpgrade && compareMajorVersions(version, record.version) <= 0)
     return refuseField('invalid-request', '/image', msg('databases.not-newer', { database, version: record.version }));
-  const volume = nextVolumeName(view, record, record);
   const input = {
     database: record.name,
     ...(ha && { ha }),
-    from: { volume: record.volume, cluster: deployed.deployment.cluster, appVersion: deployed.version.number },
+    from: {
+      cluster: deployed.deployment.cluster,
+      appVersion: deployed.version.number,
+      ...withoutUndefined({ originId: dataOriginOf(view, record) }),
+    },
     ...(!isUpgrade && command.databaseName !== undefined && { chosenName: command.databaseName }),
     to: {
-      volume,
       version,
       image,
       databaseName: record.databaseName,

@@ -1,15 +1,24 @@
 import { dataPathOf } from '../../../../protocol/database-engines.ts';
-import type { OperationId } from '../../../../protocol/ids.ts';
 import type { DatabaseData, DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 
-/** Returns the spec of a database's app with another volume and image. Everything else that its users have set stays. */
-export function withData(spec: VersionSpec, database: DatabaseRecord, data: DatabaseData): VersionSpec {
+/** Returns the spec of a database's app for other data. Everything else that its users have set stays. */
+export function withData(
+  spec: VersionSpec,
+  database: DatabaseRecord,
+  data: DatabaseData & Pick<DatabaseRecord, 'volume'>,
+): VersionSpec {
   const others = (spec.volumes ?? []).filter(({ name }) => name !== database.volume);
   const mount = { name: data.volume, target: dataPathOf(database.engine, data.version) };
   const named = spec.env && { env: envWithData(spec.env, database, data) };
   return { ...spec, ...named, image: data.image, volumes: [mount, ...others] };
 }
+
+const NAME_VARIABLES = ['POSTGRES_DB', 'MARIADB_DATABASE'];
+
+/** Checks whether the variables of a server name another database than the one that links use in its data. */
+export const namesOtherDatabase = ({ env = {} }: Pick<VersionSpec, 'env'>, { databaseName }: DatabaseData): boolean =>
+  NAME_VARIABLES.some((name) => (env[name] ?? databaseName) !== databaseName);
 
 /** On an empty volume, as in a preview, the image creates the user and the database that the variables name. */
 function envWithData(
@@ -18,7 +27,7 @@ function envWithData(
   { databaseName, pgdata }: DatabaseData,
 ): Record<string, string> {
   const env: Record<string, string> = { ...given, ...(pgdata && { PGDATA: pgdata }) };
-  for (const name of ['POSTGRES_DB', 'MARIADB_DATABASE']) if (name in env) env[name] = databaseName;
+  for (const name of NAME_VARIABLES) if (name in env) env[name] = databaseName;
   for (const name of ['POSTGRES_USER', 'MARIADB_USER', 'MONGO_INITDB_ROOT_USERNAME']) if (name in env) env[name] = user;
   if (engine !== 'mariadb' || user !== 'root') return env;
   // The image would create root a second time.
@@ -41,10 +50,4 @@ export function isolated(spec: VersionSpec, volume: string): VersionSpec {
   const scratch = [...(spec.scratch ?? []), ...others.filter(isWritten).map(({ name, target }) => ({ name, target }))];
   const volumes = [...own, ...others.filter((mount) => !isWritten(mount))];
   return { ...server, networkMode: 'none', volumes, ...(scratch.length > 0 && { scratch }) };
-}
-
-/** Names the temporary apps of an operation: `source` reads the old volume, and `target` fills the new one. */
-export function helpersOf(id: OperationId, database: string) {
-  const suffix = id.slice(-8).toLowerCase();
-  return { source: `${database}-old-${suffix}`, target: `${database}-new-${suffix}` };
 }

@@ -19,7 +19,7 @@ import {
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { latestVersion, readVersion } from '../../../workloads/apps/core/versions.ts';
 import { localContext } from '../../../workloads/apps/local-decisions.ts';
-import { type DatabaseId, databaseWrite, deployedVersionOf, fullNameOf } from '../core/databases.ts';
+import { type DatabaseId, deployedVersionOf, describeDatabase, fullNameOf } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
 import { holderOf, type Survivor, takeData } from './core/replicas.ts';
 import { asReplicated, asSingleServer } from './core/specs.ts';
@@ -94,7 +94,7 @@ export const replicatedDeployOf = (spec: VersionSpec, record: DatabaseRecord, ha
     rollout: { healthyDeadlineMs: DAY_MS },
   }) as const;
 
-async function deleteVolumes(step: StepScope, stack: string, volumes: readonly string[]): Promise<void> {
+export async function deleteVolumes(step: StepScope, stack: string, volumes: readonly string[]): Promise<void> {
   for (const volume of volumes) await step.run({ kind: 'volume.delete', stack, volume }, { key: volume });
 }
 
@@ -120,7 +120,8 @@ export async function toReplicated(
   });
   await steps.step(`stop ${name}`, async (step) => {
     const { record, version } = currentOf(deps, id, number);
-    await step.write(() => [databaseWrite({ ...record, image: asSingleServer(version.spec, record).image, ha })]);
+    const { image } = asSingleServer(version.spec, record);
+    await step.write(() => describeDatabase(deps.records, { ...record, image, ha }));
     await step.run({ kind: 'app.undeploy', ...onApp(id) });
     await deleteVolumes(step, stack, haVolumesOf(deps.records, record));
   });
@@ -173,6 +174,15 @@ async function chooseSurvivor(
   return { replica: newest?.replica ?? 0, isComplete: newest !== undefined && empty.length === HA_REPLICAS - 1 };
 }
 
+/** Waits for a single server that has the data of a replica, and makes it writable. */
+export async function leaveCluster(deps: DatabasesDeps, step: StepScope, id: DatabaseId): Promise<void> {
+  const { volume } = currentOf(deps, id).record;
+  const isServer = ({ ready, hostId }: Container) =>
+    ready && hostId === currentCopy(deps.records, id.stack, volume)?.hostId;
+  const what = msg('databases.waiting-for-server', { database: fullNameOf(id) });
+  await outputOf(deps, step, await step.wait(what, () => containersOf(deps, id).find(isServer)), LEAVE_CLUSTER);
+}
+
 /** Replaces the replicas with one server on the primary's data. It cannot be undone, but it can be run again after a failure. */
 export async function toSingleServer(
   deps: DatabasesDeps,
@@ -192,11 +202,9 @@ export async function toSingleServer(
   });
   const stop = async (step: StepScope, survivor: Survivor) => {
     await step.run({ kind: 'app.undeploy', ...onApp(id) });
-    const { ha: _, ...record } = currentOf(deps, id).record;
-    await step.write(() => [
-      databaseWrite(record),
-      ...takeData(records, record, survivor, localContext(deps, step.actor)),
-    ]);
+    const { record } = currentOf(deps, id);
+    // A repeated step must not take the data twice.
+    if (record.ha) await step.write(() => takeData(records, record, survivor, localContext(deps, step.actor)));
     // Otherwise its etcd volume would tie replica 0 to its old host, which may be down.
     await deleteVolumes(step, stack, [etcdVolumeOf(record)]);
   };
@@ -204,10 +212,7 @@ export async function toSingleServer(
     const { record, version, extras } = currentOf(deps, id, chosen?.number);
     const spec = asSingleServer(version.spec, record);
     await step.run({ kind: 'app.deploy', ...onApp(id), replicas: 1, spec, ...chosen?.base, ...extras });
-    const isServer = ({ ready, hostId }: Container) =>
-      ready && hostId === currentCopy(records, stack, record.volume)?.hostId;
-    const what = msg('databases.waiting-for-server', { database: fullNameOf(id) });
-    await outputOf(deps, step, await step.wait(what, () => containersOf(deps, id).find(isServer)), LEAVE_CLUSTER);
+    await leaveCluster(deps, step, id);
   };
   if (chosen !== undefined) {
     await steps.step(`stop-replicas ${name}`, (step) => stop(step, chosen), persistent);
@@ -215,17 +220,9 @@ export async function toSingleServer(
   }
   await steps.step('delete-replicas', async (step) => {
     const { record } = currentOf(deps, id);
-    const all = chosen ? haVolumesOf(records, record) : [];
-    const kept = chosen?.isComplete ? [] : all.filter((volume) => volume.startsWith(`${record.volume}@`));
-    if (kept.length > 0)
-      step.note(
-        msg('ha.may-have-lost', { replica: chosen?.replica ?? 0, volumes: kept, volume: `${stack}/${record.volume}` }),
-      );
-    await deleteVolumes(
-      step,
-      stack,
-      all.filter((volume) => !kept.includes(volume)),
-    );
+    const volume = `${stack}/${record.volume}`;
+    if (chosen?.isComplete === false) step.note(msg('ha.may-have-lost', { replica: chosen.replica, volume }));
+    await deleteVolumes(step, stack, chosen ? haVolumesOf(records, record) : []);
     await step.run({ kind: 'secret.delete', stack, secret: haSecretOf(name) });
   });
 }

@@ -8,9 +8,9 @@ import type { StepScope, Steps } from '../../../foundation/operations/step-scope
 import { failureOf } from '../../../foundation/operations/steps.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import { HA_REPLICAS } from '../../../storage/volumes/core/database-owners.ts';
+import { stewardKeyOf } from '../../../storage/volumes/records.ts';
 import type { PlanContext } from '../../../workloads/apps/api.ts';
 import { runningOperation } from '../../../workloads/apps/core/operations.ts';
-import { stewardKeyOf } from '../../../workloads/secrets/records.ts';
 import { type DatabaseId, deployedVersionOf, fullNameOf } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
 import { restartClients } from '../passwords/restart-clients.ts';

@@ -1,11 +1,11 @@
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import { timestamp, type Write } from '../../../foundation/catalog/core/verdict.ts';
-import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { watch } from '../../../foundation/lib/controllers/controller.ts';
-import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
-import { databaseRecords, stewardKeyOf } from '../../../storage/volumes/records.ts';
-import { databaseWrite, fullNameOf } from '../core/databases.ts';
+import { databaseWrite, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { stewardKeyOf } from '../../../storage/volumes/records.ts';
+import { fullNameOf } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
+import { watchDatabases } from '../watch-databases.ts';
 import { holderOf } from './core/replicas.ts';
 import { haDatabasesOf } from './core/single-servers.ts';
 
@@ -27,14 +27,13 @@ export function recordPrimaries(deps: DatabasesDeps): void {
   }
   controllers.define({
     name: 'database-primaries',
-    watches: [
-      watchRecords(catalog, [databaseRecords], (key) => ifReplicated([key.slice(databaseRecords.prefix().length)])),
-      watch(hostChanges.record, (_record, apps) => ifReplicated(apps)),
-    ],
+    watches: [watchDatabases(catalog), watch(hostChanges.record, (_record, apps) => ifReplicated(apps))],
     keys: () => haDatabasesOf(records).map(fullNameOf),
     stewardKey,
     requires: ['synced', 'host-records', 'majority'],
     // Conversions write the record in the same queue.
-    reconcile: async (name) => void (await steward.change(stewardKey(name), () => writesOf(read(name)))),
+    async reconcile(name) {
+      if (read(name)?.ha) await steward.change(stewardKey(name), () => writesOf(read(name)));
+    },
   });
 }

@@ -4,19 +4,25 @@ import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
 import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
-import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { intentOf } from '../../../foundation/hosts/core/hosts.ts';
 import type { CheckedState, Finding } from '../../../foundation/hosts/extension-points.ts';
 import { causeAmong } from '../../../foundation/hosts/problems.ts';
 import { elapsedMs } from '../../../foundation/lib/elapsed.ts';
 import { currentCopy, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
-import { databaseOperationOf, HA_REPLICAS, replicaVolumesOf } from '../../../storage/volumes/core/database-owners.ts';
-import { databaseRecords, stewardKeyOf } from '../../../storage/volumes/records.ts';
+import {
+  databaseOperationOf,
+  HA_REPLICAS,
+  readDatabase,
+  replicaVolumesOf,
+} from '../../../storage/volumes/core/database-owners.ts';
+import { stewardKeyOf } from '../../../storage/volumes/records.ts';
 import { isStackStopped } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { isAppInMaintenance } from '../../../workloads/apps/problems.ts';
 import { deployedVersionOf, fullNameOf } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
+import { watchDatabases } from '../watch-databases.ts';
 import { holderOf } from './core/replicas.ts';
+import { haDatabasesOf } from './core/single-servers.ts';
 
 /** Longer than a reboot, because a replacement copies the whole database. */
 const REPLACE_AFTER_MS = 600_000;
@@ -33,12 +39,13 @@ export function replaceLostReplicas(deps: DatabasesDeps): void {
   const { controllers, catalog, records } = deps;
   controllers.define({
     name: 'database-replicas',
-    watches: [watchRecords(catalog, [databaseRecords], (key) => [key])],
-    keys: () => records.list(databaseRecords.prefix()).flatMap(({ key, value }) => (value.ha ? key : [])),
-    stewardKey: (key) => stewardKeyOf(key.split('/')[1] ?? ''),
+    watches: [watchDatabases(catalog)],
+    keys: () => haDatabasesOf(records).map(fullNameOf),
+    stewardKey: (key) => stewardKeyOf(key.split('/')[0] ?? ''),
     requires: ['synced', 'host-records', 'majority'],
     async reconcile(key, signal) {
-      const record = databaseRecords.owns(key) ? records.get(key) : undefined;
+      const [stack = '', name = ''] = key.split('/');
+      const record = readDatabase(records, stack, name);
       if (record?.ha === undefined) return;
       if (shouldServe(deps, record)) await replaceThird(deps, record, signal);
       return { requeueAfterMs: CHECK_MS };
@@ -78,7 +85,7 @@ async function replaceThird(deps: DatabasesDeps, record: DatabaseRecord, signal:
 /** Finds the highly available databases that take no writes, or would not after the loss of another host. */
 export function* findReplicaProblems(deps: DatabasesDeps, state: CheckedState): Generator<Finding> {
   const { records, view } = state;
-  for (const { value: record } of records.list(databaseRecords.prefix())) {
+  for (const record of haDatabasesOf(records)) {
     if (!shouldServe(deps, record)) continue;
     const [app, database] = [{ stack: record.stack, app: record.name }, fullNameOf(record)];
     // A replica outlives the agent of its host.

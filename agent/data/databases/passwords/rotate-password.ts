@@ -3,7 +3,7 @@ import { defineOperation, type OperationKind } from '../../../foundation/operati
 import type { StepScope } from '../../../foundation/operations/step-scope.ts';
 import { failureOf } from '../../../foundation/operations/steps.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
-import { stewardKeyOf } from '../../../workloads/secrets/records.ts';
+import { stewardKeyOf } from '../../../storage/volumes/records.ts';
 import { fullNameOf, passwordSecretOf } from '../core/databases.ts';
 import { newPassword } from '../create-database.ts';
 import type { DatabasesDeps } from '../deps.ts';

@@ -5,10 +5,10 @@ import { watchRecords } from '../../../foundation/catalog/watch-records.ts';
 import { watch } from '../../../foundation/lib/controllers/controller.ts';
 import { KeyedQueue } from '../../../foundation/lib/keyed-queue.ts';
 import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
-import { databaseRecords } from '../../../storage/volumes/records.ts';
+import { databaseRecords, stewardKeyOf } from '../../../storage/volumes/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { versionsOf } from '../../../workloads/secrets/core/secrets.ts';
-import { secretVersionRecords, stewardKeyOf } from '../../../workloads/secrets/records.ts';
+import { secretVersionRecords } from '../../../workloads/secrets/records.ts';
 import { askServer } from '../ask-server.ts';
 import { fullNameOf } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
@@ -20,7 +20,7 @@ const TIMEOUT_MS = 60_000;
 
 /**
  * Makes the password of each server follow its secret. It is set again after every start, because the data may then be from another
- * time: that of a backup, a standby or a kept volume.
+ * time: that of a backup, a standby or an old copy.
  */
 export class ServerPasswords {
   readonly #deps: DatabasesDeps;

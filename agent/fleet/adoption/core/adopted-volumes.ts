@@ -2,14 +2,8 @@ import { extrasOf } from '../../../../protocol/extra-containers.ts';
 import type { AdoptedProject, AdoptedVolume, AdoptionRequest } from '../../../../protocol/schemas/fleet/adoption.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import type { PinnedDocument } from '../../../stacks/deploys/core/change-set.ts';
-import {
-  copiesOf,
-  copyKey,
-  copyWrite,
-  currentCopy,
-  readVolume,
-  volumeWrite,
-} from '../../../storage/volumes/core/copies.ts';
+import { copiesOf, currentCopy, labelOf, readVolume, volumeWrite } from '../../../storage/volumes/core/copies.ts';
+import { changeCopies } from '../../../storage/volumes/core/copy-writes.ts';
 import { containerMounts, normalPath, volumeNameOf } from '../../../storage/volumes/core/mounts.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
 
@@ -47,23 +41,37 @@ export function adoptedVolumesOf(
 }
 
 /** Returns the writes that make the old data the current copies of new volumes. */
-export const adoptVolumeWrites = ({ stack, hostId, hostName, volumes }: Place, createdAt: string): Write[] =>
-  volumes.flatMap(({ name, copyId: id, isPerReplica, image, ...data }) => [
-    volumeWrite({ stack, name, sharing: isPerReplica ? 'per-replica' : 'shared', ...(image && { image }), createdAt }),
-    copyWrite({ stack, volume: name, id, hostId, hostName, ...data, generation: 1, isAdopted: true, isFromHost: true }),
-  ]);
+export const adoptVolumeWrites = (
+  view: CatalogView,
+  { stack, hostId, hostName, volumes }: Place,
+  createdAt: string,
+): Write[] =>
+  volumes.flatMap(({ name, copyId: id, isPerReplica, image, ...data }) => {
+    const copy = { stack, volume: name, id, hostId, hostName, ...data, isAdopted: true, isFromHost: true };
+    return [
+      volumeWrite({
+        stack,
+        name,
+        sharing: isPerReplica ? 'per-replica' : 'shared',
+        ...(image && { image }),
+        createdAt,
+      }),
+      ...changeCopies(view, { do: 'activate', copy }),
+    ];
+  });
 
-/** Returns the writes that make Shoal forget adopted data without deleting it. Other copies, such as standbys, expire. */
-export const releaseVolumeWrites = (view: CatalogView, { stack, volumes }: Place, now: string): Write[] =>
+/** Returns the writes that make Shoal forget adopted data without deleting it. Other copies, such as standbys, are deleted. */
+export const releaseVolumeWrites = (view: CatalogView, { stack, volumes }: Place): Write[] =>
   volumes.flatMap(({ name, copyId }) => [
     ...(readVolume(view, stack, name) ? [{ key: volumeRecords.key(stack, name), value: undefined }] : []),
-    ...copiesOf(view, stack, name).map((copy) =>
-      copy.id === copyId
-        ? { key: copyKey(copy), value: undefined }
-        : copyWrite({ ...copy, generation: 0, expiresAt: now }),
+    ...copiesOf(view, stack, name).flatMap((copy) =>
+      changeCopies(view, { do: labelOf(copy) === copyId ? 'release' : 'delete', copy }),
     ),
   ]);
 
 /** Lists the adopted volumes whose current data is no longer where the old containers would find it. */
 export const lostVolumesOf = (view: CatalogView, { stack, volumes }: Place): string[] =>
-  volumes.flatMap(({ name, copyId }) => (currentCopy(view, stack, name)?.id === copyId ? [] : name));
+  volumes.flatMap(({ name, copyId }) => {
+    const current = currentCopy(view, stack, name);
+    return current && labelOf(current) === copyId ? [] : name;
+  });

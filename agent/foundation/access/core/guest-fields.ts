@@ -20,7 +20,7 @@ const names = `acceptedBy actor additionalApps address app appUid auctioneer aut
 const groups = `active additionalDeploys affinity alerts apps approval attempts auth autoscale awaitedMachines baseImages builds
   bulkUpgrade certificateWarning changes constraints cookie cron decisions deliveries deploy deployments drills endpoints
   endpointWarning errors extraImages extraPlatforms extras failing failures fallback files fork forwardAuth git head header homes images
-  initContainers items keptVolumes lastCrash macvlan maintenance members metrics networks nfs notes notices offers oldCopies onHostLoss
+  initContainers items lastCrash macvlan maintenance members metrics networks nfs notes notices offers oldCopies onHostLoss
   others overrides owner parts paths paused placed plugin policies policy pollProblem ports portWarning preview probation problem
   problems push deploys hold recipe records refusals remedy reset reusedFrom reverting revision roles rollout schedule
   schedules scratch settings sidecars skipped slowest source spec spread standby stats steps targets template traffic users variables

@@ -5,6 +5,9 @@ import type { KeyPrefix, RecordKey } from './record-kind.ts';
 import { keysUnder } from './values-under.ts';
 import type { CatalogView, Write } from './verdict.ts';
 
+/** A catalog without records. */
+export const EMPTY_VIEW: CatalogView = { get: () => undefined, list: () => [] };
+
 /** Returns a view of the catalog as it would be after the given writes. */
 export function overlay(view: CatalogView, writes: readonly Write[]): CatalogView {
   const written = new Map(writes.map(({ key, value }) => [key, value]));

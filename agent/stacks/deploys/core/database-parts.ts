@@ -4,7 +4,12 @@ import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { StackApp, StackDocument, StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackInventory } from '../../../../protocol/schemas/workloads/stack.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
-import { haSecretOf, haVolumesOf, nextDataOf, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import {
+  haSecretOf,
+  haVolumesOf,
+  readDatabase,
+  temporaryVolumeOf,
+} from '../../../storage/volumes/core/database-owners.ts';
 import { databaseRecords } from '../../../storage/volumes/records.ts';
 import type { PinnedDocument } from './change-set.ts';
 import { notice } from './draft.ts';
@@ -18,7 +23,7 @@ export function databaseOf(view: CatalogView, stack: string, part: Part, name: s
     if (part === 'app') return name === database.name;
     if (part === 'secret') return [database.passwordSecret, haSecretOf(database.name)].includes(name);
     if (haVolumesOf(view, database).includes(name)) return true;
-    return [database, ...database.keptVolumes, nextDataOf(view, database)].some((data) => data?.volume === name);
+    return [database.volume, temporaryVolumeOf(view, database)].includes(name);
   });
   return found && `${stack}/${found.value.name}`;
 }

@@ -2,7 +2,7 @@ import { fromAllContainers } from '../../../../protocol/extra-containers.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { LeftOut } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.ts';
-import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import type { ActiveCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import type { Version } from '../../../../protocol/schemas/workloads/version.ts';
 import { isSystemPath } from '../../../../protocol/system-paths.ts';
 import { valuesUnder } from '../../../foundation/catalog/core/values-under.ts';
@@ -10,12 +10,13 @@ import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { currentCopy, readVolume } from '../../../storage/volumes/core/copies.ts';
 import {
   haVolumesOf,
-  nextDataOf,
+  listDatabases,
   primaryVolumeOf,
   readDatabase,
+  temporaryVolumeOf,
 } from '../../../storage/volumes/core/database-owners.ts';
 import { baseName, normalPath, workloadsOf } from '../../../storage/volumes/core/mounts.ts';
-import { databaseRecords, volumeRecords } from '../../../storage/volumes/records.ts';
+import { volumeRecords } from '../../../storage/volumes/records.ts';
 import { databaseKeyOf, linksOf } from '../../../traffic/network/core/database-links.ts';
 import { readVersion } from '../../../workloads/apps/core/versions.ts';
 import { appRecords } from '../../../workloads/apps/records.ts';
@@ -26,7 +27,7 @@ export type VolumeRef = Pick<VolumeRecord, 'stack' | 'name'>;
 export interface StackVolume {
   readonly volume: VolumeRecord;
   /** For a highly available database, this is the copy of its primary, which may belong to another volume. */
-  readonly copy: VolumeCopy;
+  readonly copy: ActiveCopy;
   /** Present if a database runs on it. A linked one may be in another stack. */
   readonly database?: DatabaseRecord;
   /** Backups have it only on request. */
@@ -53,20 +54,18 @@ export const backupSettingOf = <Key extends 'backup' | 'backupMode' | 'backupCom
 
 /**
  * Returns the data that belongs together with a stack: all its volumes, and the current volumes of its linked databases.
- * `retired` has those that an upgrade or an import of a database has replaced, and `leftOut` what Shoal cannot copy.
- * A volume that has never held anything is in no list, and neither are those that high availability adds.
+ * `leftOut` has what Shoal cannot copy.
+ * A volume that has never held anything is in no list, and neither are those that high availability or an import adds.
  */
 export function stackDataOf(view: CatalogView, stack: string) {
-  const own = [...valuesUnder(view, databaseRecords.prefix(stack))];
+  const own = listDatabases(view, stack);
   const linked = linkedDatabasesOf(view, stack).filter((database) => database.stack !== stack);
   const databases = new Map([...own, ...linked].map((database) => [fullNameOf(database), database]));
-  const unused = own
-    .flatMap((each) => [each.keptVolumes, nextDataOf(view, each) ?? []].flat())
-    .map(({ volume }) => volume);
-  const ofReplicas = own.flatMap((each) => (each.ha ? haVolumesOf(view, each) : []));
+  const added = own.flatMap((each) =>
+    [each.ha ? haVolumesOf(view, each) : [], temporaryVolumeOf(view, each) ?? []].flat(),
+  );
   const mounts = workloadsOf(view, stack).flatMap((workload) => workload.mounts);
   const volumes: StackVolume[] = [];
-  const retired: StackVolume[] = [];
   const leftOut: LeftOut[] = [];
   for (const volume of [
     ...valuesUnder(view, volumeRecords.prefix(stack)),
@@ -74,7 +73,7 @@ export function stackDataOf(view: CatalogView, stack: string) {
   ]) {
     const { name, nfs, plugin, image } = volume;
     const database = databases.get(keyOfVolume(volume));
-    if (database === undefined && ofReplicas.includes(name)) continue;
+    if (database === undefined && added.includes(name)) continue;
     const copy = currentCopy(view, volume.stack, database ? primaryVolumeOf(database) : name);
     if (nfs ?? plugin) leftOut.push({ reason: nfs ? 'nfs' : 'plugin', stack: volume.stack, name });
     // A copy for an image's empty `VOLUME` does not tie its replica to a host, but a restored one would.
@@ -82,12 +81,11 @@ export function stackDataOf(view: CatalogView, stack: string) {
     const hasNoBackup =
       volume.stack === stack && mounts.some((mount) => mount.name === baseName(name) && mount.noBackup);
     const isOptedOut = !(backupSettingOf(view, volume, 'backup') ?? !hasNoBackup);
-    const isRetired = database === undefined && unused.includes(name);
-    (isRetired ? retired : volumes).push({ volume, copy, isOptedOut, ...(database && { database }) });
+    volumes.push({ volume, copy, isOptedOut, ...(database && { database }) });
   }
   for (const name of new Set(writablePathsOf(view, stack).map(({ path }) => path)))
     leftOut.push({ reason: 'host-path', stack, name });
-  return { volumes, retired, leftOut };
+  return { volumes, leftOut };
 }
 
 /** Lists the versions that run in a stack, or in all stacks. */

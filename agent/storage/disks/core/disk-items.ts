@@ -8,9 +8,9 @@ import {
   PAUSE_IMAGE,
 } from '../../../workloads/runtime/core/engine-garbage.ts';
 import { isCurrent } from '../../volumes/core/copies.ts';
-import { isUnfinished } from '../../volumes/core/expired-copies.ts';
 import { usesOfAll } from '../../volumes/core/mounts.ts';
-import { isOldCopy, isStandby } from '../../volumes/core/standby-copies.ts';
+import { isOldCopy, retirementOf } from '../../volumes/core/old-copies.ts';
+import { isStandby } from '../../volumes/core/standby-copies.ts';
 import type { DiskItem } from './add-up.ts';
 import type { DiskScan, Measured } from './disk-scan.ts';
 
@@ -75,7 +75,8 @@ function folderItem(folder: Measured, facts: HostFacts): DiskItem {
 
 function copyItem({ disk, sizeBytes }: Measured, copy: VolumeCopy, records: CatalogView): DiskItem {
   const name = `${copy.stack}/${copy.volume}`;
-  const item = { disk, name, sizeBytes, automaticBytes: copy.expiresAt === undefined ? 0 : sizeBytes };
+  const { expiresAt } = copy.state === 'retired' ? copy : (retirementOf(records, copy) ?? {});
+  const item = { disk, name, sizeBytes, automaticBytes: expiresAt === undefined ? 0 : sizeBytes };
   const commands = (verb: string, rest = '', generalRest = rest) => ({
     command: `shoal volume ${verb} ${name}${rest}`,
     generalCommand: `shoal volume ${verb} STACK/VOLUME${generalRest}`,
@@ -87,7 +88,11 @@ function copyItem({ disk, sizeBytes }: Measured, copy: VolumeCopy, records: Cata
   if (isOldCopy(records, copy))
     return { ...item, kind: 'old-copies', ...commands('rm', ` --old-copy ${copy.id}`, ' --old-copy COPY') };
   if (isStandby(copy)) return { ...item, kind: 'standbys', ...commands('set', ' --no-standby') };
-  return { ...item, kind: 'temporary-copies', ...(isUnfinished(copy) && { automaticBytes: sizeBytes }) };
+  return {
+    ...item,
+    kind: 'temporary-copies',
+    ...(['filling', 'deleted'].includes(copy.state) && { automaticBytes: sizeBytes }),
+  };
 }
 
 function layerItems({ disk, images, layersBytes, buildCacheBytes }: Engine, facts: HostFacts): DiskItem[] {

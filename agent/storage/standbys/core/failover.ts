@@ -1,23 +1,15 @@
-import { limits } from '../../../../protocol/limits.ts';
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
-import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import {
-  accept,
   type CatalogView,
   type DecideContext,
-  type Refused,
   refuse,
-  refuseField,
-  timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
-import { copyKey, copyWrite, readVolume, volumeWrite } from '../../volumes/core/copies.ts';
+import { readVolume } from '../../volumes/core/copies.ts';
 import { type HostStates, problemOfCopy } from '../../volumes/core/locations.ts';
 import { volumeFailover } from '../../volumes/core/operations.ts';
-import { isOldCopy } from '../../volumes/core/standby-copies.ts';
-import { refuseBusy, refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
-import { copyRecords, volumeRecords } from '../../volumes/records.ts';
+import { refuseUnknown, startOperation } from '../../volumes/core/start-operation.ts';
 import { type Standby, type StandbySet, standbyOf, standbySetsOf } from './sets.ts';
 
 /** Returns the standby that a user's failover would promote, or why there must be none. */
@@ -56,53 +48,4 @@ export function failOver(command: CommandOf<'volume.failover'>, view: CatalogVie
   const title = msg('operation-kinds.volume-failover', { volume: volumes.map((each) => `${stack}/${each.name}`) });
   const input = { isPartial: volumes.length < set.names.length };
   return startOperation(volumeFailover, { volumes, hostId: standby.hostId, title, input }, view, context);
-}
-
-function findOldCopy(
-  view: CatalogView,
-  { stack, volume: name, copy: id }: Omit<CommandOf<'volume-copy.delete'>, 'kind'>,
-): { readonly ok: true; readonly copy: VolumeCopy } | Refused {
-  const volume = readVolume(view, stack, name);
-  if (volume === undefined) return refuseUnknown(stack, name);
-  const copy = view.get(copyRecords.key(stack, name, id));
-  if (copy === undefined || !isOldCopy(view, copy))
-    return refuse('not-found', msg('standbys.no-old-copy', { volume: `${stack}/${name}`, id }));
-  return refuseBusy(view, volume) ?? { ok: true, copy };
-}
-
-/** Lets an old copy expire. Its record stays until its host has deleted it, which keeps its containers out of routing. */
-export function deleteOldCopy(
-  command: CommandOf<'volume-copy.delete'>,
-  view: CatalogView,
-  context: DecideContext,
-): Verdict {
-  const found = findOldCopy(view, command);
-  return found.ok ? accept({}, copyWrite({ ...found.copy, generation: 0, expiresAt: timestamp(context) })) : found;
-}
-
-/** Makes an old copy the data of a new volume. No file is copied. */
-export function convertOldCopy(
-  command: CommandOf<'volume-copy.convert'>,
-  view: CatalogView,
-  context: DecideContext,
-): Verdict {
-  const { stack, name } = command;
-  const found = findOldCopy(view, command);
-  if (!found.ok) return found;
-  if (readVolume(view, stack, name) !== undefined)
-    return refuseField('already-exists', '/name', msg('volumes.exists', { volume: `${stack}/${name}` }));
-  if (view.list(volumeRecords.prefix(stack)).length >= limits.volumesPerStack)
-    return refuse('conflict', msg('volumes.too-many', { max: limits.volumesPerStack }));
-  const { id, hostId, hostName, dockerName, sizeBytes = 0, isAdopted, isFromHost, directory } = found.copy;
-  const origin = {
-    ...(isAdopted && { isAdopted }),
-    ...(isFromHost && { isFromHost }),
-    ...(directory && { directory }),
-  };
-  const volume: VolumeRecord = { stack, name, sharing: 'shared', createdAt: timestamp(context) };
-  const copy = { stack, volume: name, id, hostId, hostName, dockerName, sizeBytes, ...origin };
-  return accept({}, volumeWrite(volume), copyWrite({ ...copy, generation: 1 }), {
-    key: copyKey(found.copy),
-    value: undefined,
-  });
 }

@@ -1,5 +1,5 @@
 import type { HostId } from '../../../../protocol/ids.ts';
-import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import type { ActiveCopy, StandbyCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { copiesOf, currentCopy, readVolume } from '../../volumes/core/copies.ts';
@@ -10,7 +10,6 @@ import {
   finishedStandbys,
   isStandby,
   isSuperseded,
-  type StandbyCopy,
   standbyPolicyOf,
 } from '../../volumes/core/standby-copies.ts';
 import { volumeRecords } from '../../volumes/records.ts';
@@ -22,7 +21,7 @@ export interface StandbySet {
   readonly names: readonly [string, ...string[]];
   readonly hostId: HostId;
   /** The current copies, in the order of `names`. */
-  readonly sources: readonly [VolumeCopy, ...VolumeCopy[]];
+  readonly sources: readonly [ActiveCopy, ...ActiveCopy[]];
   /** The shortest interval of its volumes. */
   readonly intervalMs: number;
   /** The longest delay that is set on one of its volumes. */

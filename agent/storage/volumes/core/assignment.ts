@@ -1,7 +1,8 @@
-import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import type { CopyFacts, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
-import { copyWrite, currentCopy, nextGeneration, readVolume, runningOperationOf, volumeWrite } from './copies.ts';
+import { copiesOf, currentCopy, generationOf, readVolume, runningOperationOf, volumeWrite } from './copies.ts';
+import { changeCopies } from './copy-writes.ts';
 import { mustRestore } from './deletions.ts';
 import type { HostStates } from './locations.ts';
 
@@ -9,7 +10,7 @@ import type { HostStates } from './locations.ts';
 export interface VolumeAssignment {
   /** The record to write if the volume does not exist yet. */
   readonly volume: VolumeRecord;
-  readonly copy: VolumeCopy;
+  readonly copy: CopyFacts;
   /** The containers of finished runs keep their volumes mounted, so a job cannot wait until an empty copy is deleted. */
   readonly isJob: boolean;
 }
@@ -32,9 +33,9 @@ export function decideAssignment(
     const isEmpty = current.isDisposable === true && record.image !== undefined;
     const isAbandoned = isJob || ['down', 'gone'].includes(stateOf(current.hostId));
     if (!isEmpty || !isAbandoned || current.hostId === copy.hostId) return [];
+  } else if (copiesOf(view, stack, name).some((each) => generationOf(each) > 0)) {
+    // Records arrive in any order, so the copy that has replaced a retired one may still be on its way.
+    return [];
   }
-  return [
-    volumeWrite(record),
-    copyWrite({ ...copy, generation: nextGeneration(view, stack, name), isDisposable: true }),
-  ];
+  return [volumeWrite(record), ...changeCopies(view, { do: 'activate', copy, with: { isDisposable: true } })];
 }

@@ -1,6 +1,7 @@
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { volumeRecords } from '../records.ts';
-import { copiesMadeBy, currentCopy, expiry, hasTakenEffect, readVolume, runningOperationOf } from './copies.ts';
+import { copiesMadeBy, currentCopy, hasTakenEffect, readVolume, runningOperationOf } from './copies.ts';
+import { type CopyChange, changeCopies } from './copy-writes.ts';
 import type { VolumeWork } from './operations.ts';
 import { volumesOf } from './operations.ts';
 /** Returns the writes that delete the volumes which the command of a failed operation has created, unless they are used by now. */
@@ -13,7 +14,8 @@ export const unusedVolumeWrites = (view: CatalogView, operation: VolumeWork): Wr
   });
 
 /** Returns the writes that discard an operation's unfinished work. Only its own host knows for sure that it is unfinished. */
-export function cleanupWrites(view: CatalogView, operation: VolumeWork, nowMs: number): Write[] {
+export function cleanupWrites(view: CatalogView, operation: VolumeWork): Write[] {
   if (hasTakenEffect(view, operation)) return [];
-  return [...copiesMadeBy(view, operation).map((copy) => expiry(copy, nowMs)), ...unusedVolumeWrites(view, operation)];
+  const discards = copiesMadeBy(view, operation).map((copy): CopyChange => ({ do: 'discard', copy }));
+  return [...changeCopies(view, ...discards), ...unusedVolumeWrites(view, operation)];
 }

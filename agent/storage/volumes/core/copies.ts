@@ -1,6 +1,6 @@
 import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
-import type { VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import type { ActiveCopy, CopyFacts, VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { compareText } from '../../../foundation/lib/core/order.ts';
 import { lockHolderOf } from '../../../foundation/operations/core/locks.ts';
@@ -15,13 +15,18 @@ export const readVolume = (view: CatalogView, stack: string, name: string): Volu
 export const copiesOf = (view: CatalogView, stack: string, name: string): readonly VolumeCopy[] =>
   view.list(copyRecords.prefix(stack, name)).map(({ value }) => value);
 
+export const isActive = (copy: VolumeCopy): copy is ActiveCopy => copy.state === 'active';
+
+/** Returns the generation of a copy that is or was current, and 0 for any other. */
+export const generationOf = (copy: VolumeCopy): number => ('generation' in copy && copy.generation) || 0;
+
 /**
  * Returns the copy that containers must mount: the latest generation, but never a disposable copy in place of one with data. If
- * both sides of a partition created the same generation, the older copy wins.
+ * both sides of a partition created the same generation, the older copy wins. A stored flag would merge to two copies, or to none.
  */
-export const currentCopy = (view: CatalogView, stack: string, name: string): VolumeCopy | undefined =>
+export const currentCopy = (view: CatalogView, stack: string, name: string): ActiveCopy | undefined =>
   copiesOf(view, stack, name)
-    .filter(({ generation }) => generation > 0)
+    .filter(isActive)
     .sort(
       (a, b) =>
         Number(a.isDisposable ?? false) - Number(b.isDisposable ?? false) ||
@@ -29,11 +34,14 @@ export const currentCopy = (view: CatalogView, stack: string, name: string): Vol
         compareText(a.id, b.id),
     )[0];
 
-export const nextGeneration = (view: CatalogView, stack: string, name: string): number =>
-  1 + Math.max(0, ...copiesOf(view, stack, name).map(({ generation }) => generation));
+/** Identifies the record of a copy. */
+export type CopyRef = Pick<CopyFacts, 'stack' | 'volume' | 'id'>;
 
-export const copyKey = ({ stack, volume, id }: VolumeCopy) => copyRecords.key(stack, volume, id);
-export const copyWrite = (copy: VolumeCopy): Write => ({ key: copyKey(copy), value: copy });
+export const copyKey = ({ stack, volume, id }: CopyRef) => copyRecords.key(stack, volume, id);
+
+/** Returns the ID in the label of a copy's Docker volume. */
+export const labelOf = ({ labelId, id }: Pick<CopyFacts, 'labelId' | 'id'>): string => labelId ?? id;
+
 export const volumeWrite = (volume: VolumeRecord): Write => ({
   key: volumeRecords.key(volume.stack, volume.name),
   value: volume,
@@ -74,12 +82,12 @@ export function isAwaitingSwitch(view: CatalogView, stack: string, name: string)
 /** Returns how far the source of a running move has got, or undefined while its containers may run. Records arrive in any order. */
 export function handoverOf(view: CatalogView, move: VolumeMove): 'stopped' | 'starting' | 'switched' | undefined {
   if (hasTakenEffect(view, move)) return 'switched';
-  const copies = copiesMadeBy(view, move).filter(({ expiresAt }) => expiresAt === undefined);
-  return (['starting', 'stopped'] as const).find((stage) => copies.some(({ handover }) => handover === stage));
+  const stages = copiesMadeBy(view, move).map((copy) => copy.state === 'filling' && copy.handover);
+  return (['starting', 'stopped'] as const).find((stage) => stages.includes(stage));
 }
 
 /** Checks whether a move may switch away from a copy at any moment. On a worker this stops all starts, because a member decides that. */
-export function isHandingOver(view: CatalogView, copy: VolumeCopy): boolean {
+export function isHandingOver(view: CatalogView, copy: CopyFacts): boolean {
   const move = runningMoveOf(view, copy.stack, copy.volume);
   return move?.hostId === copy.hostId && handoverOf(view, move) !== undefined;
 }
@@ -88,15 +96,23 @@ export function isHandingOver(view: CatalogView, copy: VolumeCopy): boolean {
 export const isArriving = (view: CatalogView, move: VolumeMove): boolean =>
   (handoverOf(view, move) ?? 'stopped') !== 'stopped';
 
-export const isCurrent = (view: CatalogView, { stack, volume, id }: VolumeCopy): boolean =>
+export const isCurrent = (view: CatalogView, { stack, volume, id }: CopyRef): boolean =>
   currentCopy(view, stack, volume)?.id === id;
 
 /** Checks whether containers may use a copy. Among copies without data, any will do. */
 export const isUsable = (view: CatalogView, copy: VolumeCopy): boolean =>
   isCurrent(view, copy) ||
-  (copy.generation > 0 &&
+  (isActive(copy) &&
     readVolume(view, copy.stack, copy.volume)?.image !== undefined &&
     currentCopy(view, copy.stack, copy.volume)?.isDisposable === true);
+
+export const isDisposable = (copy: VolumeCopy): boolean => isActive(copy) && copy.isDisposable === true;
+
+/** Checks whether the host of a copy has agreed to a switch that is still under way. No container starts on it then. */
+export const isSwitching = (view: CatalogView, copy: VolumeCopy): boolean =>
+  isActive(copy) &&
+  copy.confirmedFor !== undefined &&
+  copy.confirmedFor === runningOperationOf(view, { stack: copy.stack, name: copy.volume })?.id;
 
 /** Lists the copies that an operation has created. */
 export const copiesMadeBy = (view: CatalogView, work: VolumeWork): VolumeCopy[] =>
@@ -106,33 +122,10 @@ export const copiesMadeBy = (view: CatalogView, work: VolumeWork): VolumeCopy[] 
 
 /** Checks whether an operation has made its copies current. */
 export const hasTakenEffect = (view: CatalogView, operation: VolumeWork): boolean =>
-  copiesMadeBy(view, operation).some(({ generation }) => generation > 0);
+  copiesMadeBy(view, operation).some((copy) => generationOf(copy) > 0);
 
-export const originOf = ({ originId, id }: VolumeCopy): string => originId ?? id;
-
-/** Marks a copy as one that continues the data of the current copy. */
-export const withCurrentOrigin = (view: CatalogView, copy: VolumeCopy): VolumeCopy => ({
-  ...copy,
-  originId: originOf(currentCopy(view, copy.stack, copy.volume) ?? copy),
-});
-
-/** Returns the write that makes a copy current. */
-export function activation(view: CatalogView, copy: VolumeCopy): Write {
-  const dataSince = copy.dataSince ?? currentCopy(view, copy.stack, copy.volume)?.dataSince;
-  return copyWrite({
-    ...copy,
-    generation: nextGeneration(view, copy.stack, copy.volume),
-    ...(dataSince && { dataSince }),
-  });
-}
+export const originOf = ({ originId, id }: CopyFacts): string => originId ?? id;
 
 /** Returns when a volume last started without data: at its creation, or at a reset that no restore has undone. */
 export const dataSinceOf = (view: CatalogView, stack: string, name: string): string | undefined =>
   currentCopy(view, stack, name)?.dataSince ?? readVolume(view, stack, name)?.createdAt;
-
-/** How long a copy is kept after a move or restore has replaced it. */
-export const KEEP_REPLACED_MS = 24 * 3_600_000;
-
-/** Returns the write that lets a copy's host delete it from the given time on. */
-export const expiry = (copy: VolumeCopy, atMs: number): Write =>
-  copyWrite({ ...copy, expiresAt: new Date(atMs).toISOString() });

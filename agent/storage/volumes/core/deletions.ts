@@ -5,7 +5,8 @@ import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { appRecords, runRecords } from '../../../workloads/apps/records.ts';
 import { deletionRecords } from '../records.ts';
-import { copyKey, copyWrite, currentCopy, readVolume, volumeWrite } from './copies.ts';
+import { currentCopy, readVolume, volumeWrite } from './copies.ts';
+import { changeCopies } from './copy-writes.ts';
 import { usesOfAll } from './mounts.ts';
 
 /** Returns the uids of the apps that would use a deleted volume if it still existed. */
@@ -40,23 +41,22 @@ export function mustRestore(view: CatalogView, stack: string, name: string): boo
   return users.length > 0 && !users.some((uid) => deletion.seenBy.includes(uid));
 }
 
-/** Checks whether an expired copy may still be restored. The record of its deletion can arrive later than the copy's own. */
-export function mayBeRestored(view: CatalogView, { stack, volume, wasCurrent }: VolumeCopy): boolean {
-  if (wasCurrent !== true) return false;
+/** Checks whether a deleted copy may still be restored. The record of its deletion can arrive later than the copy's own. */
+export function mayBeRestored(view: CatalogView, copy: VolumeCopy): boolean {
+  if (copy.state !== 'deleted' || copy.wasCurrent !== true) return false;
+  const { stack, volume } = copy;
   if (view.get(deletionRecords.key(stack, volume)) !== undefined) return mustRestore(view, stack, volume);
   return currentCopy(view, stack, volume) === undefined && usesOfAll(view, stack, [volume]).length > 0;
 }
 
-/** Undoes a deletion. A copy that its host has already removed comes back as missing, so that replicas wait instead of starting empty. */
+/** Undoes a deletion. */
 export function restoreVolume(view: CatalogView, { volume, copy }: VolumeDeletion): Write[] {
   const { stack, name } = volume;
-  const writes = [
+  return [
     volumeWrite(readVolume(view, stack, name) ?? volume),
     { key: deletionRecords.key(stack, name), value: undefined },
+    ...(copy ? changeCopies(view, { do: 'undelete', copy }) : []),
   ];
-  if (copy === undefined) return writes;
-  if (view.get(copyKey(copy)) !== undefined) return [...writes, copyWrite(copy)];
-  return currentCopy(view, stack, name) === undefined ? [...writes, copyWrite({ ...copy, isMissing: true })] : writes;
 }
 
 /**

@@ -2,23 +2,15 @@ import { isStillResponding } from '../../../../protocol/container-status.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { type Message, toDetail } from '../../../../protocol/messages/message.ts';
 import type { HostFault } from '../../../../protocol/schemas/foundation/health.ts';
-import type { Volume, VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import type { Volume } from '../../../../protocol/schemas/storage/volume.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
 import { volumeRecords } from '../records.ts';
-import { copiesOf, currentCopy, runningOperationOf } from './copies.ts';
+import { currentCopy, runningOperationOf } from './copies.ts';
 import { type HostStates, problemOfCopy } from './locations.ts';
 import { usesOf, workloadsOf } from './mounts.ts';
-import { isOldCopy } from './standby-copies.ts';
-
-const placeOf = ({ hostId, hostName, dockerName, directory, sizeBytes }: VolumeCopy) => ({
-  hostId,
-  hostName,
-  dockerName,
-  ...(directory && { directory }),
-  ...(sizeBytes !== undefined && { sizeBytes }),
-});
+import { listOldCopies, placeOf } from './old-copies.ts';
 
 /** Returns why the given apps of a stack cannot use a volume plugin. */
 export type PluginProblems = (driver: string, stack: string, apps: readonly string[]) => Message | undefined;
@@ -70,9 +62,7 @@ export function listVolumes(
         ...(problem && toDetail(problem.reason, 1_024)),
         ...(operation && { operationId: operation.id }),
         users: [...new Map(users.map((user) => [`${user.app} ${user.target}`, user])).values()],
-        oldCopies: copiesOf(view, stack, volume.name)
-          .filter((old) => isOldCopy(view, old))
-          .map((old) => ({ id: old.id, ...placeOf(old), ...(old.expiresAt && { expiresAt: old.expiresAt }) })),
+        oldCopies: listOldCopies(view, stack, volume.name),
       };
     });
   });

@@ -14,7 +14,7 @@ import {
   type VersionVolumes,
 } from '../../../workloads/apps/core/deploy/version-volumes.ts';
 import { currentCopy, isArriving, readVolume, restoreTargetOf, runningOperationOf } from './copies.ts';
-import { isKept, isOfReplica } from './database-owners.ts';
+import { isOfReplica } from './database-owners.ts';
 import {
   changesRemote,
   isExclusive,
@@ -34,7 +34,6 @@ export type HostStates = (hostId: HostId) => HostState;
 function waysOutOf(copy: VolumeCopy, view: CatalogView | undefined): Message {
   const volume = `${copy.stack}/${copy.volume}`;
   if (view && isOfReplica(view, copy)) return msg('ha.ways-out');
-  if (view && isKept(view, copy)) return msg('databases.kept-ways-out', { volume });
   return msg('volumes.ways-out', { stack: copy.stack, volume });
 }
 
@@ -50,7 +49,7 @@ export function problemOfCopy(
   fault?: HostFault,
 ): { readonly status: 'missing' | 'unreachable'; readonly reason: Message } | undefined {
   const names = { volume: `${copy.stack}/${copy.volume}`, host: copy.hostName };
-  if (copy.awaited !== undefined) {
+  if (copy.state === 'active' && copy.awaited !== undefined) {
     const code =
       copy.awaited.source === undefined ? 'offsite-restore.volume-not-backed-up' : 'offsite-restore.volume-awaited';
     return { status: 'missing', reason: msg(code, { volume: names.volume }) };

@@ -5,6 +5,7 @@ import type { RestoreRecord } from '../../../../protocol/schemas/data/backups/re
 import { isRestore } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
 import { HostIdSchema, OperationIdSchema, VolumeName } from '../../../../protocol/schemas/foundation/common.ts';
 import type { OperationRecord, SequentialRecord } from '../../../../protocol/schemas/foundation/operation.ts';
+import { CopyId } from '../../../../protocol/schemas/storage/old-copy.ts';
 import { seedCopy } from '../../../../protocol/schemas/storage/seed.ts';
 import { VolumeSettings } from '../../../../protocol/schemas/storage/volume.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
@@ -13,7 +14,7 @@ import type { OperationType } from '../../../foundation/operations/core/operatio
 import { operationType } from '../../../foundation/operations/core/operation-type.ts';
 
 const onVolumes = {
-  /** The requested volume. A move and a failover add those that are mounted together with it. */
+  /** The requested volume. A move, a failover and a switch add those that are mounted together with it. */
   volumes: Type.Array(VolumeName, { minItems: 1, maxItems: limits.volumesPerMove }),
   /** The name of the operation's host. For a move, this is the source. */
   hostName: Type.String(),
@@ -54,9 +55,15 @@ const FailoverInput = Type.Object({
   /** True if a volume of the set has no standby yet. */
   isPartial: Type.Boolean(),
 });
+const SwitchInput = Type.Object({
+  ...onVolumes,
+  /** The old copy of each volume, in the order of `volumes`. */
+  copyIds: Type.Array(CopyId, { maxItems: limits.volumesPerMove }),
+});
 const SeedInput = Type.Object({ ...onVolumes, ...seedCopy });
 export type CreateInput = Type.Static<typeof CreateInput>;
 export type MoveInput = Type.Static<typeof MoveInput>;
+export type SwitchInput = Type.Static<typeof SwitchInput>;
 export type SeedInput = Type.Static<typeof SeedInput>;
 export type VolumeMove = VolumeOperation<MoveInput>;
 
@@ -64,6 +71,7 @@ export const volumeCreation = onHost(operationType('volume-create', CreateInput)
 export const volumeMove = onHost(operationType('volume-move', MoveInput));
 export const volumeReset = onHost(operationType('volume-reset', OnVolumes));
 export const volumeFailover = onHost(operationType('volume-failover', FailoverInput));
+export const volumeSwitch = onHost(operationType('volume-switch', SwitchInput));
 export const volumeSeed = onHost(operationType('volume-seed', SeedInput));
 
 export const isVolumeOperation = (operation: OperationRecord | undefined): operation is VolumeOperation =>

@@ -1,10 +1,11 @@
 import { type Message, msg } from '../../../../protocol/messages/message.ts';
-import { standbyIntervalsMs, type VolumeCopy, type VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
+import { standbyIntervalsMs } from '../../../../protocol/schemas/storage/standby-settings.ts';
+import type { StandbyCopy, VolumeCopy, VolumeRecord } from '../../../../protocol/schemas/storage/volume.ts';
 import { failoverDelaysMs } from '../../../../protocol/standby-age.ts';
 import { isRemote } from '../../../../protocol/volume-mounts.ts';
 import { type CatalogView, type Refused, refuseField } from '../../../foundation/catalog/core/verdict.ts';
 import { fullMembersOf } from '../../../foundation/hosts/core/worker-rules.ts';
-import { copiesOf, currentCopy, isCurrent, originOf, readVolume, runningMoveOf } from './copies.ts';
+import { copiesOf, currentCopy, originOf, readVolume, runningMoveOf } from './copies.ts';
 import { baseName, usesOfAll } from './mounts.ts';
 
 /** With fewer members, the loss of one leaves no majority. */
@@ -12,9 +13,8 @@ const AUTO_FAILOVER_MEMBERS = 3;
 
 type Settings = Pick<VolumeRecord, 'standbyIntervalMs' | 'autoFailover' | 'failoverDelayMs'>;
 type Subject = Pick<VolumeRecord, 'stack' | 'name' | 'nfs' | 'plugin'> & Settings;
-type Standby = NonNullable<VolumeCopy['standby']>;
-export type StandbyCopy = VolumeCopy & { readonly standby: Standby };
-export type FinishedStandby = VolumeCopy & { readonly standby: Standby & Required<Pick<Standby, 'finished'>> };
+type Standby = StandbyCopy['standby'];
+export type FinishedStandby = StandbyCopy & { readonly standby: Required<Standby> };
 
 /** Returns the standby settings of a volume. `data@1` has those of `data` unless it has its own. */
 export function standbyPolicyOf(view: CatalogView, volume: Subject) {
@@ -52,8 +52,7 @@ export function refuseStandby(view: CatalogView, volume: Subject, change: Settin
 }
 
 /** Checks whether a copy is one of the two that receive updates. */
-export const isStandby = (copy: VolumeCopy): copy is StandbyCopy =>
-  copy.standby !== undefined && copy.standby.isRetired !== true && copy.expiresAt === undefined;
+export const isStandby = (copy: VolumeCopy): copy is StandbyCopy => copy.state === 'standby';
 
 export const isFinishedStandby = (copy: VolumeCopy): copy is FinishedStandby =>
   isStandby(copy) && copy.standby.finished !== undefined;
@@ -74,19 +73,12 @@ export function isSuperseded(view: CatalogView, { stack, volume, originId }: Fin
 export const usableStandbys = (view: CatalogView, stack: string, name: string): FinishedStandby[] =>
   finishedStandbys(view, stack, name).filter((copy) => !isSuperseded(view, copy));
 
-/** Checks whether a copy holds earlier data of its volume. */
-export const isOldCopy = (view: CatalogView, copy: VolumeCopy): boolean =>
-  copy.generation === 0
-    ? copy.standby?.isRetired === true && copy.expiresAt === undefined
-    : !isCurrent(view, copy) && !copy.isDisposable && !copy.isMissing;
-
 /** Returns the space that a volume's standby takes. Its two copies count from the moment that it is turned on. */
 export function standbyBytes(view: CatalogView, stack: string, name: string, sizeBytes: number): number {
   const volume = readVolume(view, stack, name);
   const copies = copiesOf(view, stack, name);
   const isOn = copies.some(isStandby) || (volume !== undefined && standbyPolicyOf(view, volume).standbyIntervalMs > 0);
-  const retired = copies.filter(({ standby, expiresAt }) => standby?.isRetired && expiresAt === undefined);
-  return retired.reduce((sum, copy) => sum + (copy.sizeBytes ?? 0), isOn ? 2 * sizeBytes : 0);
+  return isOn ? 2 * sizeBytes : 0;
 }
 
 /** Checks whether a container of the volume's stack mounts a copy that a failover has replaced. */

@@ -14,7 +14,8 @@ import {
 import { hasPrimary, replicasLock } from '../../../workloads/apps/core/planned-stops.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { deletionRecords, volumeRecords } from '../records.ts';
-import { copiesOf, copyWrite, currentCopy, readVolume, volumeWrite } from './copies.ts';
+import { copiesOf, currentCopy, readVolume, volumeWrite } from './copies.ts';
+import { type CopyChange, changeCopies } from './copy-writes.ts';
 import { isLeftBehind } from './left-behind.ts';
 import { baseName, linkedVolumes, usesOfAll } from './mounts.ts';
 import { isAllowedOption } from './nfs.ts';
@@ -78,12 +79,8 @@ export function updateVolume(
   return refuseStandby(view, updated, settings) ?? stored(updated);
 }
 
-/** Deletes a volume. Its copies expire at once, and their hosts delete them when they learn of it. */
-export function deleteVolume(
-  { stack, volume: name }: CommandOf<'volume.delete'>,
-  view: CatalogView,
-  context: DecideContext,
-): Verdict {
+/** Deletes a volume. The hosts of its copies remove them when they learn of it. */
+export function deleteVolume({ stack, volume: name }: CommandOf<'volume.delete'>, view: CatalogView): Verdict {
   const volume = readVolume(view, stack, name);
   if (volume === undefined) return refuseUnknown(stack, name);
   const uses = usesOfAll(view, stack, [name]);
@@ -96,13 +93,16 @@ export function deleteVolume(
     key: deletionRecords.key(stack, name),
     value: { volume, ...(current && { copy: current }), seenBy: [...new Set(uses.map(({ app }) => app.uid))] },
   };
-  const expired = copiesOf(view, stack, name).map((copy) =>
-    copyWrite({ ...copy, generation: 0, expiresAt: timestamp(context), wasCurrent: copy.id === current?.id }),
+  const deleted = changeCopies(
+    view,
+    ...copiesOf(view, stack, name).map(
+      (copy): CopyChange => ({ do: 'delete', copy, wasCurrent: copy.id === current?.id }),
+    ),
   );
   return (
     refuseBusy(view, volume) ?? {
       ok: true,
-      writes: [{ key: primaryKey, value: undefined }, deletion, ...expired],
+      writes: [{ key: primaryKey, value: undefined }, deletion, ...deleted],
       body: {},
       primaryKey,
     }

@@ -48,7 +48,7 @@ export function trustedOffer(
   const mounts = assignedMounts(view, assignment, imagePath === undefined ? [] : [imagePath]);
   const mount = mounts.find(({ volume }) => volume === name);
   if (mount === undefined) return undefined;
-  const copy = { stack, volume: name, id, dockerName, hostId, hostName: nameOf(view, hostId), generation: 0 };
+  const copy = { stack, volume: name, id, dockerName, hostId, hostName: nameOf(view, hostId) };
   if ((view.get(copyKey(copy))?.hostId ?? hostId) !== hostId) return undefined;
   const all = view.list(volumeRecords.prefix(stack));
   const paths = new Set(all.flatMap(({ value: { image } }) => (image?.app === app ? image.path : [])));
@@ -83,6 +83,6 @@ export function mayHold(view: CatalogView, hostId: HostId, stack: string, name: 
 /** Checks whether a worker may look for a copy, and take it over: the copy's host had the worker's name, and is gone. */
 export const mayReclaim = (view: CatalogView, hostId: HostId, copy: VolumeCopy): boolean =>
   copy.hostName === nameOf(view, hostId) &&
-  copy.awaited === undefined &&
+  !(copy.state === 'active' && copy.awaited) &&
   !activeMember(view, copy.hostId).ok &&
   mayHold(view, hostId, copy.stack, copy.volume, true);

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
-import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import type { CopyFacts } from '../../../../protocol/schemas/storage/volume.ts';
 import { framed } from '../../../foundation/mesh/frame-stream.ts';
 import type { VolumesContext } from '../context.ts';
 import { isCurrent, isHandingOver } from '../core/copies.ts';
@@ -19,7 +19,7 @@ const VIEW_MS = 30_000;
 export async function awaitCurrent(
   { records, waitUntil }: VolumesContext,
   local: LocalCopies,
-  copies: readonly VolumeCopy[],
+  copies: readonly CopyFacts[],
   signal: AbortSignal,
 ) {
   await waitUntil(() => copies.every((copy) => isCurrent(records, copy)), VIEW_MS, signal);

@@ -8,14 +8,14 @@ import {
   VolumeName,
 } from '../../../../protocol/schemas/foundation/common.ts';
 import { SeedEntry } from '../../../../protocol/schemas/storage/seed.ts';
-import { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { CopyFacts } from '../../../../protocol/schemas/storage/volume.ts';
 import { gatedCodec } from '../../../foundation/mesh/worker/input-gate.ts';
 import { defineStep } from './step-client.ts';
 
 const [nothing, flag, text] = [Type.Null(), Type.Boolean(), Type.String()];
 const texts = Type.Array(text);
 const onVolume = <Fields extends Type.TProperties>(fields: Fields) => Type.Object({ dockerName: text, ...fields });
-export const Copies = Type.Array(VolumeCopy);
+export const Copies = Type.Array(CopyFacts);
 export const DurationMs = Type.Integer({ minimum: 0, maximum: 86_400_000 });
 const usage = { sizeBytes: Bytes, isEmpty: flag };
 const long = { isLong: true };
@@ -28,9 +28,9 @@ export const steps = {
   create: defineStep(
     'create',
     Type.Object({ stack: Name, volume: VolumeName }),
-    Type.Pick(VolumeCopy, ['id', 'dockerName']),
+    Type.Pick(CopyFacts, ['id', 'dockerName']),
   ),
-  exists: defineStep('exists', VolumeCopy, flag),
+  exists: defineStep('exists', CopyFacts, flag),
   isPlain: defineStep('is-plain', text, Type.Union([flag, nothing])),
   replicas: defineStep('replicas', Copies, Type.Array(ContainerIdSchema, { maxItems: limits.containersPerHost })),
   command: defineStep('command', onVolume({ command: texts }), flag, long),
@@ -59,7 +59,7 @@ export const steps = {
       /** The time from the start of the step to the instant that was copied. */
       offsetMs: DurationMs,
       pausedMs: DurationMs,
-      volumes: Type.Array(Type.Object({ dockerName: VolumeCopy.properties.dockerName, ...usage })),
+      volumes: Type.Array(Type.Object({ dockerName: CopyFacts.properties.dockerName, ...usage })),
     }),
     long,
   ),

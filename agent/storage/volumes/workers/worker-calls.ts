@@ -3,13 +3,15 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { ContainerIdSchema, OperationIdSchema } from '../../../../protocol/schemas/foundation/common.ts';
-import { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import { CopyFacts } from '../../../../protocol/schemas/storage/volume.ts';
+import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { assignmentRecords } from '../../../foundation/hosts/records.ts';
 import { defineCall, type RequestOf } from '../../../foundation/mesh/define-call.ts';
 import type { VolumesContext } from '../context.ts';
 import type { CopyRecorder } from '../copy-recorder.ts';
-import { copyKey, isCurrent } from '../core/copies.ts';
+import { type CopyRef, copyKey, isDisposable } from '../core/copies.ts';
+import { copyFates } from '../core/expired-copies.ts';
 import { readVolumeMove } from '../core/operations.ts';
 import { mayReclaim, trustedOffer } from '../core/worker-volumes.ts';
 import { type MoveTarget, takeOver } from '../move-target.ts';
@@ -20,7 +22,7 @@ const CALL_MS = 15_000;
 /** A worker must not fill the catalog with changes. */
 const WRITES_PER_MINUTE_MAX = 600;
 
-const { stack, volume, id, dockerName, sizeBytes, isMissing } = VolumeCopy.properties;
+const { stack, volume, id, dockerName, sizeBytes, writtenAt, isMissing } = CopyFacts.properties;
 const flag = Type.Optional(Type.Boolean());
 const imagePath = Type.Optional(Type.String({ pattern: '^(/[^/\\u0000]+)+$', maxLength: 1_024 }));
 const done = { response: Type.Null(), timeoutMs: CALL_MS };
@@ -30,17 +32,32 @@ export const offerCall = defineCall('volumes.offer', {
   ...done,
 });
 export const reportCall = defineCall('volumes.report', {
-  request: Type.Object({ stack, volume, id, sizeBytes, isMissing, isKept: flag, isFound: flag, isDeleted: flag }),
+  request: Type.Object({
+    stack,
+    volume,
+    id,
+    sizeBytes,
+    writtenAt,
+    isMissing,
+    hadWriter: flag,
+    isKept: flag,
+    isFound: flag,
+    isReplaced: flag,
+    isDeleted: flag,
+  }),
   ...done,
 });
 const fateCall = defineCall('volumes.fate', {
   request: Type.Object({ stack, volume, id, isDiskShort: Type.Boolean() }),
-  response: Type.Enum(['expired', 'kept', 'undecided']),
+  response: Type.Enum(copyFates),
+  timeoutMs: CALL_MS,
+});
+const resumeCall = defineCall('volumes.resume', {
+  request: Type.Object({ stack, volume, id }),
+  response: Type.Boolean(),
   timeoutMs: CALL_MS,
 });
 const takeOverCall = defineCall('volumes.take-over', { request: OperationIdSchema, ...done });
-
-type CopyRef = Pick<VolumeCopy, 'stack' | 'volume' | 'id'>;
 
 /** Returns the member that a worker asks. @throws ShoalError host-unreachable while it is cut off */
 function uplinkOf({ view, name }: VolumesContext): HostId {
@@ -60,8 +77,18 @@ export function createWorkerCopyRecorder(context: VolumesContext): CopyRecorder 
       const request = { ...copy, containerId, ...(image && { imagePath: image.path }) };
       await calls.call(uplinkOf(context), offerCall, request, { signal: aborted });
     },
-    observe: (copy, { isDisposable, hostId, ...change }) =>
-      report({ ...refOf(copy), ...change, isKept: isDisposable === false, isFound: hostId !== undefined }),
+    observe: (copy, { isDisposable, hostId, sizeBytes, writtenAt, isMissing, hadWriter }) =>
+      report({
+        ...refOf(copy),
+        ...withoutUndefined({ sizeBytes, writtenAt, isMissing, hadWriter }),
+        isKept: isDisposable === false,
+        isFound: hostId !== undefined,
+      }),
+    async resume(copy) {
+      const uplink = context.view.stewardOf('');
+      return uplink !== undefined && (await calls.tryCall(uplink, resumeCall, refOf(copy), { signal })) === true;
+    },
+    retire: (copy) => report({ ...refOf(copy), isReplaced: true }),
     fateOf: async (copy, isDiskShort) =>
       calls.call(uplinkOf(context), fateCall, { ...refOf(copy), isDiskShort }, { signal }),
     forget: (copy) => report({ ...refOf(copy), isDeleted: true }),
@@ -115,17 +142,19 @@ export function serveWorkerCalls(context: VolumesContext, copyRecorder: CopyReco
       const copy = read(report);
       if (copy === undefined) return null;
       countWrite(from);
-      const isDisposable = copy.isDisposable === true;
-      if (report.isDeleted && (isDisposable || (await copyRecorder.fateOf(copy, true)) === 'expired'))
-        await copyRecorder.forget(copy);
-      else
+      const mayForget = async () =>
+        isDisposable(copy) || ['expired', 'taken-over'].includes(await copyRecorder.fateOf(copy, true));
+      if (report.isDeleted && (await mayForget())) await copyRecorder.forget(copy);
+      else if (report.isReplaced) await copyRecorder.retire(copy);
+      else {
+        const { sizeBytes, writtenAt, isMissing, hadWriter } = report;
         await copyRecorder.observe(copy, {
           hostId: from,
-          ...(report.sizeBytes !== undefined && { sizeBytes: report.sizeBytes }),
-          ...(report.isMissing !== undefined && { isMissing: report.isMissing }),
+          ...withoutUndefined({ sizeBytes, writtenAt, isMissing, hadWriter }),
           ...(report.isDeleted && { isMissing: true }),
-          ...(report.isKept && isDisposable && { isDisposable: false, keptSince: now() }),
+          ...(report.isKept && isDisposable(copy) && { isDisposable: false, keptSince: now() }),
         });
+      }
       return null;
     },
     {
@@ -141,9 +170,17 @@ export function serveWorkerCalls(context: VolumesContext, copyRecorder: CopyReco
   calls.serve(
     fateCall,
     (request) => {
-      const copy = read(request);
       if (!context.isReady() || !context.mesh.isCaughtUp()) return 'undecided';
-      return copy === undefined || isCurrent(records, copy) ? 'kept' : copyRecorder.fateOf(copy, request.isDiskShort);
+      return copyRecorder.fateOf(request, request.isDiskShort);
+    },
+    { allowWorker: isOwn },
+  );
+
+  calls.serve(
+    resumeCall,
+    (copy, { from }) => {
+      countWrite(from);
+      return copyRecorder.resume(copy);
     },
     { allowWorker: isOwn },
   );

@@ -2,7 +2,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { SeedEntry } from '../../../../protocol/schemas/storage/seed.ts';
-import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import type { CopyFacts } from '../../../../protocol/schemas/storage/volume.ts';
 import { timestamp } from '../../../foundation/catalog/core/verdict.ts';
 import { ByteReader } from '../../../foundation/lib/byte-reader.ts';
 import { ignore } from '../../../foundation/mesh/byte-streams.ts';
@@ -30,19 +30,19 @@ class WorkerCopies extends LocalCopies {
     this.#client = client;
   }
 
-  override async create(stack: string, volume: string, signal: AbortSignal): Promise<VolumeCopy> {
+  override async create(stack: string, volume: string, signal: AbortSignal): Promise<CopyFacts> {
     const { id, dockerName } = await this.#client.run(steps.create, { stack, volume }, signal);
     const copy = { ...this.describe(stack, volume, dockerName), id };
     if (this.#context.catalog.record(copyKey(copy)) === undefined) return copy;
     throw new ShoalError('conflict', msg('worker-data.bad-response', { host: this.#context.name }));
   }
 
-  override exists(copy: VolumeCopy, signal: AbortSignal): Promise<boolean> {
+  override exists(copy: CopyFacts, signal: AbortSignal): Promise<boolean> {
     return this.#client.run(steps.exists, copy, signal);
   }
 
   override async whileStopped<T>(
-    copies: readonly VolumeCopy[],
+    copies: readonly CopyFacts[],
     signal: AbortSignal,
     work: Work<T>,
     mode: 'all' | 'writers' = 'all',
@@ -64,7 +64,7 @@ export function workerDataHost(context: VolumesContext, copyRecorder: CopyRecord
 
   async function take(refs: readonly VolumeRef[], options: TakeOptions, isInPlace: boolean, signal: AbortSignal) {
     const { stop = false, together, onProgress } = options;
-    const copies: VolumeCopy[] = [];
+    const copies: CopyFacts[] = [];
     for (const { stack, name: volume } of refs) copies.push(await localCopies.current(stack, volume, signal));
     const others = together && { together: { id: together.id, hostIds: [...together.hostIds] } };
     const startMs = clock.nowMs();

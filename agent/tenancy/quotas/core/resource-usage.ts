@@ -5,6 +5,7 @@ import { quotaBytesOf } from '../../../storage/archives/core/kept-archives.ts';
 import { backupRecords, seedRecords } from '../../../storage/archives/records.ts';
 import { currentCopy, restoreTargetOf, runningOperationOf } from '../../../storage/volumes/core/copies.ts';
 import { baseName, volumeNameOf, workloadsOf } from '../../../storage/volumes/core/mounts.ts';
+import { listOldCopies } from '../../../storage/volumes/core/old-copies.ts';
 import { volumeSeed } from '../../../storage/volumes/core/operations.ts';
 import { standbyBytes } from '../../../storage/volumes/core/standby-copies.ts';
 import { volumeRecords } from '../../../storage/volumes/records.ts';
@@ -34,7 +35,12 @@ function sizeOfVolume(view: CatalogView, volume: VolumeRecord): number {
   const seed = volumeSeed.is(operation) ? view.get(seedRecords.key(stack, operation.input.seed)) : undefined;
   const sizeBytes =
     currentCopy(view, stack, name)?.sizeBytes ?? (seed ?? restoreTargetOf(view, volume)?.data)?.sizeBytes ?? 0;
-  return sizeBytes + standbyBytes(view, stack, name, sizeBytes);
+  // A second history does not count, because a failover must not put a team over its quota.
+  const kept = listOldCopies(view, stack, name).filter(
+    ({ expiresAt, isSecondHistory }) => !expiresAt && !isSecondHistory,
+  );
+  const keptBytes = kept.reduce((sum, copy) => sum + (copy.sizeBytes ?? 0), 0);
+  return sizeBytes + keptBytes + standbyBytes(view, stack, name, sizeBytes);
 }
 
 const measures = {

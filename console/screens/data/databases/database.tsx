@@ -92,7 +92,7 @@ export function DatabaseOverview({ database }: Props) {
 }
 
 function DetailsPanel({ database }: Props) {
-  const { stack, status, operationId, volume, keptVolumes } = database;
+  const { stack, status, operationId, volume, oldCopies } = database;
   const volumeLink = (each: string) => <a href={linkTo(['volumes', stack, each])}>{each}</a>;
   const state = (
     <span class="row">
@@ -102,9 +102,9 @@ function DetailsPanel({ database }: Props) {
   );
   const kept = (
     <ul>
-      {keptVolumes.map((each) => (
-        <li key={each.volume}>
-          {volumeLink(each.volume)} <span class="muted">{each.image}</span>
+      {oldCopies.map(({ id, hostName, image }) => (
+        <li key={id}>
+          <a href={linkTo(['volumes', stack, volume])}>{hostName}</a> <span class="muted">{image}</span>
         </li>
       ))}
     </ul>
@@ -137,7 +137,7 @@ function DetailsPanel({ database }: Props) {
           [databaseText('user'), database.user],
           [databaseText('databaseName'), database.databaseName],
           [databaseText('volume'), volumeLink(volume)],
-          ...(keptVolumes.length > 0 ? [[databaseText('keptVolumes'), kept] as const] : []),
+          ...(oldCopies.length > 0 ? [[t('volume.oldCopies'), kept] as const] : []),
           [t('column.created'), <Age key="created" at={database.createdAt} />],
         ]}
       />

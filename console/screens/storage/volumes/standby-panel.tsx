@@ -76,9 +76,14 @@ interface CopyProps {
 
 const paramsOf = ({ volume, copy }: CopyProps) => ({ stack: volume.stack, volume: volume.name, copy: copy.id });
 
-/** The buttons that convert or delete an old copy. */
+/** The buttons that switch to, convert or delete an old copy. */
 export const OldCopyActions = (props: CopyProps) => (
   <span class="row">
+    {can('volume.reset') && (
+      <button type="button" onClick={() => openDialog(() => <Switch {...props} />)}>
+        {t('oldCopy.switch')}
+      </button>
+    )}
     {can('volume.create') && (
       <button type="button" onClick={() => openDialog(() => <Convert {...props} />)}>
         {t('oldCopy.convert')}
@@ -91,6 +96,22 @@ export const OldCopyActions = (props: CopyProps) => (
     )}
   </span>
 );
+
+function Switch(props: CopyProps) {
+  const onSubmit = async (): Promise<void> => {
+    const { id } = await call('switchToOldCopy', { params: paramsOf(props), body: {} });
+    goTo(linkTo(['operations', id]));
+  };
+  return (
+    <ConfirmDialog
+      title={t('oldCopy.switch')}
+      action={t('oldCopy.switch')}
+      description={t('oldCopy.switchDescription', { host: props.copy.hostName })}
+      name={props.volume.name}
+      onSubmit={onSubmit}
+    />
+  );
+}
 
 function Convert(props: CopyProps) {
   const [name, setName] = useState('');

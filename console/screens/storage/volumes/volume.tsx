@@ -92,6 +92,17 @@ function OldCopiesPanel({ volume }: { readonly volume: Volume }) {
     { label: t('volume.dockerName'), cell: ({ dockerName }) => <span class="wrap">{dockerName}</span> },
     { label: t('column.size'), cell: sizeOf, isNumber: true },
     {
+      label: t('oldCopy.contents'),
+      cell: ({ image, isSecondHistory, writtenAt }) =>
+        [
+          image,
+          isSecondHistory && t('oldCopy.secondHistory'),
+          writtenAt && t('oldCopy.writtenAt', { time: new Date(writtenAt).toLocaleString(language.value) }),
+        ]
+          .filter(Boolean)
+          .join(', '),
+    },
+    {
       label: t('volume.keptUntil'),
       cell: ({ expiresAt }) =>
         expiresAt === undefined ? t('volume.untilDeleted') : new Date(expiresAt).toLocaleString(language.value),

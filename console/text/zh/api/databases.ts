@@ -13,16 +13,22 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.not-newer':
     '数据库 {database} 的主版本为 {version}，只能升级到更高的主版本。如需换用同一主版本的其他镜像，请使用 `shoal upgrade {database} --image IMAGE`。',
   'databases.variant-needs-image': '该数据库运行的是 {image}，不是普通的官方镜像。请指定新镜像，而不是版本。',
-  'databases.no-such-volume': '数据库 {database} 没有保留名为 {volume} 的卷。请查看 `shoal db show {database}`。',
   'databases.other-data':
     '已移除的数据库 {database} 仍有 {engine} {version} 的数据。请用该引擎和版本创建它，或用 `shoal db rm {database} --volumes` 删除数据。',
-  'databases.too-many-volumes': '数据库 {database} 已保留 {max} 个旧卷。请用 `shoal volume rm` 删除一些。',
-  'databases.kept-ways-out': '数据库已不再使用此卷，因此无需恢复。如需删除，请运行：shoal volume rm {volume}',
   'databases.one-replica': '{database} 是数据库，因此只允许一个集群中的一个副本写入它的卷。',
+  'databases.new-data-kept': '新数据连同已写入的内容保留在卷 {volume} 的一份拷贝中。',
+  'databases.waiting-for-volume': '卷 {volume} 上的操作',
+  'databases.needs-replicas': '三个 {image} 副本',
+  'databases.needs-single-server': '一台 {image} 单机服务器',
+  'databases.mismatch': '数据库 {database} 的应用与其数据不匹配，这些数据需要{needed}。数据可用后，Shoal 会立即部署。',
+  'databases.other-name':
+    '指向 {database} 的链接使用其中的数据库 {name}，因此 POSTGRES_DB 和 MARIADB_DATABASE 必须是该名称。请撤销对该变量的更改。',
+  'databases.too-many-copies':
+    '数据库 {database} 已保留 {max} 份旧拷贝。请用 `shoal volume rm {volume} --old-copy` 删除一些。',
   'databases.other-version':
     '{database} 是存有 {engine} {version} 数据的数据库，而 {image} 的标签未指明该版本。如需升级到新版本，请使用 `shoal db upgrade {database}`。',
   'databases.other-mount':
-    '{database} 是数据库，必须作为唯一写入者把整个卷 {volume} 挂载到 {path}，且不得更改 PGDATA。如需回到保留的卷，请先移除它，再使用 `shoal db create --volume`。',
+    '{database} 是数据库，因此必须作为唯一的写入者把整个卷 {volume} 挂载到 {path}，且不得更改 PGDATA。如需回到较早的数据，请使用 `shoal volume switch {fullName}`。',
   'databases.password-managed':
     '此密钥是数据库 {database} 的密码。要同时在服务器及其应用中更改，请运行 `shoal db rotate-password {database}`。',
   'databases.password-changed': '密码已更改。重启失败的应用可能仍在使用旧密码，请用 `shoal restart` 重启它。',
@@ -64,11 +70,10 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.skipped-accounts': '未导入数据库 mysql 中的账户。请在 `shoal db shell` 中创建所需的账户。',
   'databases.unread-dump': '数据库客户端在转储文件结束前已退出。',
   'databases.task-failed': '数据库客户端失败，退出码 {exitCode}：{output}',
-  'databases.switched': '数据库现在在卷 {volume} 上运行 {image}。旧卷已保留。',
+  'databases.switched': '数据库现在以 {image} 运行在新数据上。旧数据作为卷 {volume} 的旧拷贝保留。',
   'databases.reverted': '数据库正在使用原有数据提供服务。',
   'databases.not-reverted':
-    '原有数据完好，但数据库可能已停止。请用 `shoal deploy {database} --version {version}` 启动它。',
-  'databases.new-volume-kept': '新卷 {volume} 及写入其中的数据已保留。',
+    '旧数据完好，但数据库可能已停止。如果 `shoal volume show {volume}` 将这些数据列为旧拷贝，请运行 `shoal volume switch {volume}`。然后用 `shoal deploy {database} --version {version}` 启动它。',
   'databases.adopt-mysql':
     '{database} 运行的是 MySQL，`shoal db` 不支持它。要迁移到 MariaDB，请用 `shoal db create` 创建数据库，再用 `shoal db import` 导入转储。',
   'databases.adopt-other-image':

@@ -28,14 +28,15 @@ export const ha: Record<keyof typeof english, string> = {
     '数据库 {database} 没有主库，无法确定哪个副本拥有全部提交。请恢复其主机，或用 `shoal db ha {database} --off --force` 接受丢失最近的提交。',
   'ha.no-data': '{database} 没有含数据且正在运行的副本。请启动一个，或使用 `shoal restore`。',
   'ha.may-have-lost':
-    '当时没有主库，服务器使用了副本 {replica} 的数据，缺少仅存在于其他副本的提交。它们的数据保留在 {volumes} 以及 {volume} 的旧拷贝中。',
+    '当时没有主库，服务器使用了副本 {replica} 的数据，缺少仅存在于其他副本的提交。它们的数据保留在旧拷贝中：shoal volume show {volume}',
   'ha.read-url-ended': '只读连接字符串已失效。只读链接现在指向单服务器。',
   'ha.three-replicas':
     '{database} 已启用高可用，必须正好运行三个副本。如需单服务器，请运行 `shoal db ha {database} --off`。',
   'ha.managed':
     '{database} 已启用高可用，其 {fields} 由 Shoal 管理。请先运行 `shoal db ha {database} --off`，修改后再运行 `shoal db ha {database}`。',
   'ha.removed':
-    '已移除的数据库 {database} 启用了高可用。请在不更改镜像、卷、集群或备用卷的情况下重新创建，再运行 `shoal db ha {database} --off`。',
+    '已移除的数据库 {database} 启用了高可用。请在不更改镜像、集群或备用卷的情况下重新创建，再运行 `shoal db ha {database} --off`。',
+  'ha.no-switch': '{database} 的副本无法切换到旧拷贝。请先运行 `shoal db ha {database} --off`。',
   'ha.writes-wait':
     '{database} 正常工作的副本少于两个，写入正在等待。请恢复一台主机，或用 `shoal db ha {database} --off --force` 以单服务器继续运行',
   'ha.replica-missing':

@@ -12,6 +12,7 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.database-convert': '转换数据库 {database}',
   'operation-kinds.database-upgrade': '将数据库 {database} 升级到 {image}',
   'operation-kinds.database-rotate': '轮换数据库 {database} 的密码',
+  'operation-kinds.database-repair': '修复数据库 {database}',
   'operation-kinds.database-remove': '删除数据库 {database}',
   'operation-kinds.drill': '堆栈 {stack} 的演练',
   'operation-kinds.preheat': '在 {count} 台主机上预热 {image}',
@@ -34,5 +35,6 @@ export const operationKinds: Record<keyof typeof english, string> = {
   'operation-kinds.volume-failover': '卷 {volume} 的故障转移',
   'operation-kinds.volume-move': '将卷 {volume} 从 {from} 迁移到 {to}',
   'operation-kinds.volume-reset': '重置卷 {volume}',
+  'operation-kinds.volume-switch': '将卷 {volume} 切换到 {host} 上的旧拷贝',
   'operation-kinds.volume-seed': '将目录复制到卷 {volume}',
 };

@@ -46,8 +46,6 @@ export const standbys: Record<keyof typeof english, string> = {
   'standbys.why-stale': '主机丢失时备用副本已超过三个间隔未更新。',
   'standbys.why-incomplete': '卷或其设置更改后，备用副本尚未更新。',
   'standbys.not-healthy': '卷现已位于 {host}，但其应用未能及时恢复健康。请用 shoal status 检查。',
-  'standbys.no-old-copy': '卷“{volume}”没有旧拷贝 {id}。请用 shoal volume show {volume} 查看。',
-  'standbys.old-copy-unavailable': '旧拷贝位于 {host}，该主机不可达。请在该主机恢复后重试。',
   'standbys.event-requested': '已请求卷 {volume} 的故障转移',
   'standbys.event-failed-over':
     '已将 {volumes} 从 {from} 故障转移到 {host}。{takenAt} 之后的写入只存在于 {from} 上的旧拷贝中。Shoal 无法确认那里的容器已停止。',
@@ -57,6 +55,4 @@ export const standbys: Record<keyof typeof english, string> = {
     '已自动将 {volumes} 从 {from} 故障转移到 {host}。最多 {lost} 的写入（{takenAt} 之后）只存在于 {from} 上的旧拷贝中。如果该主机被冻结或其代理未运行，其容器可能还会向那里写入。',
   'standbys.event-fenced': '{host} 的拷贝未及时得到多数成员确认，正在停止卷 {volume} 的写入者',
   'standbys.event-retired': '卷 {volume} 在 {host} 上的备用副本已作为旧拷贝保留，因为其数据可能没有其他副本',
-  'standbys.event-copy-deleted': '删除了卷 {volume} 的旧拷贝 {id}',
-  'standbys.event-copy-converted': '卷 {volume} 的旧拷贝 {id} 已成为卷 {name}',
 };

@@ -5,7 +5,7 @@ import { detailOf } from '../../foundation/message.ts';
 import { command, requestBody } from '../../foundation/request.ts';
 import { DigestSchema } from '../../images/image.ts';
 import { backupPreparation, VolumeRecord } from '../../storage/volume.ts';
-import { DatabaseRecord } from '../database.ts';
+import { DatabaseContents } from '../database.ts';
 import type { RestoredData } from './stored-data.ts';
 import { BackupId, PlaceName, PlaceNames, ResticId, StoredData } from './stored-data.ts';
 
@@ -53,7 +53,7 @@ const volume = {
   /** True if it was read while its apps could write to it. */
   isLive: Type.Optional(Type.Boolean()),
   /** The database that was running on it. */
-  database: Type.Optional(Type.Pick(DatabaseRecord, ['name', 'engine', 'version', 'image'])),
+  database: Type.Optional(Type.Omit(DatabaseContents, ['ha'])),
 };
 
 export const BackedUpVolume = Type.Object({

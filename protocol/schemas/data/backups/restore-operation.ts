@@ -5,7 +5,8 @@ import type { OperationRecord, SequentialRecord } from '../../foundation/operati
 import { command } from '../../foundation/request.ts';
 import { imagePushFields } from '../../images/image-requests.ts';
 import { deployOptions } from '../../stacks/stack-options.ts';
-import { VolumeCopy, VolumeRecord } from '../../storage/volume.ts';
+import { CopyId } from '../../storage/old-copy.ts';
+import { VolumeRecord } from '../../storage/volume.ts';
 import { TableRestore } from './restore.ts';
 import { BackupId, RestoredData } from './stored-data.ts';
 
@@ -20,7 +21,7 @@ export const RestoreTarget = Type.Object({
   /** When this data began. A later reset of the volume then no longer counts as a loss. */
   dataSince: Type.Optional(Timestamp),
   /** The restore is refused unless this copy is the current one. */
-  replaces: Type.Optional(VolumeCopy.properties.id),
+  replaces: Type.Optional(CopyId),
 });
 export type RestoreTarget = Type.Static<typeof RestoreTarget>;
 

@@ -2,13 +2,14 @@ import { parseRules, writeConstraint } from '../../../../../protocol/constraints
 import { type HostId, ulid } from '../../../../../protocol/ids.ts';
 import { msg, toDetail } from '../../../../../protocol/messages/message.ts';
 import { offsiteRestoreLimits } from '../../../../../protocol/schemas/data/backups/mesh-restore.ts';
-import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { ActiveCopy } from '../../../../../protocol/schemas/storage/volume.ts';
 import type { DnsZoneRecord } from '../../../../../protocol/schemas/traffic/dns-zone.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { StackRecord } from '../../../../../protocol/schemas/workloads/stack.ts';
 import type { Version } from '../../../../../protocol/schemas/workloads/version.ts';
 import { isRemote } from '../../../../../protocol/volume-mounts.ts';
 import { memberRecords } from '../../../../foundation/access/records.ts';
+import { EMPTY_VIEW } from '../../../../foundation/catalog/core/overlay.ts';
 import type { AnyRecordKind } from '../../../../foundation/catalog/core/record-kind.ts';
 import {
   assignmentRecords,
@@ -26,7 +27,8 @@ import {
   seedRecords,
   walPieceRecords,
 } from '../../../../storage/archives/records.ts';
-import { copyKey } from '../../../../storage/volumes/core/copies.ts';
+import { isActive } from '../../../../storage/volumes/core/copies.ts';
+import { changeCopies } from '../../../../storage/volumes/core/copy-writes.ts';
 import { copyRecords, deletionRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
 import { dnsZoneRecords } from '../../../../traffic/dns/records.ts';
 import { ingressSettingsRecord } from '../../../../traffic/ingress/records.ts';
@@ -99,7 +101,9 @@ export function initialRecords(saved: RestoreInput, kinds: readonly AnyRecordKin
       },
     },
     ...logs.writes,
-    ...placeholders.map((copy) => ({ key: copyKey(copy), value: copy })),
+    ...placeholders.flatMap((copy) =>
+      changeCopies(EMPTY_VIEW, { do: 'activate', copy, with: { awaited: copy.awaited } }),
+    ),
   ];
   return [...kept, ...newRecords(writes, member)];
 }
@@ -164,11 +168,11 @@ function changesOf(key: string, json: string, { hash, member, globals, unpinned 
 }
 
 /** Returns a placeholder for each volume that had data, whether or not a backup has that data. */
-function placeholdersOf({ records, meshes, stacks, member }: RestoreInput): VolumeCopy[] {
+function placeholdersOf({ records, meshes, stacks, member }: RestoreInput): ActiveCopy[] {
   const nameOf = ({ stack, name }: { readonly stack?: string; readonly name: string }) => `${stack}/${name}`;
-  const filled = valuesOf(records, copyRecords).filter(
-    ({ generation, isDisposable }) => generation > 0 && !isDisposable,
-  );
+  const filled = valuesOf(records, copyRecords)
+    .filter(isActive)
+    .filter(({ isDisposable }) => !isDisposable);
   const copies = new Map(
     filled.toSorted((a, b) => a.generation - b.generation).map((copy) => [`${copy.stack}/${copy.volume}`, copy]),
   );
@@ -180,7 +184,7 @@ function placeholdersOf({ records, meshes, stacks, member }: RestoreInput): Volu
     nameOf,
   );
   const [oldHost] = valuesOf(records, memberRecords);
-  return valuesOf(records, volumeRecords).flatMap((volume, index): VolumeCopy | [] => {
+  return valuesOf(records, volumeRecords).flatMap((volume, index): ActiveCopy | [] => {
     const [name, copy] = [nameOf(volume), copies.get(nameOf(volume))];
     // An earlier backup may have a deleted volume of the same name.
     const newest = stored.get(name)?.find(({ settings }) => settings.createdAt === volume.createdAt);
@@ -191,6 +195,8 @@ function placeholdersOf({ records, meshes, stacks, member }: RestoreInput): Volu
     if (isRemote(volume) || place === undefined || (copy === undefined && !found && !failed.has(name))) return [];
     // The old mesh may itself have been waiting for this data.
     const source = found ?? copy?.awaited?.source;
+    // An earlier backup may be from before an upgrade.
+    const database = (found && newest?.database) || copy?.database;
     return {
       stack: volume.stack,
       volume: volume.name,
@@ -198,7 +204,9 @@ function placeholdersOf({ records, meshes, stacks, member }: RestoreInput): Volu
       hostId: place.hostId,
       hostName: place.hostName,
       dockerName: PLACEHOLDER_NAME,
+      state: 'active',
       generation: 1,
+      ...(database && { database }),
       isMissing: true,
       awaited: source === undefined ? {} : { source },
     };

@@ -16,6 +16,7 @@ import {
   seedRecords,
   walPieceRecords,
 } from '../../../../storage/archives/records.ts';
+import { generationOf } from '../../../../storage/volumes/core/copies.ts';
 import { copyRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
 import { lanLeaseRecords } from '../../../../traffic/network/records.ts';
 import { withoutDeploys } from '../../../../workloads/apps/core/stacks.ts';
@@ -82,6 +83,6 @@ const withoutSource = (record: CatalogRecord): CatalogRecord =>
 const volumesWithData = (records: readonly CatalogRecord[], firstId: string): ReadonlySet<string> =>
   new Set(
     valuesOf(records, copyRecords)
-      .filter(({ generation, id }) => generation > 0 && id >= firstId)
+      .filter((copy) => generationOf(copy) > 0 && copy.id >= firstId)
       .map(({ stack, volume }) => copyRecords.prefix(stack, volume)),
   );

@@ -1,7 +1,7 @@
 import { upstreamOf } from '../../../../../protocol/image-reference.ts';
 import { type Message, msg } from '../../../../../protocol/messages/message.ts';
 import { IN_MESH } from '../../../../../protocol/schemas/data/backups/stored-data.ts';
-import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { ActiveCopy } from '../../../../../protocol/schemas/storage/volume.ts';
 import type { VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
 import { bucketObjectRecords, tagRecords } from '../../../../images/registry/records.ts';
 import { keyOfVolume } from '../../../../stacks/deploys/core/stack-data.ts';
@@ -48,7 +48,7 @@ function globalsWithPaths(records: RestoreInput['records']): string[] {
 }
 
 /** Says what the chosen backup lacks, and how to get the host paths that it has. */
-export function notesOf(input: RestoreInput, placeholders: readonly VolumeCopy[]): Message[] {
+export function notesOf(input: RestoreInput, placeholders: readonly ActiveCopy[]): Message[] {
   const { records, meshes, stacks, target, blobs } = input;
   const byBackup = Map.groupBy(placeholders, ({ awaited }) => awaited?.source?.backup ?? meshes[0].id);
   byBackup.delete(meshes[0].id);

@@ -1,6 +1,6 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../../protocol/messages/template.ts';
-import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { ActiveCopy } from '../../../../../protocol/schemas/storage/volume.ts';
 import { firstNameOf } from '../../../../foundation/catalog/core/stack-id.ts';
 import { databaseRecords } from '../../../../storage/volumes/records.ts';
 import { stackRecords } from '../../../../workloads/apps/records.ts';
@@ -11,7 +11,7 @@ import type { RestoreInput } from './restore-input.ts';
 import { valuesOf } from './restored-records.ts';
 
 /** Returns the records of the log archives in a target, and lets each database's placeholder replay its log as far as that reaches. */
-export function restoredLogs(input: RestoreInput, placeholders: readonly VolumeCopy[]) {
+export function restoredLogs(input: RestoreInput, placeholders: readonly ActiveCopy[]) {
   const { records, snapshots = [], target, meshes, stacks, isLatest } = input;
   const { archives, pieces } = archivesInTarget(
     snapshots,
@@ -19,7 +19,7 @@ export function restoredLogs(input: RestoreInput, placeholders: readonly VolumeC
     meshes[0].meshId,
     valuesOf(records, walArchiveRecords),
   );
-  const replayed = new Map<VolumeCopy, VolumeCopy>();
+  const replayed = new Map<ActiveCopy, ActiveCopy>();
   const notes: Message[] = [];
   for (const archive of isLatest ? archives : []) {
     const { stack, database: name, chains } = archive;

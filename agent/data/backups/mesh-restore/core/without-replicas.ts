@@ -1,19 +1,27 @@
 import { msg } from '../../../../../protocol/messages/message.ts';
-import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
-import { databaseRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
+import { EMPTY_VIEW, overlay } from '../../../../foundation/catalog/core/overlay.ts';
+import { copyRecords, databaseRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
 import { readStack } from '../../../../workloads/apps/core/stacks.ts';
 import { appRecords, stackRecords, versionRecords } from '../../../../workloads/apps/records.ts';
 import { secretVersionRecords } from '../../../../workloads/secrets/records.ts';
 import { haDatabasesOf, singleServerWrites } from '../../../databases/ha/core/single-servers.ts';
 import type { RestoreInput } from './restore-input.ts';
 
-const readKinds = [stackRecords, databaseRecords, appRecords, versionRecords, volumeRecords, secretVersionRecords];
+const readKinds = [
+  stackRecords,
+  databaseRecords,
+  appRecords,
+  versionRecords,
+  volumeRecords,
+  copyRecords,
+  secretVersionRecords,
+];
 
 /** Turns highly available databases into single servers, because a restored mesh has one host and one copy of their data. */
 export function withoutReplicas(input: RestoreInput): RestoreInput {
   const live = input.records.filter(({ key, deleted }) => !deleted && readKinds.some((kind) => kind.owns(key)));
   const view = overlay(
-    { get: () => undefined, list: () => [] },
+    EMPTY_VIEW,
     live.map(({ key, value }) => ({ key, value: JSON.parse(value) })),
   );
   const databases = haDatabasesOf(view);

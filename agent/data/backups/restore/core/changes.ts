@@ -1,18 +1,19 @@
 import { ShoalError } from '../../../../../protocol/errors.ts';
 import type { OperationId } from '../../../../../protocol/ids.ts';
 import type { Command, CommandOf } from '../../../../../protocol/schemas/commands.ts';
+import type { RestoreTarget } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { DatabaseRecord, HighAvailability } from '../../../../../protocol/schemas/data/database.ts';
-import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { CopyFacts } from '../../../../../protocol/schemas/storage/volume.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import type { CatalogView, DecideContext, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { leaveBin, takenRouteWrites } from '../../../../stacks/deploys/core/bin.ts';
 import { currentSecret } from '../../../../stacks/deploys/core/plan-objects.ts';
-import { activation, currentCopy, expiry, KEEP_REPLACED_MS } from '../../../../storage/volumes/core/copies.ts';
+import { changeCopies } from '../../../../storage/volumes/core/copy-writes.ts';
+import { contentsOf, databaseWrite } from '../../../../storage/volumes/core/database-owners.ts';
 import { readApp } from '../../../../workloads/apps/core/apps.ts';
 import { isInBin } from '../../../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { setSecret } from '../../../../workloads/secrets/core/secrets.ts';
-import { databaseWrite } from '../../../databases/core/databases.ts';
 
 /** A database as its restored data needs it. */
 export interface RestoredDatabase {
@@ -54,13 +55,17 @@ export const NO_CHANGES: RestoreChanges = {
   settings: [],
 };
 
-/** Returns the writes that make filled copies current. The replaced ones are kept for a day. */
-export const activationWrites = (view: CatalogView, copies: readonly VolumeCopy[], nowMs: number): Write[] =>
-  copies.flatMap((copy) => {
-    const replaced = currentCopy(view, copy.stack, copy.volume);
-    if (replaced?.id === copy.id) return [];
-    return [activation(view, copy), ...(replaced ? [expiry(replaced, nowMs + KEEP_REPLACED_MS)] : [])];
-  });
+/** Returns the write that makes a restored copy current. That of a database says what the restored data needs. */
+export function activationWrites(
+  view: CatalogView,
+  copy: CopyFacts,
+  { dataSince, data }: RestoreTarget,
+  { databases }: Pick<RestoreChanges, 'databases'>,
+): Write[] {
+  const restored = databases.find(({ record }) => record.stack === copy.stack && record.volume === copy.volume);
+  const database = restored && contentsOf(restored.record);
+  return changeCopies(view, { do: 'activate', copy, with: { sizeBytes: data.sizeBytes, dataSince, database } });
+}
 
 /** Returns the writes that go with the new copies, so that nothing can start on data that it does not fit. They can be repeated. */
 export function switchWrites(

@@ -87,17 +87,14 @@ export function selectSaved(
   { only = [], skip = [] }: RestoreRequest,
 ): SavedStack {
   const [{ stack }, old] = [backup, records ?? view];
-  const { volumes: expected = [], retired = [] } = records ? stackDataOf(records, stack) : {};
+  const { volumes: expected = [] } = records ? stackDataOf(records, stack) : {};
   const all: Named[] = [
     ...backup.volumes,
     ...expected.map(({ volume, database }) => ({ ...volume, ...(database && { database }) })),
   ];
   const select = (parts: readonly string[]) => selectParts(old, stack, [...all, ...backup.leftOut], parts);
   const namesOf = (parts: readonly string[]) => select(parts).selected.map(nameOf);
-  const unwanted = [
-    ...namesOf(skip),
-    ...(only.length > 0 || backup.only ? [] : retired.map(({ volume }) => nameOf(volume))),
-  ];
+  const unwanted = namesOf(skip);
   const [wanted, taken] = [namesOf(only), backup.only && namesOf(backup.only)];
   const isSelected = (each: Named) =>
     (only.length === 0 || wanted.includes(nameOf(each))) && !unwanted.includes(nameOf(each));

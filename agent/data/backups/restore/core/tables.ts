@@ -3,7 +3,7 @@ import { msg } from '../../../../../protocol/messages/message.ts';
 import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { linkedDatabasesOf } from '../../../../stacks/deploys/core/stack-data.ts';
-import { databaseRecords } from '../../../../storage/volumes/records.ts';
+import { listDatabases } from '../../../../storage/volumes/core/database-owners.ts';
 import { fullNameOf } from '../../../databases/core/databases.ts';
 import { isSameTeam } from './start-restore.ts';
 
@@ -18,7 +18,7 @@ export function quotedTableName(text: string): string {
 
 /** Returns the one PostgreSQL database that a stack has or is linked to, or the named one. @throws ShoalError invalid-request */
 export function chooseDatabase(view: CatalogView, stack: string, only: readonly string[] = []): DatabaseRecord {
-  const own = view.list(databaseRecords.prefix(stack)).map(({ value }) => value);
+  const own = listDatabases(view, stack);
   const linked = linkedDatabasesOf(view, stack).filter((each) => each.stack !== stack);
   const all = [...own, ...linked].filter((each) => each.engine === 'postgres' && isSameTeam(view, stack, each.stack));
   if (all.length === 0) throw new ShoalError('invalid-request', msg('tables.no-database', { stack }));

@@ -1,21 +1,21 @@
 import type { Message } from '../../../../../protocol/messages/template.ts';
-import type { BackedUpVolume, RestoredVolume } from '../../../../../protocol/schemas/data/backups/backup.ts';
+import type { RestoredVolume } from '../../../../../protocol/schemas/data/backups/backup.ts';
 import type { RestoreRequest } from '../../../../../protocol/schemas/data/backups/restore.ts';
 import type { RestoreTarget } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { Host } from '../../../../../protocol/schemas/foundation/host.ts';
-import type { VolumeCopy } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { CopyFacts } from '../../../../../protocol/schemas/storage/volume.ts';
 import type { App } from '../../../../../protocol/schemas/workloads/app.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { readCluster } from '../../../../foundation/hosts/core/clusters.ts';
 import { inventoryOf } from '../../../../stacks/deploys/core/inventory.ts';
-import { activation, currentCopy } from '../../../../storage/volumes/core/copies.ts';
+import { currentCopy } from '../../../../storage/volumes/core/copies.ts';
+import { changeCopies } from '../../../../storage/volumes/core/copy-writes.ts';
 import { readDatabase } from '../../../../storage/volumes/core/database-owners.ts';
 import type { HostStates } from '../../../../storage/volumes/core/locations.ts';
 import { whyStranded } from '../../../../storage/volumes/core/locations.ts';
 import { linkedVolumes, usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
 import { hostNameOf } from '../../../../storage/volumes/core/start-operation.ts';
-import { databaseRecords } from '../../../../storage/volumes/records.ts';
 import { brokenRuleOf, targetOf } from '../../../../traffic/network/core/database-links.ts';
 import { refuseAsUnsuitable } from '../../../../workloads/placement/core/filter.ts';
 import { requirementOf } from '../../../../workloads/placement/core/requirement.ts';
@@ -35,14 +35,13 @@ export const usersOf = (view: CatalogView, volumes: readonly Pick<RestoreTarget,
   volumes.flatMap(({ stack, volume }) => usesOfAll(view, stack, [volume])).map(({ app }) => app);
 
 /** Returns the copy that a target will get, for a draft of the catalog. */
-export const draftCopyOf = (view: CatalogView, { stack, volume, hostId }: RestoreTarget): VolumeCopy => ({
+export const draftCopyOf = (view: CatalogView, { stack, volume, hostId }: RestoreTarget): CopyFacts => ({
   stack,
   volume,
   id: 'draft',
   hostId,
   hostName: hostNameOf(view, hostId),
   dockerName: '',
-  generation: 0,
 });
 
 /** Returns why the replicas of a target could not mount it on its host, once the other targets are on theirs. */
@@ -54,7 +53,9 @@ export function whyTargetStranded(
 ): Message | undefined {
   const { stack, volume: name, hostId } = target;
   if (currentCopy(view, stack, name)?.hostId === hostId) return undefined;
-  const others = all.flatMap((each) => (each === target ? [] : activation(view, draftCopyOf(view, each))));
+  const others = all.flatMap((each) =>
+    each === target ? [] : changeCopies(view, { do: 'activate', copy: draftCopyOf(view, each) }),
+  );
   return whyStranded(overlay(view, others), { stack, name }, draftCopyOf(view, target), stateOf);
 }
 
@@ -69,7 +70,7 @@ export function isMisplaced(view: CatalogView, { stack, volume, hostId }: Restor
   });
 }
 
-/** Returns the volume that gets stored data. That of a database goes to its current volume, which an upgrade or an import has changed. */
+/** Returns the volume that gets stored data. That of a database goes to its volume, which has another name if it was created again. */
 export function targetFor(view: CatalogView, stored: RestoredVolume, into?: RestoreRequest['into']): RestoreTarget {
   const { hostId, refs, sizeBytes, addedBytes, database, dataSince } = stored;
   const { createdAt: _, ...settings } = stored.settings;
@@ -77,16 +78,6 @@ export function targetFor(view: CatalogView, stored: RestoredVolume, into?: Rest
   if (into) return { stack: into.stack, volume: into.name, hostId, data };
   const volume = (database && readDatabase(view, stored.stack, database.name)?.volume) ?? stored.name;
   return { stack: stored.stack, volume, hostId, data, settings, ...(dataSince && { dataSince }) };
-}
-
-/** Returns the database that has written a stored volume, and what reads its data. An upgrade or an import may have replaced it. */
-export function savedDatabaseOf(old: CatalogView | undefined, { stack, name, database }: BackedUpVolume) {
-  if (database) return { saved: old && readDatabase(old, stack, database.name), data: database };
-  for (const { value: saved } of old?.list(databaseRecords.prefix(stack)) ?? []) {
-    const kept = saved.keptVolumes.find(({ volume }) => volume === name);
-    if (kept) return { saved, data: { ...saved, ...kept } };
-  }
-  return {};
 }
 
 /** Lists the stacks and apps outside a stack that may use a database. Apps in the database's own stack need no link. */

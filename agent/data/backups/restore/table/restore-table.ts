@@ -5,7 +5,7 @@ import type { Op } from '../../../../foundation/operations/op.ts';
 import { defineOperation } from '../../../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../../../foundation/operations/step-scope.ts';
 import { failureOf } from '../../../../foundation/operations/steps.ts';
-import { databaseRecords } from '../../../../storage/volumes/records.ts';
+import { listDatabases } from '../../../../storage/volumes/core/database-owners.ts';
 import { fullNameOf } from '../../../databases/core/databases.ts';
 import { serverOf } from '../../../databases/server-of.ts';
 import { tableOperation } from '../../drills/core/decisions.ts';
@@ -50,7 +50,7 @@ async function copyTable(deps: RestoreDeps, op: Op<TableRestore>, step: StepScop
   const live = chooseDatabase(deps.records, op.stack, source.only);
   const findSaved = () =>
     serverOf(deps, live, step.actor) &&
-    deps.records.list(databaseRecords.prefix(copy)).find(({ value }) => serverOf(deps, value, step.actor))?.value;
+    listDatabases(deps.records, copy).find((database) => serverOf(deps, database, step.actor));
   const database = fullNameOf(live);
   const saved = await step.wait(msg('databases.waiting-for-server', { database }), findSaved, SERVER_WAIT);
   using from = openTable(deps, saved, table, step);

@@ -66,7 +66,7 @@ export function confineDefinition(given: PortableDefinition, { from, to, hostNam
     files: given.files.map(own),
     routes: given.routes.map((route) => own(mapStackFields(RouteRecord, route, renameStack))),
     links: given.links.map((link) => own({ ...link, database: own(link.database) })),
-    databases: given.databases.map((database) => own({ ...database, keptVolumes: [] })),
+    databases: given.databases.map((database) => own(database)),
     volumes: given.volumes.map(own),
   };
 }

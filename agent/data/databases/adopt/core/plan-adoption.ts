@@ -97,7 +97,7 @@ export function adoptedRecordOf(
   const pgdata = isUsualFolder ? undefined : dataPathOf(engine, version) + folder;
   const data = { volume, version, image, databaseName, ...(pgdata && { pgdata }) };
   const passwordSecret = passwordSecretOf(name);
-  return { stack, name, engine, ...data, user, passwordSecret, keptVolumes: [], isAdopted: true, createdAt };
+  return { stack, name, engine, ...data, user, passwordSecret, isAdopted: true, createdAt };
 }
 
 /** The variables that the database's own replace, and those of a shared env file that would keep a client from the local socket. */

@@ -1,18 +1,19 @@
 import { staleReason } from '../../../../../protocol/container-status.ts';
+import { ulid } from '../../../../../protocol/ids.ts';
 import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
 import type { Container } from '../../../../../protocol/schemas/foundation/host.ts';
-import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { ActiveCopy, VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
 import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
-import type { CatalogView, DecideContext, Write } from '../../../../foundation/catalog/core/verdict.ts';
+import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
+import type { Context } from '../../../../foundation/lib/core/context.ts';
+import { currentCopy, dataSinceOf, readVolume } from '../../../../storage/volumes/core/copies.ts';
+import { type CopyChange, changeCopies } from '../../../../storage/volumes/core/copy-writes.ts';
 import {
-  activation,
-  copyKey,
-  currentCopy,
-  dataSinceOf,
-  expiry,
-  KEEP_REPLACED_MS,
-  readVolume,
-} from '../../../../storage/volumes/core/copies.ts';
+  contentsOf,
+  databaseWrite,
+  replicaVolumesOf,
+  singleServerOf,
+} from '../../../../storage/volumes/core/database-owners.ts';
 import { deleteVolume } from '../../../../storage/volumes/core/volumes.ts';
 
 /** Returns the container that has a role, unless its host no longer reports. */
@@ -35,25 +36,51 @@ export interface Survivor {
   readonly isComplete: boolean;
 }
 
+/** Lists the current copies of the second and third replicas. That of the first is the copy of the database's own volume. */
+export const replicaCopiesOf = (view: CatalogView, database: DatabaseRecord): ActiveCopy[] =>
+  replicaVolumesOf(database)
+    .slice(1)
+    .flatMap(({ data }) => currentCopy(view, database.stack, data) ?? []);
+
+/** Keeps the copies of replicas that may have commits of their own, as second histories of the database's volume. */
+export const setAside = (database: DatabaseRecord, copies: readonly ActiveCopy[], context: Context): CopyChange[] =>
+  copies
+    .filter(({ isDisposable, isMissing }) => !isDisposable && !isMissing)
+    .map((copy) => ({
+      do: 'set-aside',
+      copy,
+      as: { volume: database.volume, id: ulid(context.nowMs, context.rng) },
+      database: contentsOf(database),
+    }));
+
 /**
- * Makes a stopped replica's data that of the database's own volume, without copying it. The replica's volume is deleted in the same
- * write, because a steward that deleted it later might still count the copy as a part of it.
+ * Makes a stopped replica's data that of a single server, without copying it. Unless it is known to have every commit, the data of
+ * the other replicas stays too. The volumes of the replicas are deleted in the same write, because a steward that deleted them
+ * later might still count these copies as theirs.
  */
 export function takeData(
   view: CatalogView,
-  { stack, volume }: DatabaseRecord,
+  database: DatabaseRecord,
   { replica, isComplete }: Survivor,
-  context: DecideContext,
+  context: Context,
 ): Write[] {
-  const [old, copy] = [currentCopy(view, stack, volume), currentCopy(view, stack, `${volume}@${replica}`)];
+  const { stack, volume } = database;
+  const [first, others] = [currentCopy(view, stack, volume), replicaCopiesOf(view, database)];
+  const survivor = others.find((copy) => copy.volume === `${volume}@${replica}`);
   const record = readVolume(view, stack, volume);
-  const since = record && { dataSince: replicatedSinceOf(view, record) };
-  if (copy === undefined) return old?.dataSince ? [{ key: copyKey(old), value: { ...old, ...since } }] : [];
-  const writes = [
-    { key: copyKey(copy), value: undefined },
-    activation(view, { ...copy, ...since, volume, isDisposable: false }),
-    ...(old && isComplete ? [expiry(old, context.nowMs + KEEP_REPLACED_MS)] : []),
-  ];
-  const deletion = deleteVolume({ kind: 'volume.delete', stack, volume: copy.volume }, overlay(view, writes), context);
-  return [...writes, ...(deletion.ok ? deletion.writes : [])];
+  const single = singleServerOf(database);
+  const facts = { database: contentsOf(single), dataSince: record && replicatedSinceOf(view, record) };
+  const changes = setAside(database, isComplete ? [] : others.filter((copy) => copy !== survivor), context);
+  // A copy that is set aside has the first generation, so the survivor gets a new one even if it is the first replica's.
+  const kept = survivor ?? (changes.length > 0 ? first : undefined);
+  if (kept)
+    changes.push({ do: 'reuse', copy: kept, as: { volume, id: ulid(context.nowMs, context.rng) }, with: facts });
+  else if (first) changes.push({ do: 'describe', copy: first, with: facts });
+  if (survivor && first && isComplete) changes.push({ do: 'delete', copy: first });
+  const writes = [databaseWrite(single), ...changeCopies(view, ...changes)];
+  const emptied = changes.flatMap(({ copy }) => (copy.volume === volume ? [] : copy.volume));
+  const deletions = emptied.map((name) =>
+    deleteVolume({ kind: 'volume.delete', stack, volume: name }, overlay(view, writes)),
+  );
+  return [...writes, ...deletions.flatMap((deletion) => (deletion.ok ? deletion.writes : []))];
 }

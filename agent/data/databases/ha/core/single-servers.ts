@@ -4,18 +4,18 @@ import { overlay } from '../../../../foundation/catalog/core/overlay.ts';
 import { keysUnder } from '../../../../foundation/catalog/core/values-under.ts';
 import type { CatalogView, Write } from '../../../../foundation/catalog/core/verdict.ts';
 import { hashHex } from '../../../../foundation/lib/core/hash.ts';
-import { haSecretOf, haVolumesOf } from '../../../../storage/volumes/core/database-owners.ts';
-import { databaseRecords, volumeRecords } from '../../../../storage/volumes/records.ts';
+import { haSecretOf, haVolumesOf, listDatabases } from '../../../../storage/volumes/core/database-owners.ts';
+import { volumeRecords } from '../../../../storage/volumes/records.ts';
 import { readApp } from '../../../../workloads/apps/core/apps.ts';
 import { specHashOf } from '../../../../workloads/apps/core/versions.ts';
 import { appRecords, versionRecords } from '../../../../workloads/apps/records.ts';
 import { secretRecords, secretVersionRecords } from '../../../../workloads/secrets/records.ts';
-import { databaseWrite, deployedVersionOf } from '../../core/databases.ts';
+import { deployedVersionOf, describeDatabase } from '../../core/databases.ts';
 import { asSingleServer } from './specs.ts';
 
 /** Lists the highly available databases of all stacks. */
 export const haDatabasesOf = (view: CatalogView): DatabaseRecord[] =>
-  view.list(databaseRecords.prefix()).flatMap(({ value }) => (value.ha ? value : []));
+  listDatabases(view).filter(({ ha }) => ha !== undefined);
 
 /** Returns the changes with which a copy of the catalog describes a database as a single server. They are not for the live catalog. */
 export function singleServerWrites(
@@ -29,7 +29,7 @@ export function singleServerWrites(
     secretRecords.key(stack, haSecretOf(name)),
     ...keysUnder(view, secretVersionRecords.prefix(stack, haSecretOf(name))),
   ];
-  const writes = [databaseWrite(record), ...dropped.map((key) => ({ key, value: undefined }))];
+  const writes = [...describeDatabase(view, record), ...dropped.map((key) => ({ key, value: undefined }))];
   const deployed = deployedVersionOf(view, record);
   if (deployed === undefined) return writes;
   const { resolvedImage: _image, platforms: _platforms, ...unpinned } = deployed.version;

@@ -1,6 +1,5 @@
 import type { DatabaseRecord } from '../../../../../protocol/schemas/data/database.ts';
-import { readDatabase } from '../../../../storage/volumes/core/database-owners.ts';
-import { databaseRecords } from '../../../../storage/volumes/records.ts';
+import { databaseWrite, readDatabase } from '../../../../storage/volumes/core/database-owners.ts';
 import { brokenRuleOf, covers, storedLinksOf } from '../../../../traffic/network/core/database-links.ts';
 import { secretAt, secretsEndOf } from '../secrets.ts';
 import { HIDDEN, redactedLink, type ViewPart, type ViewRecord } from '../view-part.ts';
@@ -32,7 +31,16 @@ function redactedDatabase(database: DatabaseRecord): ViewRecord {
   const { stack, name, engine, user, databaseName, passwordSecret, createdAt } = database;
   // A link for reads leads to the standbys only if there are some.
   const ha = database.ha && { ha: { image: `hidden@sha256:${'0'.repeat(64)}`, base: {} } };
-  const hidden = { volume: HIDDEN, version: '0', image: HIDDEN, keptVolumes: [], ...ha };
-  const value: DatabaseRecord = { stack, name, engine, user, databaseName, passwordSecret, createdAt, ...hidden };
-  return { key: databaseRecords.key(stack, name), value };
+  const hidden = { volume: HIDDEN, version: '0', image: HIDDEN, ...ha };
+  const { key, value = {} } = databaseWrite({
+    stack,
+    name,
+    engine,
+    user,
+    databaseName,
+    passwordSecret,
+    createdAt,
+    ...hidden,
+  });
+  return { key, value };
 }

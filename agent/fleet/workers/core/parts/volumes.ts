@@ -12,7 +12,13 @@ import { operationRecords } from '../../../../foundation/catalog/records.ts';
 import { fullMembersOf } from '../../../../foundation/hosts/core/worker-rules.ts';
 import { evictionRecords, memberRecords, outsidePauseRecord } from '../../../../foundation/hosts/records.ts';
 import { type StandbySet, standbySetsOf } from '../../../../storage/standbys/core/sets.ts';
-import { copiesOf, copyKey, readVolume, runningOperationOf } from '../../../../storage/volumes/core/copies.ts';
+import {
+  copiesOf,
+  copyKey,
+  generationOf,
+  readVolume,
+  runningOperationOf,
+} from '../../../../storage/volumes/core/copies.ts';
 import type { VolumeWork } from '../../../../storage/volumes/core/operations.ts';
 import { volumeMove } from '../../../../storage/volumes/core/operations.ts';
 import { optionsPurposeOf } from '../../../../storage/volumes/core/plugins.ts';
@@ -45,13 +51,13 @@ export const volumesPart: ViewPart = {
     const held = copies.flatMap(({ key, value: copy }): ViewRecord[] => {
       const volume = readVolume(catalog, copy.stack, copy.volume);
       // The name of a deleted volume may belong to a new one by now.
-      const isDeleted = copy.generation === 0 && copy.expiresAt !== undefined;
-      if (isDeleted || volume === undefined || (volume.nfs ?? volume.plugin)) return [{ key, value: copy }];
+      if (copy.state === 'deleted' || volume === undefined || (volume.nfs ?? volume.plugin))
+        return [{ key, value: copy }];
       return [...settingsOf(catalog, volume), ...stateOf(catalog, copy.stack, copy.volume)];
     });
     const backedUpWith = hostsPausingWith(
       catalog,
-      copies.flatMap(({ value }) => (value.generation > 0 ? value.stack : [])),
+      copies.flatMap(({ value }) => (generationOf(value) > 0 ? value.stack : [])),
     );
     return [
       ...hostsOf(catalog, backedUpWith),

@@ -6,7 +6,7 @@ import { isAsleep } from '../../../../../protocol/sleep.ts';
 import type { CatalogView } from '../../../../foundation/catalog/core/verdict.ts';
 import { isGone, isSettled, type PlacedContainer } from '../../../../foundation/hosts/core/placed-container.ts';
 import { standbySetsOf } from '../../../../storage/standbys/core/sets.ts';
-import { isCurrent } from '../../../../storage/volumes/core/copies.ts';
+import { isCurrent, isDisposable } from '../../../../storage/volumes/core/copies.ts';
 import { isOfReplica } from '../../../../storage/volumes/core/database-owners.ts';
 import { usesOfAll } from '../../../../storage/volumes/core/mounts.ts';
 import { isFinishedStandby, usableStandbys } from '../../../../storage/volumes/core/standby-copies.ts';
@@ -31,7 +31,7 @@ export function volumesOn(view: CatalogView, hostId: string, hasMajority: boolea
       if (isFinishedStandby(copy)) return [{ ...facts, role: 'standby' }];
       if (!isCurrent(view, copy)) return failedOverAt === undefined ? [] : [{ ...facts, role: 'replaced' }];
       if (isOfReplica(view, copy)) return [{ ...facts, role: 'replica' }];
-      if (copy.isDisposable) return [];
+      if (isDisposable(copy)) return [];
       return [{ ...facts, role: hasMajority && standby && sets.get(name)?.isAutomatic ? 'failing-over' : 'current' }];
     });
   });

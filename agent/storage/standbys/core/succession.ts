@@ -1,24 +1,19 @@
 import type { OperationId } from '../../../../protocol/ids.ts';
-import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import type { StandbyCopy } from '../../../../protocol/schemas/storage/volume.ts';
 import { type CatalogView, timestamp, type Write } from '../../../foundation/catalog/core/verdict.ts';
-import { copiesOf, copyWrite, currentCopy, nextGeneration } from '../../volumes/core/copies.ts';
+import { copiesOf, currentCopy, generationOf } from '../../volumes/core/copies.ts';
+import { type CopyChange, changeCopies } from '../../volumes/core/copy-writes.ts';
 import { type HostStates, problemOfCopy } from '../../volumes/core/locations.ts';
 import {
   type FinishedStandby,
   finishedStandbys,
   isFinishedStandby,
   isStandby,
-  type StandbyCopy,
 } from '../../volumes/core/standby-copies.ts';
 import type { Standby } from './sets.ts';
 
 /** A volume that is often empty, such as a queue, must not fill the disk with old copies. */
 const RETIRED_MAX = 3;
-
-/** As a follow-up, the write cannot undo a user's deletion of the volume. */
-export const followUp = (copy: VolumeCopy): Write => ({ ...copyWrite(copy), isFollowUp: true });
-
-export const retired = (copy: StandbyCopy): VolumeCopy => ({ ...copy, standby: { ...copy.standby, isRetired: true } });
 
 /**
  * Checks whether a standby that is no longer needed must be kept as an old copy: its volume was emptied, or the copy from which it
@@ -35,9 +30,9 @@ export function mustKeep(
   if (!isFinishedStandby(copy) || copy.standby.finished.isEmpty) return false;
   const { sourceId } = copy.standby.finished;
   const copies = copiesOf(view, copy.stack, copy.volume);
-  if (successor?.sourceId === sourceId)
-    return successor.isEmpty && copies.filter((c) => c.standby?.isRetired && !c.expiresAt).length < RETIRED_MAX;
-  const source = copies.find(({ id, generation }) => id === sourceId && generation > 0);
+  const retired = copies.filter((each) => each.state === 'retired' && generationOf(each) === 0);
+  if (successor?.sourceId === sourceId) return successor.isEmpty && retired.length < RETIRED_MAX;
+  const source = copies.find((each) => [each.id, each.labelId].includes(sourceId) && generationOf(each) > 0);
   return source === undefined || problemOfCopy(source, stateOf) !== undefined;
 }
 
@@ -53,22 +48,15 @@ export function successorOf(view: CatalogView, own: readonly StandbyCopy[], stat
 
 /** Returns the writes that make a standby current, mark the copies that it replaces, and delete its spare copies. */
 export function promotion(view: CatalogView, standby: Standby, nowMs: number, operationId?: OperationId): Write[] {
-  const now = timestamp({ nowMs });
-  return standby.copies.flatMap(({ standby: _standby, standbyProblem: _problem, staleStandbyAt: _stale, ...copy }) => {
+  const changes = standby.copies.flatMap((copy): CopyChange[] => {
     const { stack, volume, hostId, id } = copy;
     const replaced = currentCopy(view, stack, volume);
     const spares = copiesOf(view, stack, volume).filter((c) => isStandby(c) && c.hostId === hostId && c.id !== id);
-    // One generation is skipped, so that it also wins against a move or restore that the lost host has made unnoticed.
-    const generation = nextGeneration(view, stack, volume) + 1;
     return [
-      copyWrite({
-        ...copy,
-        generation,
-        ...(replaced?.dataSince && { dataSince: replaced.dataSince }),
-        ...(operationId && { operationId }),
-      }),
-      ...(replaced ? [copyWrite({ ...replaced, failedOverAt: now })] : []),
-      ...spares.map((spare) => copyWrite({ ...spare, expiresAt: now })),
+      ...(replaced ? [{ do: 'mark-failed-over', copy: replaced, at: timestamp({ nowMs }) } as const] : []),
+      { do: 'activate', copy, with: { operationId } },
+      ...spares.map((spare): CopyChange => ({ do: 'discard', copy: spare })),
     ];
   });
+  return changeCopies(view, ...changes);
 }
