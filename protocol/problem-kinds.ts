@@ -71,6 +71,7 @@ export const problemKinds = {
   'route.failing': ['critical', 'shoal logs {}'],
   'route.no-host': ['critical', 'shoal setting set ingress --unset selector'],
   'route.skipped': ['warning', 'shoal route hosts'],
+  'stack.expiry-waiting': ['warning', 'shoal host ls'],
   'standby.degraded': ['warning', 'shoal volume show {}'],
   'standby.stale': ['warning', 'shoal volume show {}'],
   'volume.failed-over': ['warning', 'shoal volume ls {}'],

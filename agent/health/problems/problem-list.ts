@@ -129,8 +129,8 @@ export class ProblemList {
     for (const check of [...due, ...extensions.all(timedProblemCheck)]) {
       this.#passed.add(check);
       for (const finding of runCheck(check, state)) {
-        const { stack, isOver, at = 0 } = finding;
-        if ((isOver && ageMs(at) > RECENT_MS) || (stack && isStackStopped(this.#records, stack))) continue;
+        const { isOver, at = 0 } = finding;
+        if ((isOver && ageMs(at) > RECENT_MS) || isHiddenByStop(finding, this.#records)) continue;
         const problem = complete(finding, state);
         if (!found.has(problem.id)) found.set(problem.id, problem);
         this.#passed.delete(check);
@@ -148,6 +148,10 @@ function* runCheck(check: ProblemCheck, state: CheckedState): Generator<Finding>
     yield { kind: 'mesh.check-failed', message: msg('problems.check-failed'), evidence: messageOfError(error) };
   }
 }
+
+/** Nothing runs in a stopped stack, so its only problem can be that it cannot leave the bin. */
+const isHiddenByStop = ({ kind, stack }: Finding, records: CatalogView): boolean =>
+  stack !== undefined && isStackStopped(records, stack) && kind !== 'stack.expiry-waiting';
 
 /** Checks whether users want no alert for a problem. A broken pull request or fork concerns only its author. */
 function isMuted({ kind, stack, app }: Finding, records: CatalogView): boolean {

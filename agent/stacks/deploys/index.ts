@@ -4,6 +4,7 @@ import type { StackInput } from '../../../protocol/schemas/stacks/stack-operatio
 import { catalogViewOf } from '../../foundation/catalog/catalog.ts';
 import { stackIdOf } from '../../foundation/catalog/core/stack-id.ts';
 import { commandCheck, commandPreparation, commandReview } from '../../foundation/catalog/extension-points.ts';
+import { timedProblemCheck } from '../../foundation/hosts/extension-points.ts';
 import type { Implementations } from '../../foundation/lib/extensions.ts';
 import { operationKind } from '../../foundation/operations/extension-points.ts';
 import type { OperationKind } from '../../foundation/operations/operation-kind.ts';
@@ -24,6 +25,7 @@ import type { DeploysModuleDeps, StacksDeps } from './deps.ts';
 import { knownValuesOf, maskOutput } from './known-values.ts';
 import { diffDeploy, diffStacks, listOverrides } from './overrides.ts';
 import { dependenciesOf, presentDeploys, presentStack } from './present.ts';
+import { findWaitingExpiries } from './problems.ts';
 import { chunkRecords, settingsRecords } from './records.ts';
 import { needsConfirmation, performRemoval, planRemoval, retryRemoval } from './remove-stack.ts';
 import { retainedImages } from './retained-images.ts';
@@ -47,6 +49,7 @@ export const deploysModule = {
     stackNotDeploying: commandPreparation,
     stackHasNoSavedSettings: stackEmptyCheck,
     outputMask,
+    timedProblemCheck,
     retainedImages: imageUses,
     deploy: operationKind('stack-deploy'),
     rollback: operationKind('stack-rollback'),
@@ -102,6 +105,7 @@ export function createDeploysModule(base: DeploysModuleDeps) {
         throw new ShoalError('conflict', msg('sources.stack-not-empty', { stack }));
     },
     outputMask: (stack, message) => maskOutput(deps, stack, message),
+    timedProblemCheck: findWaitingExpiries,
     retainedImages: retainedImages(deps),
     deploy: defineStackOperation(deps, planner, 'stack-deploy'),
     rollback: defineStackOperation(deps, planner, 'stack-rollback'),

@@ -8,7 +8,7 @@ import { nowSinceMs } from '../../foundation/lib/elapsed.ts';
 import { readStack } from '../../workloads/apps/core/stacks.ts';
 import { stackRecords } from '../../workloads/apps/records.ts';
 import { settleConflict, settleStop } from './core/conflicts.ts';
-import { timeToExpiryMs } from './core/stacks.ts';
+import { timeToExpiryMs, waitsForAllMembers } from './core/stacks.ts';
 import type { StacksDeps } from './deps.ts';
 import { chunkRecords } from './records.ts';
 
@@ -70,10 +70,10 @@ async function cleanUp(deps: StacksDeps, stack: string, signal: AbortSignal): Pr
   await runner.run({ kind: 'stack.delete', stack, isExpiry: true }, { actor: { id: 'shoal', role: 'admin' }, signal });
 }
 
-/** A user may have cancelled the expiry, or undeleted the stack, through a member that is cut off. A fork or a preview has only copies of data. */
 async function mayExpire(deps: StacksDeps, stack: string, signal: AbortSignal): Promise<boolean> {
-  const { stop, fork, preview } = readStack(deps.records, stack) ?? {};
-  if (stop !== undefined && stop.bin === undefined) return false;
-  if (fork ?? preview) return hasHalf(deps);
+  const record = readStack(deps.records, stack);
+  const isBeingRenamedOrUndeleted = record?.stop !== undefined && record.stop.bin === undefined;
+  if (record === undefined || isBeingRenamedOrUndeleted) return false;
+  if (!waitsForAllMembers(record)) return hasHalf(deps);
   return deps.mesh.hasEveryRecord() && deps.hasSeenAllWrites(signal);
 }

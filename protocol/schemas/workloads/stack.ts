@@ -112,9 +112,16 @@ export const StackRecord = Type.Object({
   stop: Type.Optional(StackStop),
   /** After a partition, the later rename decides the name, even if its version of the record has lost. */
   lastRename: Type.Optional(Type.Object({ name: Name, atMs: Type.Integer() })),
-  /** When the settings, `deploys` and `stop` last changed. After a partition, the later of each wins. None ever decreases. */
+  /** When the settings, `deploys` and `stop` last changed, and when a user last chose a time to live. After a partition, the later of each wins. None ever decreases. */
   changed: Type.Optional(
-    Type.Partial(Type.Object({ settingsMs: Type.Integer(), deploysMs: Type.Integer(), stopMs: Type.Integer() })),
+    Type.Partial(
+      Type.Object({
+        settingsMs: Type.Integer(),
+        deploysMs: Type.Integer(),
+        stopMs: Type.Integer(),
+        expiryMs: Type.Integer(),
+      }),
+    ),
   ),
 });
 export type StackRecord = Type.Static<typeof StackRecord>;

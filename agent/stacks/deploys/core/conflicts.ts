@@ -1,4 +1,5 @@
 import type { DeployState, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
+import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
 import { hasLaterRename } from '../../../foundation/catalog/core/stack-id.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
@@ -45,6 +46,21 @@ function merge(view: CatalogView, kept: StackRecord, lost: StackRecord, nowMs: n
   return withHistory(merged, history);
 }
 
+/**
+ * Keeps the time to live that a user chose later. A deploy without `--ttl` only carries the old one along, so it must not undo
+ * a `--ttl none` on the other side. A stack that has none gets none, because it may have been removed with the wish to keep its data.
+ */
+function keepExpiry(merged: StackRecord, kept: StackRecord, lost: StackRecord): StackRecord {
+  const chosenMs = (record: StackRecord) => record.changed?.expiryMs ?? 0;
+  const chooser = lost.createdAt === kept.createdAt && chosenMs(lost) > chosenMs(kept) ? lost : kept;
+  if (chosenMs(chooser) === 0 || (merged === kept && chooser === kept)) return merged;
+  const marked = { ...merged, changed: { ...merged.changed, expiryMs: chosenMs(chooser) } };
+  if (merged.deploys?.expiresAt === undefined) return marked;
+  const { expiresAt: _, temporarySince: __, ...deploys } = merged.deploys;
+  const { expiresAt, temporarySince } = chooser.deploys ?? {};
+  return { ...marked, deploys: { ...deploys, ...withoutUndefined({ expiresAt, temporarySince }) } };
+}
+
 /** Keeps the later rename, because the version that has lost will expire. `kept` already has its name. */
 function keepRename(merged: StackRecord, kept: StackRecord, lost: StackRecord): StackRecord {
   const { lastRename } = hasLaterRename(lost, kept) ? lost : kept;
@@ -76,7 +92,7 @@ export function settleConflict(
 ): Write[] {
   const [key, kept] = [stackRecords.key(stack), readStack(view, stack)];
   for (const { value: lost } of view.list(historyOf(key))) {
-    const merged = kept && keepRename(merge(view, kept, lost, nowMs), kept, lost);
+    const merged = kept && keepRename(keepExpiry(merge(view, kept, lost, nowMs), kept, lost), kept, lost);
     const orphans = [kept, lost]
       .flatMap((each) => ifRunning(view, each?.deploys) ?? [])
       .filter(({ id }) => id !== merged?.deploys?.operationId);

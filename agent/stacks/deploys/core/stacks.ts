@@ -4,7 +4,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { DeployRecord } from '../../../../protocol/schemas/stacks/deploy.ts';
 import type { StackPart } from '../../../../protocol/schemas/stacks/stack.ts';
 import { isStackOperation, type StackInput } from '../../../../protocol/schemas/stacks/stack-operation.ts';
-import type { DeployState } from '../../../../protocol/schemas/workloads/stack.ts';
+import type { DeployState, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import {
@@ -60,7 +60,7 @@ export function deployStateWrite(
   deploys: DeployState,
   nowMs?: number,
   history = storedDeploysOf(view, stack),
-): Write {
+): Write & { readonly value: StackRecord } {
   const record = readStack(view, stack) ?? newStack(view, stack, deploys.createdAt);
   const value = withHistory(markChanged({ ...record, deploys }, 'deploysMs', nowMs), history);
   return { key: stackRecords.key(stack), value };
@@ -148,10 +148,11 @@ export function deployStack(
     key: chunkRecords.key(stack, operation.id, index),
     value,
   }));
+  const write = deployStateWrite(view, stack, deployState, context.nowMs, historyWith(view, command, operation));
   return accepted(operation, [
     ...chunks,
     ...pushesReplacedBy(view, command, context.nowMs),
-    deployStateWrite(view, stack, deployState, context.nowMs, historyWith(view, command, operation)),
+    ttlMs === undefined ? write : { ...write, value: markChanged(write.value, 'expiryMs', context.nowMs) },
     ...started.writes,
   ]);
 }
@@ -263,6 +264,12 @@ export function timeToExpiryMs(view: CatalogView, stack: string, nowSinceMs: (st
     stop?.bin ? timeInBinMs(stop.bin, nowSinceMs) : Infinity,
   );
 }
+
+/**
+ * Checks whether a stack expires only when the writes of all members are known. A user may have cancelled its time to live, or undeleted
+ * it, through a member that is cut off. Forks and previews do not wait, because they are made to be thrown away.
+ */
+export const waitsForAllMembers = ({ fork, preview }: StackRecord): boolean => (fork ?? preview) === undefined;
 
 /** Checks whether its stack refers to an operation, and whether the change set of a deploy is here. */
 export function isCurrent(view: CatalogView, { id, kind, stack }: StackRun): boolean {

@@ -41,3 +41,45 @@ it.each([
     expect(volumesOf(mesh, steward)).toHaveLength(1);
   }),
 );
+
+it('does not bring a cancelled time to live back with a later deploy that says nothing about it', () =>
+  onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
+    const { leftMs } = await deployTemporary(mesh);
+    const cancel = await stackOn(mesh).commandOf(withData, { ttlMs: 0 });
+    const deploy = await stackOn(mesh).commandOf({ ...withData, cache: '' });
+    mesh.partition([1], [2]);
+    await mesh.advance(20_000);
+    await begin(mesh, 1, cancel);
+    await mesh.advance(5_000);
+    await begin(mesh, 2, deploy);
+    mesh.heal();
+    await mesh.advance(leftMs() + 20_000);
+    expect(volumesOf(mesh, 1)).toHaveLength(1);
+    expect(mesh.host(2).platform.stacks.get('shop')?.item).not.toHaveProperty('expiresAt');
+  }));
+
+it('reports an expiry that has waited for a day, and expires when the absent host is removed', () =>
+  onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
+    await stackOn(mesh).up(
+      { web: `${withData.web}, deploy: { placement: { constraints: [node.hostname == h1] } }` },
+      { ttlMs: TTL_MS },
+    );
+    const problems = () =>
+      mesh
+        .host(1)
+        .platform.problems.find()
+        .filter(({ kind }) => kind === 'stack.expiry-waiting');
+    mesh.kill(3);
+    await mesh.advance(TTL_MS + 10_000);
+    expect([volumesOf(mesh, 1).length, problems()]).toEqual([1, []]);
+
+    mesh.clock.sleep(24 * 3_600_000);
+    await mesh.until('a problem', () => problems().length > 0);
+    expect(problems()).toMatchObject([
+      { subject: 'shop', next: 'shoal host rm h3', message: { params: { hosts: ['h3'] } } },
+    ]);
+
+    await mesh.run(1, { kind: 'host.remove', hostId: mesh.host(3).id, force: true });
+    await mesh.until('the expiry', () => volumesOf(mesh, 1).length === 0);
+    expect(problems()).toEqual([]);
+  }));
