@@ -50,7 +50,7 @@ export const notShared = {
     access/http-client:SERVERS_MAX
     terminal/revocation-checks:REMEMBERED_MAX mesh/merged-view:FLOORS_MAX mesh/draft:DERIVED_MAX
     machine-pools/machine-requests:DEMANDS_MAX events/event-recorder:HELD_MAX
-    apps/tick-votes:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
+    apps/granted-ticks:GRANTS_MAX catalog/retry-slots:FREE_MAX hosts/mesh-view:STEWARD_CACHE_MAX http/auth:ADDRESSES_MAX
     http/list-changes:CHANGES_MAX http/list-changes:REMOVED_MAX registry/audited-gate:RECENT_LOGINS_MAX registry/auth-cache:CACHE_MAX
     blobs/blob-manager:MISMATCHES_MAX registry/image-metadata:SIZES_MAX blobs/blob-peers:CACHED_MAX registry/mesh-registry:SERVED_MAX
     blobs/blob-manager:OPEN_MAX registry/origin-fetcher:DOWN_MAX blobs/peer-connections:IDLE_MAX registry/pending-blobs:REMEMBERED_MAX

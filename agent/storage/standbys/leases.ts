@@ -4,6 +4,7 @@ import type { VolumeCopy } from '../../../protocol/schemas/storage/volume.ts';
 import { type Controller, type Result, watch } from '../../foundation/lib/controllers/controller.ts';
 import { isCurrent } from '../volumes/core/copies.ts';
 import type { StandbysContext } from './context.ts';
+import { isLeaseGranted } from './core/lease-grants.ts';
 import { keyOf, type StandbySet, standbyCopiesOf } from './core/sets.ts';
 import { timing } from './core/timing.ts';
 import { leaseCall } from './witness.ts';
@@ -120,10 +121,11 @@ export class Leases {
     const claims = sets.flatMap(({ sources }) => sources.map(({ stack, volume, id }) => ({ stack, volume, id })));
     const leasesOf = (set: StandbySet) => set.sources.map((copy) => this.#leaseOf(copy));
     const [alive, { majority }] = [view.aliveIds(), view.conditions()];
+    const promotersOf = (set: StandbySet) =>
+      this.#standbyHostsOf(set).every((hostId) => view.isMember(hostId)) ? this.#standbyHostsOf(set) : [];
+    const isSafeFromVotes = (set: StandbySet) => !set.isAutomatic || set.sources.every((c) => this.#isValid(c));
     const canExtend = (set: StandbySet) =>
-      this.#standbyHostsOf(set).length > 0 &&
-      this.#standbyHostsOf(set).every((hostId) => view.isMember(hostId)) &&
-      (!set.isAutomatic || (majority && set.sources.every((c) => this.#isValid(c))));
+      promotersOf(set).length > 0 && isSafeFromVotes(set) && (majority || !set.isAutomatic);
     const needsAll = (set: StandbySet) =>
       !canExtend(set) ||
       leasesOf(set).some(({ wasRenewed }) => !wasRenewed) ||
@@ -138,13 +140,17 @@ export class Leases {
     for (const set of sets) leasesOf(set);
     const sentMs = clock.monotonicMs();
     const responses = await Promise.all(asked.map((hostId) => calls.tryCall(hostId, leaseCall, claims, { signal })));
-    const granters = asked.filter((_, at) => responses[at]?.isGranted);
+    const grants = new Map(asked.map((hostId, at) => [hostId, responses[at]?.grant ?? 'refused']));
     const replaced = new Set(responses.flatMap((response) => response?.replaced ?? []));
     for (const set of sets) {
-      const isExtended = canExtend(set) && this.#standbyHostsOf(set).every((hostId) => granters.includes(hostId));
-      const isGranted =
-        (isExtended || 2 * granters.length > view.memberIds().length) &&
-        !set.sources.some(({ id }) => replaced.has(id));
+      const round = {
+        grants,
+        memberCount: view.memberIds().length,
+        promoters: promotersOf(set),
+        isSafeFromVotes: isSafeFromVotes(set),
+        canExtend: canExtend(set),
+      };
+      const isGranted = isLeaseGranted(round) && !set.sources.some(({ id }) => replaced.has(id));
       for (const lease of leasesOf(set))
         Object.assign(lease, { wasRenewed: isGranted }, isGranted && { grantedMs: sentMs });
       if (isGranted) for (const { id } of set.sources) this.#unconfirmed.delete(id);

@@ -11,6 +11,7 @@ import { defineCall } from '../../foundation/mesh/define-call.ts';
 import { isCurrent } from '../volumes/core/copies.ts';
 import { copyRecords } from '../volumes/records.ts';
 import type { StandbysContext } from './context.ts';
+import type { Grant } from './core/lease-grants.ts';
 import { timing } from './core/timing.ts';
 
 const maxItems = limits.containersPerHost * limits.volumes;
@@ -18,7 +19,10 @@ const maxItems = limits.containersPerHost * limits.volumes;
 /** Asks a member to confirm that the sender's copies are current. It reads no disk, so a busy one cannot make a lease expire. */
 export const leaseCall = defineCall('standbys.lease', {
   request: Type.Array(Type.Object({ stack: Name, volume: VolumeName, id: CopyId }), { maxItems }),
-  response: Type.Object({ isGranted: Type.Boolean(), replaced: Type.Array(CopyId, { maxItems }) }),
+  response: Type.Object({
+    grant: Type.Enum(['granted', 'unsure', 'refused']),
+    replaced: Type.Array(CopyId, { maxItems }),
+  }),
   timeoutMs: timing.callMs,
 });
 
@@ -76,7 +80,7 @@ export class Witness {
           return copy !== undefined && (copy.generation > 0 ? !isCurrent(records, copy) : copy.expiresAt !== undefined);
         });
         return {
-          isGranted: this.#since(this.#votedMs, from) >= timing.promiseMs,
+          grant: this.#grantFor(from),
           replaced: replaced.map(({ id }) => id),
         };
       },
@@ -124,6 +128,12 @@ export class Witness {
     const isSilent =
       this.silentMs(hostId) >= timing.silenceMs && this.#since(this.#respondedMs, hostId) >= timing.tunnelSilenceMs;
     return isSilent ? 'lost' : 'undecided';
+  }
+
+  /** An earlier agent may have voted against another host until this one started. */
+  #grantFor(hostId: HostId): Grant {
+    if (this.#since(this.#votedMs, hostId) < timing.promiseMs) return 'refused';
+    return hostId !== this.#context.hostId && this.#context.uptimeMs() < timing.promiseMs ? 'unsure' : 'granted';
   }
 
   /** Returns whether a host responds through the tunnel, or undefined if this host cannot tell. */

@@ -8,15 +8,14 @@ import type { Run } from '../../../../protocol/schemas/workloads/run.ts';
 import { type Catalog, catalogViewOf } from '../../../foundation/catalog/catalog.ts';
 import { storeCall } from '../../../foundation/catalog/replicator.ts';
 import type { MeshView } from '../../../foundation/hosts/mesh-view.ts';
-import { dropOldest } from '../../../foundation/lib/core/drop-oldest.ts';
+import type { Clock } from '../../../foundation/lib/clock.ts';
 import type { Calls } from '../../../foundation/mesh/calls.ts';
 import { defineCall } from '../../../foundation/mesh/define-call.ts';
+import type { Store } from '../../../foundation/mesh/store.ts';
 import { lastTickMs } from '../core/cron/ticks.ts';
-import { type CronKnowledge, type GrantedTick, isVoteWon, type Vote, voteOn, votersOf } from '../core/cron/votes.ts';
+import { type CronKnowledge, isVoteWon, mayBeCandidate, type Vote, voteOn, votersOf } from '../core/cron/votes.ts';
 import { appRecords, runRecords } from '../records.ts';
-
-/** Above this number of cron jobs, the vote that was cast longest ago is forgotten. */
-const GRANTS_MAX = 20_000;
+import { GrantedTicks } from './granted-ticks.ts';
 
 const VoteRequest = Type.Object({
   stack: Name,
@@ -28,12 +27,14 @@ const VoteRequest = Type.Object({
 type VoteRequest = Type.Static<typeof VoteRequest>;
 const voteCall = defineCall('cron.claim', {
   request: VoteRequest,
-  response: Type.Enum(['granted', 'taken', 'stale']),
+  response: Type.Enum(['granted', 'taken', 'stale', 'not-stored']),
   timeoutMs: 1_500,
 });
 
 export interface TickVotesDeps {
   readonly calls: Calls;
+  readonly clock: Clock;
+  readonly store: Store;
   readonly catalog: Pick<Catalog, 'get' | 'list' | 'record'>;
   readonly view: Pick<MeshView, 'memberIds' | 'aliveIds' | 'conditions'>;
 }
@@ -44,11 +45,11 @@ export interface TickVotesDeps {
  */
 export class TickVotes {
   readonly #deps: TickVotesDeps;
-  /** This member's last vote for each cron job, oldest first. */
-  readonly #granted = new Map<string, GrantedTick>();
+  readonly #granted: GrantedTicks;
 
   constructor(deps: TickVotesDeps) {
     this.#deps = deps;
+    this.#granted = new GrantedTicks(deps);
     deps.calls.serve(voteCall, (request, { from }) => this.#vote(from, request));
   }
 
@@ -72,7 +73,7 @@ export class TickVotes {
     if (job === undefined || record === undefined) return false;
     return this.#poll(
       job,
-      () => 'granted',
+      async () => 'granted',
       async (hostId) => {
         await calls.call(hostId, storeCall, [record], { signal });
         return 'granted';
@@ -80,14 +81,16 @@ export class TickVotes {
     );
   }
 
-  async #poll(app: App, ownVote: () => Vote, ask: (hostId: HostId) => Promise<Vote>): Promise<boolean> {
+  async #poll(app: App, ownVote: () => Promise<Vote>, ask: (hostId: HostId) => Promise<Vote>): Promise<boolean> {
     const { calls, view } = this.#deps;
     const self = calls.hostId;
     const alive = view.aliveIds();
     const mesh = { self, alive, members: view.memberIds(), isIsolated: view.conditions().isolated };
     const voters = votersOf(appRecords.key(app.stack, app.name), mesh, app.onHostLoss);
-    if (voters === undefined || ownVote() !== 'granted') return false;
-    const votes = new Map<HostId, Vote>([[self, 'granted']]);
+    if (voters === undefined) return false;
+    const own = await ownVote();
+    if (!mayBeCandidate(own)) return false;
+    const votes = new Map<HostId, Vote>([[self, own]]);
     const collect = async (hostId: HostId): Promise<void> => {
       try {
         votes.set(hostId, await ask(hostId));
@@ -99,14 +102,12 @@ export class TickVotes {
     return isVoteWon(self, voters, votes);
   }
 
-  #vote(candidate: HostId, request: VoteRequest): Vote {
+  async #vote(candidate: HostId, request: VoteRequest): Promise<Vote> {
+    await this.#granted.load();
     const key = appRecords.key(request.stack, request.app);
     const vote = voteOn({ ...request, candidate }, this.#knowledgeOf(request), this.#granted.get(key));
     if (vote !== 'granted' || request.tickMs === undefined) return vote;
-    this.#granted.delete(key);
-    this.#granted.set(key, { tickMs: request.tickMs, candidate });
-    dropOldest(this.#granted, GRANTS_MAX);
-    return vote;
+    return (await this.#granted.set(key, { tickMs: request.tickMs, candidate })) ? 'granted' : 'not-stored';
   }
 
   #knowledgeOf({ stack, app }: Pick<VoteRequest, 'stack' | 'app'>): CronKnowledge {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { encodeJson } from '../../../../agent/foundation/mesh/codec/json.ts';
 import { appRecords } from '../../../../agent/workloads/apps/records.ts';
 import type { CronChange } from '../../../../protocol/schemas/workloads/cron.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -93,4 +94,34 @@ describe('a cron job', () => {
       });
     },
   );
+});
+
+describe('the vote for a tick', () => {
+  /** Asks h2 for the first tick. */
+  async function claim(mesh: MemoryMesh, via: number): Promise<unknown> {
+    const tickMs = Math.ceil(mesh.clock.nowMs() / HOUR_MS) * HOUR_MS;
+    const request = encodeJson({ stack: 'team', app: 'report', revision: '', lastTickMs: 0, tickMs });
+    const transport = mesh.host(via).agent?.transport ?? expect.unreachable();
+    const response = await mesh.settle(transport.call(mesh.host(2).id, 'cron.claim', request, { timeoutMs: 5_000 }));
+    return JSON.parse(new TextDecoder().decode(response));
+  }
+
+  it('is granted only once it is stored, and still binds after a restart', () =>
+    onMesh({ hosts: 3 }, async (mesh) => {
+      mesh.host(2).disk.isFull = true;
+      expect(await claim(mesh, 1)).not.toBe('granted');
+      mesh.host(2).disk.isFull = false;
+      expect(await claim(mesh, 1)).toBe('granted');
+      mesh.kill(2);
+      await mesh.restart(2);
+      expect([await claim(mesh, 3), await claim(mesh, 1)]).toEqual(['taken', 'granted']);
+    }));
+
+  it('is won by a steward with a full disk', () =>
+    onMesh({ hosts: 3 }, async (mesh) => {
+      const { steward, watch, jumpTo } = await hourly(mesh);
+      mesh.host(steward).disk.isFull = true;
+      jumpTo(1, -6_000);
+      expect(await watch(15_000)).toBe(1);
+    }));
 });

@@ -148,6 +148,9 @@ describe('the vote on a tick', () => {
     [['granted', 'granted'], true],
     [['granted', 'granted', 'taken'], true],
     [['granted', 'taken', 'taken'], false],
+    [['granted', 'not-stored'], false],
+    [['not-stored', 'granted'], false],
+    [['not-stored', 'granted', 'granted'], true],
     [['granted', 'granted', 'stale'], false],
   ])('with the votes %j of three members wins: %s', (votes, isWon) => {
     expect(isVoteWon(hostA, three, new Map(votes.map((vote, index) => [three[index] ?? hostA, vote])))).toBe(isWon);

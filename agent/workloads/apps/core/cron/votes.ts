@@ -6,8 +6,11 @@ import { rank } from '../../../../foundation/mesh/core/rendezvous.ts';
 /** In a larger mesh only this many members vote, so that the cost of a tick does not grow with the mesh. */
 const VOTERS_MAX = 32;
 
-/** `taken`: the voter gave the tick to another member. `stale`: the voter has newer records of the cron job than the candidate. */
-export type Vote = 'granted' | 'taken' | 'stale';
+/**
+ * `taken`: the voter gave the tick to another member. `stale`: the voter has newer records of the cron job than the candidate.
+ * `not-stored`: the voter agrees, but could not write that to its disk. Such a vote does not count, because a restart would undo it.
+ */
+export type Vote = 'granted' | 'taken' | 'stale' | 'not-stored';
 
 /** The tick that a member has voted on, and for whom. */
 export interface GrantedTick {
@@ -56,13 +59,18 @@ export function votersOf(
   return counted.length <= VOTERS_MAX ? counted : rank(key, alive, VOTERS_MAX);
 }
 
+/** Checks a candidate's own vote. With a full disk, it can still win by the votes of the others. */
+export const mayBeCandidate = (own: Vote | undefined): boolean => own === 'granted' || own === 'not-stored';
+
 /** Checks whether a candidate has won. Members that did not respond have no vote in the map. */
 export function isVoteWon(self: HostId, voters: readonly HostId[], votes: ReadonlyMap<HostId, Vote>): boolean {
-  if (votes.get(self) !== 'granted' || [...votes.values()].includes('stale')) return false;
-  return isMajority(self, voters, new Set(voters.filter((hostId) => votes.get(hostId) === 'granted')));
+  if (!mayBeCandidate(votes.get(self)) || [...votes.values()].includes('stale')) return false;
+  const granters = [...votes].flatMap(([hostId, vote]) => (vote === 'granted' ? hostId : []));
+  const [first] = granters;
+  return first !== undefined && isMajority(first, [...new Set([self, ...voters])], new Set(granters));
 }
 
-/** Of two equal halves, the one with the lowest host id is the majority, so any two majorities share a member. */
+/** Of two equal halves, the one with the lowest host id is the majority, so any two majorities share a member. `self` is on `side`. */
 function isMajority(self: HostId, all: readonly HostId[], side: ReadonlySet<HostId>): boolean {
   const others = all.filter((hostId) => hostId !== self);
   return !isMinority(
