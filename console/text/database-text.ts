@@ -15,7 +15,9 @@ const en = {
   haOff: 'Turn off high availability',
   haOnHint:
     'The database restarts as three replicas on different hosts, with automatic failover. Writes wait until a standby has copied the data.',
-  haOffHint: 'The database restarts as a single server with the data of the primary. Its standbys are deleted.',
+  haOffHint:
+    'The database restarts as a single server with the data of the primary. Its standbys are deleted. Once this has started, it cannot fail over.',
+  haCopySize: 'Data to copy: {size}',
   haForce: 'Continue without a primary, which can lose the latest commits',
   forReads: 'For reads: connect to the standbys',
   versionHint: 'The major version stays the same until you upgrade the database.',
@@ -98,7 +100,8 @@ const zh: typeof en = {
   haOn: '启用高可用',
   haOff: '关闭高可用',
   haOnHint: '数据库将重启为位于不同主机的三个副本，并自动故障转移。备库复制完数据之前，写入会等待。',
-  haOffHint: '数据库将使用主库的数据重启为单服务器，备库会被删除。',
+  haOffHint: '数据库将使用主库的数据重启为单服务器，备库会被删除。一旦开始，就无法再故障转移。',
+  haCopySize: '需要复制的数据：{size}',
   haForce: '没有主库时仍继续（可能丢失最近的提交）',
   forReads: '用于读取：连接到备库',
   versionHint: '在升级数据库之前，主版本保持不变。',

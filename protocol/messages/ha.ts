@@ -24,7 +24,8 @@ export const ha = {
   'ha.building': 'building; see `shoal build logs {stack} {number}`',
   'ha.build-failed':
     "The image with Patroni was not built, so the database is still a single server. The build must reach Debian's packages. See `shoal build logs {stack} {number}`. {reason}",
-  'ha.not-started': 'No replica became the primary within 5 minutes. See `shoal logs {database}`.',
+  'ha.stalled':
+    'For {minutes} minutes, {database} took no writes and no standby copied more of its data, so it returns to a single server. See `shoal logs {database}`.',
   'ha.waiting-for-standby': 'waiting for a synchronous standby',
   'ha.waiting-for-primary': 'waiting for a primary',
   'ha.no-primary':

@@ -1,5 +1,5 @@
 import { SUPERVISOR_COMMAND } from '../../agent/data/databases/ha/core/supervisor.ts';
-import { FIND_OBSTACLES, LEAVE_CLUSTER } from '../../agent/data/databases/ha/scripts.ts';
+import { FIND_OBSTACLES, LEAVE_CLUSTER, MEASURE_DATA } from '../../agent/data/databases/ha/scripts.ts';
 import type { EngineContainer, Exec } from '../../agent/foundation/docker/engine.ts';
 import { labelKeys } from '../../agent/workloads/runtime/labels.ts';
 import { verbatim } from '../../protocol/messages/message.ts';
@@ -24,6 +24,10 @@ export class FakePatroni {
   isBroken = false;
   /** While it is set, only the primary has a role, as while the standbys copy its data. */
   isCloning = false;
+  /** While it is set, the copies of the standbys do not grow. */
+  isStalled = false;
+  /** While it is set, the commands of the supervisor fail in all replicas but the first. */
+  areStandbysFrozen = false;
   /** The hosts whose replicas count as unreachable, besides those whose agent is not running. */
   readonly lost = new Set<MemoryHost>();
   readonly #mesh: MemoryMesh;
@@ -113,8 +117,10 @@ export class FakePatroni {
       const [, script, argument] = request.command;
       if (argument === FIND_OBSTACLES[2]) return ended(0, this.obstacles);
       if (argument === LEAVE_CLUSTER[2]) return ended(0);
+      if (argument === MEASURE_DATA[2]) return ended(0, `${this.isStalled ? 0 : this.#mesh.clock.monotonicMs()}\n`);
       if (script !== SUPERVISOR_COMMAND[1]) return exec(engineId, request, signal);
       const replica = this.replicas.find((each) => each.host === host && each.engineId === engineId);
+      if (this.areStandbysFrozen && replica?.number !== 0) return ended(1);
       if (argument === 'position')
         return replica?.files.size ? ended(0, `1 ${replica.files.get('rows')?.length ?? 0}`) : ended(0, 'empty');
       if (!replica || this.rolesOf(replica.cluster).primary?.number !== replica.number) return ended(1);

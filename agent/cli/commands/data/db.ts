@@ -246,12 +246,15 @@ async function convertDatabase(
   const params = parseDatabase(text);
   const { off, force } = flags;
   if (force && !off) throw new CliError(exitCodes.usage, '--force needs --off');
+  const api = await session.api();
+  const { sizeBytes } = off ? {} : await api.call('getDatabaseStats', { params });
+  const data = sizeBytes === undefined ? 'all of its data' : `all of its data (${formatBytes(sizeBytes)})`;
   const effect = off
-    ? 'as a single server, and its standbys are deleted'
-    : 'as three replicas. Writes wait until a standby has copied the data';
+    ? 'as a single server, and its standbys are deleted. Once this has started, it cannot fail over'
+    : `as three replicas. Writes wait until a standby has copied ${data}`;
   const loss = force ? ' Without a primary, commits that only the other replicas have are lost.' : '';
   await confirm(session, flags, text, `${text} restarts ${effect}.${loss}`);
-  const response = await (await session.api()).send('convertDatabase', { params, body: { ha: !off, force } });
+  const response = await api.send('convertDatabase', { params, body: { ha: !off, force } });
   await followOperation(session, flags, response, '');
 }
 

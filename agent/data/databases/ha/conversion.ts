@@ -1,3 +1,4 @@
+import { staleReason } from '../../../../protocol/container-status.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { parseResolvedImage } from '../../../../protocol/image-reference.ts';
@@ -6,7 +7,7 @@ import type { DatabaseRecord, HighAvailability } from '../../../../protocol/sche
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { StepScope, Steps } from '../../../foundation/operations/step-scope.ts';
-import { failureOf, type StepOptions } from '../../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT, type StepOptions } from '../../../foundation/operations/steps.ts';
 import { pullImage } from '../../../images/registry/image-tasks.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import {
@@ -21,14 +22,15 @@ import { latestVersion, readVersion } from '../../../workloads/apps/core/version
 import { localContext } from '../../../workloads/apps/local-decisions.ts';
 import { type DatabaseId, databaseWrite, deployedVersionOf, fullNameOf } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
+import { hasFirstEveryCommit } from './core/first-copy.ts';
 import { holderOf, type Survivor, takeData } from './core/replicas.ts';
 import { asReplicated, asSingleServer } from './core/specs.ts';
 import { LEAVE_CLUSTER, replicaCommand } from './scripts.ts';
+import { watchFirstCopy } from './watch-first-copy.ts';
 
 const DAY_MS = 86_400_000;
 /** The certificate never leaves the replicas, and its expiry would stop the database. */
 const CERTIFICATE_MS = 36_500 * DAY_MS;
-const PRIMARY_WAIT_MS = 300_000;
 const FAILOVER_WAIT_MS = 45_000;
 const OUTPUT_LENGTH = 1_024;
 /**
@@ -127,14 +129,9 @@ export async function toReplicated(
   await steps.step(`start-replicas ${name}`, async (step) => {
     const { record, version, extras } = currentOf(deps, id, number);
     const deploy = await step.send({ ...replicatedDeployOf(version.spec, record, ha), ...extras });
-    const has = (role: 'primary' | 'sync') => holderOf(containersOf(deps, id), role) !== undefined;
-    let seenMs = deps.clock.monotonicMs();
-    await step.join(deploy, () => {
-      if (has('primary')) seenMs = deps.clock.monotonicMs();
-      if (deps.clock.monotonicMs() - seenMs > PRIMARY_WAIT_MS)
-        throw new ShoalError('timeout', msg('ha.not-started', { database: fullNameOf(id) }));
-    });
-    await step.wait(msg('ha.waiting-for-standby'), () => has('primary') && has('sync'));
+    const isWritable = watchFirstCopy(deps, step, id);
+    await step.join(deploy, isWritable);
+    await step.wait(msg('ha.waiting-for-standby'), isWritable, NO_TIMEOUT);
   });
 }
 
@@ -162,9 +159,11 @@ async function chooseSurvivor(
   const positions = await Promise.all(
     containersOf(deps, id).map(async (container) => {
       const text = await outputOf(deps, step, container, replicaCommand('position')).catch(() => '');
-      return { replica: container.replica, text };
+      return { replica: container.replica, text, isReporting: staleReason(container) === undefined };
     }),
   );
+  const hasFailedOver = currentOf(deps, id).record.ha?.primary !== undefined;
+  if (mode === 'first' && hasFirstEveryCommit(positions, hasFailedOver)) return { replica: 0, isComplete: true };
   const [newest] = positions
     .filter(({ text }) => /^\d+ \d+$/.test(text))
     .sort((a, b) => b.text.localeCompare(a.text, 'en', { numeric: true }) || a.replica - b.replica);

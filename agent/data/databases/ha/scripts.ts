@@ -9,6 +9,9 @@ import { SUPERVISOR_COMMAND } from './core/supervisor.ts';
  */
 export const replicaCommand = (name: 'pin' | 'position'): string[] => [...SUPERVISOR_COMMAND, name];
 
+/** Prints the size of a replica's data in bytes. `du` also fails for a file that is deleted while it runs. */
+export const MEASURE_DATA = ['sh', '-c', 'du --summarize --bytes "$PGDATA" 2>/dev/null | cut -f 1'];
+
 /** Adds Patroni and etcd to an image. The held packages decide how text is sorted, and so whether the indexes stay valid. */
 export const dockerfileOf = (base: string): string => `FROM ${base}
 USER root

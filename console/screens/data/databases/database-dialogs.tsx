@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Database } from '../../../../protocol/schemas/data/database.ts';
+import { formatBytes } from '../../../../protocol/units.ts';
 import { call } from '../../../api/client.ts';
 import { linkTo } from '../../../store/link.ts';
 import { useOnce } from '../../../store/resource.ts';
@@ -77,6 +78,11 @@ export function RotateDialog({ database }: Props) {
   );
 }
 
+function CopySize({ database }: Props) {
+  const sizeBytes = useOnce('getDatabaseStats', { params: paramsOf(database) }).value?.sizeBytes;
+  return sizeBytes === undefined ? null : <p>{databaseText('haCopySize', { size: formatBytes(sizeBytes) })}</p>;
+}
+
 export function ConvertDialog({ database }: Props) {
   const [force, setForce] = useState(false);
   const ha = database.ha === undefined;
@@ -92,6 +98,7 @@ export function ConvertDialog({ database }: Props) {
       onSubmit={convert}
     >
       <p>{databaseText(ha ? 'haOnHint' : 'haOffHint')}</p>
+      {ha && <CopySize database={database} />}
       {!ha && <CheckField label={databaseText('haForce')} isChecked={force} onCheck={setForce} />}
     </ActionDialog>
   );

@@ -21,7 +21,8 @@ export const ha: Record<keyof typeof english, string> = {
   'ha.building': '正在构建；见 `shoal build logs {stack} {number}`',
   'ha.build-failed':
     '含 Patroni 的镜像构建失败，数据库仍是单服务器。构建需要访问 Debian 软件包。见 `shoal build logs {stack} {number}`。{reason}',
-  'ha.not-started': '5 分钟内没有副本成为主库。见 `shoal logs {database}`。',
+  'ha.stalled':
+    '{database} 已有 {minutes} 分钟无法写入，备库的数据复制也没有进展，因此恢复为单服务器。见 `shoal logs {database}`。',
   'ha.waiting-for-standby': '正在等待同步备库',
   'ha.waiting-for-primary': '正在等待主库',
   'ha.no-primary':
