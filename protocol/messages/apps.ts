@@ -159,6 +159,8 @@ export const apps = {
   'apps.host-not-found': 'Host "{host}" does not exist.',
   'apps.host-not-draining': 'Host "{host}" is not being drained.',
   'apps.drain-last-host': 'Cannot drain the host: all other hosts are cordoned or drained. Uncordon one first.',
+  'apps.event-later-deploy-restored':
+    'Restored the latest deploy of {app}. A change on the other side of a network partition had replaced it with an earlier one',
   'apps.superseded-by-other-side': 'Superseded by a change on the other side of a network partition.',
   'apps.drain-incomplete': '{reasons*; }.',
   'apps.drain-no-other-host': 'no other host accepts containers',

@@ -8,7 +8,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
     send-json`,
   'workloads/apps': `capacity check-stack-empty commands local-decisions submit-with-stack controller/define-per-app controller/observe-roster
     controller/operation-writer controller/ready-times core/apps core/autoscale-policy core/capabilities
-    core/command-spec core/delete-versions core/deploy/lifecycle core/deploy/displacing core/deploy/version-volumes core/deployments
+    core/change-times core/command-spec core/conflicts core/delete-versions core/deploy/lifecycle core/deploy/displacing core/deploy/version-volumes core/deployments
     core/drains core/extra-containers core/file-chunks core/file-copies core/file-paths core/files core/stacks core/stopped-stacks core/messages core/modes core/operations
     core/restore-pause core/rollout/data-stop-reason core/rollout/policy core/rollout/probation core/rollout/rollout core/rollouts core/runs core/team-quota core/versions
     core/planned-stops problems cron/tick-votes routes/resolve-image

@@ -10,6 +10,7 @@ import type { Accepted } from '../../foundation/catalog/core/verdict.ts';
 import { onCluster, onHost } from '../../foundation/hosts/commands.ts';
 import { clusterRecords, rebalanceRecord } from '../../foundation/hosts/records.ts';
 import { deleteApp, putApp } from './core/apps.ts';
+import { withChangeTimes } from './core/change-times.ts';
 import { deleteUnusedCluster } from './core/clusters.ts';
 import { deleteVersion } from './core/delete-versions.ts';
 import { deploy, scale, undeploy } from './core/deployments.ts';
@@ -88,7 +89,7 @@ const deploymentCommands = [
       example: { description: 'The storefront', rollout: { batch: 2 } },
       returns: { 200: App, 201: App },
     },
-    decide: putApp,
+    decide: withChangeTimes(putApp),
     event: (command) => {
       const params = { app: nameOf(command) };
       if (command.suspended === true) return appEvent(command, 'cron.suspended', msg('cron.event-suspended', params));
@@ -143,7 +144,7 @@ const deploymentCommands = [
       stackDefaultsRecord.key(),
       ...fileKeys(command),
     ],
-    decide: deploy,
+    decide: withChangeTimes(deploy),
     event: (command) =>
       command.startsRun === true
         ? appEvent(command, 'run.requested', msg('apps.event-run', { app: nameOf(command) }))
@@ -165,7 +166,7 @@ const deploymentCommands = [
       example: { replicas: 5 },
       returns: { 202: Operation },
     },
-    decide: scale,
+    decide: withChangeTimes(scale),
     event: (command) =>
       appEvent(command, 'app.scaled', msg('apps.event-scale', { ...namesOf(command), count: command.replicas })),
   }),
@@ -179,12 +180,12 @@ const deploymentCommands = [
       summary: 'Remove an app from a cluster',
       returns: { 202: Operation },
     },
-    decide: undeploy,
+    decide: withChangeTimes(undeploy),
     event: (command) => appEvent(command, 'app.undeployed', msg('apps.event-undeploy', namesOf(command))),
   }),
   defineCommand('app.rollback', {
     ...onDeployment,
-    decide: rollback,
+    decide: withChangeTimes(rollback),
     event: (command) => {
       const target = command.to === undefined ? msg('apps.target-previous-version') : `v${command.to}`;
       return appEvent(command, 'app.rolled-back', msg('apps.event-rollback', { ...namesOf(command), target }));

@@ -20,10 +20,18 @@ export const stackRecords = defineRecordKind({
   path: (stack: string) => stack,
   idOf: (stack) => [stack.name] as const,
   topics: ['apps'],
+  retention: {
+    progressOf: ({ changed, createdAt = '' }: Partial<StackRecord>) =>
+      Math.max(changed?.deploysMs ?? 0, Date.parse(createdAt)),
+  },
 });
 
 /** The mesh-wide defaults for stacks. */
 export const stackDefaultsRecord = resourceRecords(stackDefaults);
+
+/** Returns when the versions of an app were last chosen, or else when it was created. See `core/change-times.ts`. */
+export const chosenMsOf = ({ changedMs, createdAt }: Partial<App>): number =>
+  changedMs?.versions ?? Date.parse(createdAt ?? '');
 
 /** Apps with their deployments. A rollout's progress is stored here, so a change also affects operations. */
 export const appRecords = defineRecordKind({
@@ -33,6 +41,7 @@ export const appRecords = defineRecordKind({
   path: (stack: string, app: string) => `${stack}/${app}`,
   idOf: (app) => [app.stack, app.name] as const,
   topics: ['apps', 'operations'],
+  retention: { progressOf: chosenMsOf },
 });
 
 /** Writes a version number so that texts sort in numeric order. */

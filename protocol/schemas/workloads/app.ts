@@ -142,6 +142,28 @@ const sleepState = Type.Optional(
   ),
 );
 
+/** The fields of an app that users set, besides its deployments. */
+export const appSettings = [
+  'description',
+  'keepVersions',
+  'onHostLoss',
+  'rollout',
+  'history',
+  'cron',
+  'alerts',
+  'metrics',
+  'sleepAfterMs',
+  'revokedGrants',
+] as const;
+
+const changedMs = Type.Optional(
+  Type.Partial(Type.Record(Type.Enum(['versions', 'scaling', ...appSettings]), Type.Integer()), {
+    description:
+      'When a user last chose the versions, changed the replica counts or autoscaling, and changed each setting, in milliseconds ' +
+      'since the Unix epoch. These times decide a conflict after a network partition.',
+  }),
+);
+
 export const App = Type.Object(
   {
     stack: Name,
@@ -169,6 +191,7 @@ export const App = Type.Object(
     sleepAfterMs: storedSleepAfterMs,
     sleep: sleepState,
     revokedGrants,
+    changedMs,
     createdAt: Timestamp,
     updatedAt: Timestamp,
   },

@@ -4,6 +4,7 @@ import type { App } from '../../../../protocol/schemas/workloads/app.ts';
 import { deletedOf } from '../../../foundation/catalog/core/deleted-records.ts';
 import { historyOf } from '../../../foundation/catalog/core/record-kind.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
+import { laterChoiceThan } from '../../../workloads/apps/core/conflicts.ts';
 import { appRecords, fileRecords, runRecords, versionRecords } from '../../../workloads/apps/records.ts';
 import { missingRecords } from './references.ts';
 import { deletedValue, NO_REPAIR, type Repair, type RepairView } from './repair.ts';
@@ -23,6 +24,8 @@ export function nextRepair(view: RepairView, { stack, name, running, nowMs }: Ob
   const app = readApp(view, stack, name);
   if (app === undefined) return repairDeleted(view, stack, name);
   if (app.state !== 'active') return NO_REPAIR;
+  // The app's controller is about to replace the numbers of its versions.
+  if (laterChoiceThan(view, app) !== undefined) return NO_REPAIR;
   const stranded = strandedRuns(view, stack, name).filter(({ value }) => value.appUid !== app.uid && isActive(value));
   if (stranded.length > 0) return deleting(stranded);
   const adopted = adoptVersions(view, app);

@@ -11,6 +11,7 @@ import type { WithExtensions } from '../../../foundation/lib/extensions.ts';
 import type { Log } from '../../../foundation/lib/log.ts';
 import type { Auctioneer } from '../../placement/auctioneer.ts';
 import type { HostCalls } from '../../runtime/host-calls.ts';
+import { isOfLaterChoice } from '../core/conflicts.ts';
 import { planRemoval } from '../core/deploy/plan.ts';
 import type { WithVolumePlacement } from '../core/deploy/version-volumes.ts';
 import { controlledAmong } from '../core/restore-pause.ts';
@@ -57,7 +58,7 @@ export class AppController {
   readonly #stuckReporter: StuckReporter;
   /** When orphaned containers were first seen, and the app's uid at that time. */
   #orphans: { readonly ownUid: string | undefined; readonly sinceMs: number } | undefined;
-  /** The newest operation that has created a container but is not in the catalog, and when that was first seen. */
+  /** The newest operation that has created a container but that the app's record lacks, and when that was first seen. */
   #awaited: { readonly id: string; readonly sinceMs: number } | undefined;
   /** One driver per cluster. */
   readonly #drivers = new Map<string, DeploymentDriver>();
@@ -89,6 +90,7 @@ export class AppController {
   async #reconcile(containers: readonly PlacedContainer[]): Promise<readonly Stuck[]> {
     const { catalog, operations } = this.#deps;
     const key = appRecords.key(this.#stack, this.#app);
+    await operations.restoreLaterChoice(this.#stack, this.#app);
     await operations.endConflictLosers(this.#stack, this.#app);
     const app = catalog.get(key)?.value;
     if (app === undefined) {
@@ -163,15 +165,17 @@ export class AppController {
 
   /**
    * Checks whether a container shows that the app was changed on the other side of a partition. Its host's record can arrive before
-   * that change, and it would then look like a surplus.
+   * that change, and it would then look like a surplus, or like an old version.
    */
-  #isBehind({ deployments }: App, containers: readonly PlacedContainer[]): boolean {
+  #isBehind(app: App, containers: readonly PlacedContainer[]): boolean {
     const { catalog, clock, requeueAfter } = this.#deps;
+    const { deployments } = app;
     const isUnknown = (id: string) =>
       deployments.every(({ operationId }) => operationId < id) &&
       catalog.record(operationRecords.key(id as OperationId)) === undefined;
     const id = containers
-      .flatMap(({ operationId }) => (isUnknown(operationId) ? operationId : []))
+      .filter((c) => isUnknown(c.operationId) || isOfLaterChoice(catalogViewOf(catalog), app, c))
+      .map(({ operationId }) => operationId)
       .sort()
       .at(-1);
     if (id === undefined) return false;

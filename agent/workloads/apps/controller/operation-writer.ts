@@ -22,6 +22,7 @@ import type { Clock } from '../../../foundation/lib/clock.ts';
 import { canonicalJson } from '../../../foundation/lib/core/canonical-json.ts';
 import { changeOperation } from '../../../foundation/operations/change-operation.ts';
 import { endOperation, operationWrite, supersedeOperation } from '../../../foundation/operations/core/lifecycle.ts';
+import { settleConflict } from '../core/conflicts.ts';
 import { dropVersions } from '../core/delete-versions.ts';
 import { restoreDeployments } from '../core/deploy/plan.ts';
 import { withDeployment } from '../core/deployments.ts';
@@ -41,7 +42,7 @@ const MAX_OFFERS = 64;
 export interface OperationWriterDeps {
   readonly catalog: Catalog;
   readonly steward: Pick<Steward, 'change' | 'refusalOf'>;
-  readonly events: Pick<EventRecorder, 'record'>;
+  readonly events: Pick<EventRecorder, 'record' | 'writeOf'>;
   readonly clock: Clock;
 }
 
@@ -250,6 +251,18 @@ export class OperationWriter {
     if (!isDone) return;
     const message = msg('apps.event-app-deleted', { app: `${app.stack}/${app.name}` });
     events.record({ kind: 'app.deleted', message, stack: app.stack, app: app.name });
+  }
+
+  /** Gives an app the versions that were chosen last, if a later write on the other side of a partition has replaced them. */
+  async restoreLaterChoice(stack: string, app: string): Promise<void> {
+    const { catalog, steward, events, clock } = this.#deps;
+    const settling = () => settleConflict(catalogViewOf(catalog), stack, app, clock.nowMs());
+    if (settling().length === 0) return;
+    const message = msg('apps.event-later-deploy-restored', { app: `${stack}/${app}` });
+    await steward.change(appRecords.key(stack, app), () => {
+      const writes = settling();
+      return writes.length === 0 ? [] : [...writes, events.writeOf({ kind: 'app.restored', message, stack, app })];
+    });
   }
 
   /**

@@ -139,6 +139,7 @@ export const apps: Record<keyof typeof english, string> = {
   'apps.host-not-found': '主机“{host}”不存在。',
   'apps.host-not-draining': '主机“{host}”并未在排空。',
   'apps.drain-last-host': '无法排空该主机：其他主机都已封锁或排空。请先解除一台的封锁。',
+  'apps.event-later-deploy-restored': '已恢复 {app} 的最新部署。网络分区另一侧的更改曾将其替换为较早的部署',
   'apps.superseded-by-other-side': '已被网络分区另一侧的更改取代。',
   'apps.drain-incomplete': '{reasons*；}。',
   'apps.drain-no-other-host': '没有其他主机接收容器',

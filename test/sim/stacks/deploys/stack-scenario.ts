@@ -13,8 +13,8 @@ export type Services = Record<string, string>;
 export type TestStack = ReturnType<typeof stackOn>;
 
 /** Deploys and inspects a stack. Each service is given as the keys of a flow mapping. They may start with an image. */
-export function stackOn(mesh: MemoryMesh, name = 'shop') {
-  const { stacks, ingress } = mesh.host(1).platform;
+export function stackOn(mesh: MemoryMesh, name = 'shop', via = 1) {
+  const { stacks, ingress } = mesh.host(via).platform;
   const requestOf = (services: Services, options?: StackRequest) => {
     const lines = Object.entries(services).map(
       ([key, keys]) => `  ${key}: { ${keys.startsWith('image:') ? '' : 'image: "test:1",'} ${keys} }`,
@@ -30,18 +30,18 @@ export function stackOn(mesh: MemoryMesh, name = 'shop') {
     mesh.settle(stacks.deployCommand(name, requestOf(services, options), context));
   return {
     commandOf,
-    up: async (services: Services, options?: StackRequest) => deployed(mesh, 1, await commandOf(services, options)),
+    up: async (services: Services, options?: StackRequest) => deployed(mesh, via, await commandOf(services, options)),
     plan: (services: Services, options?: StackRequest) =>
       mesh.settle(stacks.plan(name, requestOf(services, options), context)),
-    rollBack: async () => deployed(mesh, 1, await mesh.settle(stacks.rollbackCommand(name, undefined, context))),
+    rollBack: async () => deployed(mesh, via, await mesh.settle(stacks.rollbackCommand(name, undefined, context))),
     reset: async (reset: OverrideSelector) =>
-      deployed(mesh, 1, await mesh.settle(stacks.deployCommand(name, { reset }, context))),
+      deployed(mesh, via, await mesh.settle(stacks.deployCommand(name, { reset }, context))),
     overrides: () =>
       stacks
         .overrides(name)
         .map(({ field }) => field)
         .sort(),
-    put: (route: RouteRequest) => mesh.run(1, { kind: 'route.put', stack: name, app: 'web', ...route }),
+    put: (route: RouteRequest) => mesh.run(via, { kind: 'route.put', stack: name, app: 'web', ...route }),
     routes: () => ingress.routes({ stack: name }),
     options: () => ingress.routes({ stack: name })[0]?.options,
   };

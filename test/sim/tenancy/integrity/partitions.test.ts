@@ -132,14 +132,16 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       }),
   );
 
-  it.each([true, false])('two different v1 are kept, and the winner keeps its containers (same app: %s)', (isSameApp) =>
+  it.each([true, false])('two different v1 are kept, and the later keeps its containers (same app: %s)', (isSameApp) =>
     onMesh(options, async (mesh) => {
       if (isSameApp) await mesh.run(1, { kind: 'app.put', ...web });
       await cut(mesh);
-      await deployed(mesh, 1, deployOf('web', 1, withFile('winner')));
-      const { engineId, host } = onlyReplica(mesh, 'web');
       await deployed(mesh, 3, deployOf('web', 1, withFile('loser')));
-      await mesh.run(1, { kind: 'app.put', ...web, description: 'edited' });
+      const loser = onlyReplica(mesh, 'web');
+      await deployed(mesh, 1, deployOf('web', 1, withFile('winner')));
+      const { engineId, host } =
+        replicasOf(mesh, 'web').find((each) => each.host !== loser.host) ?? expect.unreachable();
+      await mesh.run(3, { kind: 'app.put', ...web, description: 'edited' });
       await heal(mesh);
       expect(sidesOf(mesh)).toEqual(['winner', 'loser']);
       expect(replicasOf(mesh, 'web').map((each) => [each.host.name, each.engineId])).toEqual([[host.name, engineId]]);

@@ -76,7 +76,7 @@ async function world(change: { app?: Partial<App>; operation?: Partial<AppOperat
   const writer = new OperationWriter({
     catalog: member.catalog,
     clock: member.clock,
-    events: { record: (happening) => events.push(happening) },
+    events: { writeOf: () => expect.unreachable(), record: (happening) => events.push(happening) },
     steward: {
       refusalOf: () => undefined,
       change: async (_, draw) => {

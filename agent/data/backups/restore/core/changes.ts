@@ -9,6 +9,7 @@ import { leaveBin, takenRouteWrites } from '../../../../stacks/deploys/core/bin.
 import { currentSecret } from '../../../../stacks/deploys/core/plan-objects.ts';
 import { activation, currentCopy, expiry, KEEP_REPLACED_MS } from '../../../../storage/volumes/core/copies.ts';
 import { readApp } from '../../../../workloads/apps/core/apps.ts';
+import { withChoice } from '../../../../workloads/apps/core/change-times.ts';
 import { isInBin } from '../../../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { setSecret } from '../../../../workloads/secrets/core/secrets.ts';
@@ -77,7 +78,10 @@ export function switchWrites(
   });
   const apps = undeployed
     .flatMap(({ stack, name }) => readApp(view, stack, name) ?? [])
-    .map((app) => ({ key: appRecords.key(app.stack, app.name), value: { ...app, deployments: [] } }));
+    .map((app) => ({
+      key: appRecords.key(app.stack, app.name),
+      value: withChoice({ ...app, deployments: [] }, context.nowMs),
+    }));
   const bin = isInBin(view, stack) ? [...leaveBin(view, stack, context.nowMs), ...takenRouteWrites(view, stack)] : [];
   return [...databases.map(({ record }) => databaseWrite(record)), ...passwords, ...apps, ...bin];
 }

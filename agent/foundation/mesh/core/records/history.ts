@@ -1,7 +1,8 @@
 import { ANCESTORS_MAX } from './check-record.ts';
 import { compareHlc } from './hlc.ts';
 import { historyKey } from './keys.ts';
-import type { CatalogRecord, Hlc } from './record.ts';
+import type { CatalogRecord } from './record.ts';
+import type { Retention } from './retention.ts';
 
 /** The maximum number of losing versions kept per key. The oldest are dropped first. */
 export const HISTORY_MAX = 8;
@@ -12,12 +13,19 @@ export const asHistory = (loser: CatalogRecord): CatalogRecord => ({
   key: historyKey(loser.key, loser.hlc),
 });
 
-/** Returns whether `later` descends from `earlier`. A full ancestor list is assumed to cover all older versions. */
-function covers(later: CatalogRecord, earlier: Hlc): boolean {
-  if (later.hlc <= earlier) return false;
+/**
+ * Returns whether `later` descends from `earlier`. A full ancestor list is assumed to cover all older versions, except for those that
+ * have made more progress.
+ */
+function covers(later: CatalogRecord, earlier: CatalogRecord, progressOf: Retention['progressOf']): boolean {
+  if (later.hlc <= earlier.hlc) return false;
+  if (later.ancestors.includes(earlier.hlc)) return true;
   const oldest = later.ancestors.at(-1);
-  if (oldest !== undefined && later.ancestors.length >= ANCESTORS_MAX && earlier < oldest) return true;
-  return later.ancestors.includes(earlier);
+  if (oldest === undefined || later.ancestors.length < ANCESTORS_MAX || earlier.hlc > oldest) return false;
+  if (progressOf === undefined || later.deleted || earlier.deleted) return true;
+  // Values are validated as JSON objects when they arrive.
+  const isAhead = progressOf(JSON.parse(earlier.value)) > progressOf(JSON.parse(later.value));
+  return !isAhead;
 }
 
 /**
@@ -29,14 +37,15 @@ function covers(later: CatalogRecord, earlier: Hlc): boolean {
 export function losersToKeep(
   winner: CatalogRecord | undefined,
   losers: readonly CatalogRecord[],
+  progressOf: Retention['progressOf'],
 ): readonly CatalogRecord[] {
   const unique = new Map(losers.map((loser) => [loser.hlc, loser]));
   if (winner !== undefined) unique.delete(winner.hlc);
   const all = [...unique.values()];
-  const isCovered = (hlc: Hlc) =>
-    (winner !== undefined && covers(winner, hlc)) || all.some((other) => covers(other, hlc));
+  const isCovered = (loser: CatalogRecord) =>
+    [winner ?? [], all].flat().some((other) => covers(other, loser, progressOf));
   return all
-    .filter(({ hlc }) => !isCovered(hlc))
+    .filter((loser) => !isCovered(loser))
     .sort((a, b) => compareHlc(b.hlc, a.hlc))
     .slice(0, HISTORY_MAX);
 }

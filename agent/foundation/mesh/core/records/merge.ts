@@ -149,7 +149,7 @@ function take(state: CatalogState, record: CatalogRecord, nowMs: number, outcome
 function keepLosers(state: CatalogState, key: string, added: readonly CatalogRecord[], outcome: Outcome): void {
   const before = state.losers.get(key) ?? [];
   if (before.length + added.length === 0) return;
-  const after = losersToKeep(state.records.get(key), [...before, ...added]);
+  const after = losersToKeep(state.records.get(key), [...before, ...added], retentionOf(state, key)?.progressOf);
   const stay = new Set(after.map((loser) => loser.key));
   for (const loser of before) {
     if (stay.has(loser.key)) continue;

@@ -20,6 +20,11 @@ export interface Retention {
   readonly isEssential?: boolean;
   /** Values are read from the disk when needed, instead of staying in memory. Such records cannot expire. */
   readonly isOnDisk?: boolean;
+  /**
+   * Returns a number that never falls from one version of a record to the next, such as the time of its last deploy. A version with a
+   * higher number than the winner's is kept as history, however often the winner was written. It also gets values that match no schema.
+   */
+  readonly progressOf?: (value: object) => number;
 }
 
 /** Declares that the records of a kind end, and then stay ended: see `draft`. Its functions also get values that match no schema. */
