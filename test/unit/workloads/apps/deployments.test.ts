@@ -153,13 +153,13 @@ describe('deploy', () => {
     expect(world.ask(abort)).toMatchObject({ ok: true });
   });
 
-  it('succeeds at once and changes nothing if the desired state is already reached', () => {
+  it('succeeds at once and changes only the time of the choice if the desired state is already reached', () => {
     const world = newWorld();
     finish(world, started(world, deploy(3)));
     const before = world.get('apps/web/shop');
     const again = started(world, deploy(3));
     expect(again).toMatchObject({ state: 'succeeded', finishedAt: again.createdAt });
-    expect(world.get('apps/web/shop')).toEqual(before);
+    expect(world.get('apps/web/shop')).toEqual({ ...before, changedMs: expect.anything() });
   });
 
   it.each(['failed', 'cancelled'] as const)(
@@ -177,7 +177,7 @@ describe('while an operation runs', () => {
     const world = newWorld();
     const first = started(world, deploy(3));
     const verdict = world.do(deploy(3));
-    expect(verdict).toMatchObject({ writes: [], operation: { id: first.id } });
+    expect(verdict).toMatchObject({ writes: [{ key: 'apps/web/shop' }], operation: { id: first.id } });
     expect(world.do(scale(3)).operation?.id).toBe(first.id);
   });
 
