@@ -12,6 +12,13 @@ import { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
+/** Checks whether a version of a stack's record has a change that a later version lacks. */
+function isStackAhead(earlier: Partial<StackRecord>, later: Partial<StackRecord>): boolean {
+  const timesMs: Partial<Record<string, number>> = { ...later.changed };
+  const createdMs = Date.parse(later.createdAt ?? '');
+  return Object.entries(earlier.changed ?? {}).some(([part, atMs]) => atMs > (timesMs[part] ?? createdMs));
+}
+
 /** The stacks and their settings. */
 export const stackRecords = defineRecordKind({
   name: 'stacks',
@@ -20,10 +27,7 @@ export const stackRecords = defineRecordKind({
   path: (stack: string) => stack,
   idOf: (stack) => [stack.name] as const,
   topics: ['apps'],
-  retention: {
-    progressOf: ({ changed, createdAt = '' }: Partial<StackRecord>) =>
-      Math.max(changed?.deploysMs ?? 0, Date.parse(createdAt)),
-  },
+  retention: { isAheadOf: isStackAhead },
 });
 
 /** The mesh-wide defaults for stacks. */
@@ -41,7 +45,7 @@ export const appRecords = defineRecordKind({
   path: (stack: string, app: string) => `${stack}/${app}`,
   idOf: (app) => [app.stack, app.name] as const,
   topics: ['apps', 'operations'],
-  retention: { progressOf: chosenMsOf },
+  retention: { isAheadOf: (earlier, later) => chosenMsOf(earlier) > chosenMsOf(later) },
 });
 
 /** Writes a version number so that texts sort in numeric order. */

@@ -1,7 +1,7 @@
 import { ANCESTORS_MAX } from './check-record.ts';
 import { compareHlc } from './hlc.ts';
 import { historyKey } from './keys.ts';
-import type { CatalogRecord } from './record.ts';
+import type { CatalogRecord, Hlc } from './record.ts';
 import type { Retention } from './retention.ts';
 
 /** The maximum number of losing versions kept per key. The oldest are dropped first. */
@@ -13,19 +13,20 @@ export const asHistory = (loser: CatalogRecord): CatalogRecord => ({
   key: historyKey(loser.key, loser.hlc),
 });
 
-/**
- * Returns whether `later` descends from `earlier`. A full ancestor list is assumed to cover all older versions, except for those that
- * have made more progress.
- */
-function covers(later: CatalogRecord, earlier: CatalogRecord, progressOf: Retention['progressOf']): boolean {
-  if (later.hlc <= earlier.hlc) return false;
-  if (later.ancestors.includes(earlier.hlc)) return true;
+/** Returns whether `later` descends from `earlier`. A full ancestor list is assumed to cover all older versions. */
+export function covers(later: CatalogRecord, earlier: Hlc): boolean {
+  if (later.hlc <= earlier) return false;
   const oldest = later.ancestors.at(-1);
-  if (oldest === undefined || later.ancestors.length < ANCESTORS_MAX || earlier.hlc > oldest) return false;
-  if (progressOf === undefined || later.deleted || earlier.deleted) return true;
+  if (oldest !== undefined && later.ancestors.length >= ANCESTORS_MAX && earlier < oldest) return true;
+  return later.ancestors.includes(earlier);
+}
+
+/** Checks whether a version has nothing that a later one lacks. The rule of its kind corrects the assumption of `covers`. */
+function isContainedIn(later: CatalogRecord, earlier: CatalogRecord, isAheadOf: Retention['isAheadOf']): boolean {
+  if (!covers(later, earlier.hlc)) return false;
+  if (isAheadOf === undefined || later.ancestors.includes(earlier.hlc) || later.deleted || earlier.deleted) return true;
   // Values are validated as JSON objects when they arrive.
-  const isAhead = progressOf(JSON.parse(earlier.value)) > progressOf(JSON.parse(later.value));
-  return !isAhead;
+  return !isAheadOf(JSON.parse(earlier.value), JSON.parse(later.value));
 }
 
 /**
@@ -37,13 +38,13 @@ function covers(later: CatalogRecord, earlier: CatalogRecord, progressOf: Retent
 export function losersToKeep(
   winner: CatalogRecord | undefined,
   losers: readonly CatalogRecord[],
-  progressOf: Retention['progressOf'],
+  isAheadOf: Retention['isAheadOf'],
 ): readonly CatalogRecord[] {
   const unique = new Map(losers.map((loser) => [loser.hlc, loser]));
   if (winner !== undefined) unique.delete(winner.hlc);
   const all = [...unique.values()];
   const isCovered = (loser: CatalogRecord) =>
-    [winner ?? [], all].flat().some((other) => covers(other, loser, progressOf));
+    [winner ?? [], all].flat().some((other) => isContainedIn(other, loser, isAheadOf));
   return all
     .filter((loser) => !isCovered(loser))
     .sort((a, b) => compareHlc(b.hlc, a.hlc))
