@@ -190,14 +190,14 @@ it('downloads a dump, imports one, and upgrades', async () => {
   await field('Dump file').setInputFiles({ name: 'old.sql', mimeType: 'text/plain', buffer: Buffer.from('SELECT 1;') });
   await field('Type db to confirm').fill('db');
   await submit('Import dump');
-  await shows('now runs postgres:17 on the volume db-data-2');
+  await shows('now runs postgres:17 on the new data');
   expect(loaded).toBe('SELECT 1;');
 
   await open('apps/shop/db');
   await button('Upgrade').click();
   await field('New major version').fill('18');
   await submit('Upgrade');
-  await shows('now runs postgres:18 on the volume db-data-3');
+  await shows('now runs postgres:18 on the new data');
   await check('upgrade');
   expect(containers.canReach('shop/web', 'shop/db')).toBe(true);
 });

@@ -80,8 +80,8 @@ describe('shoal db', () => {
     expect(new Set(rows).size).toBe(rows.length);
     expect((await psql('up', 'SELECT n FROM t')).split('\n')).toEqual(expect.arrayContaining(rows));
     expect(await psql('up', 'SHOW server_version')).toMatch(/^18\./);
-    await run('shoal app rm shop/writer --yes; shoal restart shop/up; shoal db rm shop/up --yes');
-    await run('shoal db create shop/up --engine postgres --volume up-data-1');
+    await run('shoal app rm shop/writer --yes; shoal restart shop/up');
+    await run('shoal volume switch shop/up-data-1 --yes');
     expect(await psql('up', 'SHOW server_version')).toMatch(/^15\./);
     await run('shoal db rm shop/up --volumes --yes');
   });
@@ -89,7 +89,7 @@ describe('shoal db', () => {
   it('keeps its data and its container if the client or an agent dies during an import', long, async () => {
     await create('hurt', 'postgres', 'postgres:15');
     await psql('hurt', 'CREATE TABLE t AS SELECT 7');
-    const { volume, keptVolumes, containerId } = await show('hurt');
+    const { volume, oldCopies, containerId } = await show('hurt');
     const isLoading = async () => (await run('shoal op ls --kind database-import --json')).includes('"bytes":');
     const endless = `exec 2>/dev/null; while sleep 0.1; do echo "SELECT 1; -- $(head -c 60000 /dev/urandom | base64 -w0)"; done |
       shoal db import shop/hurt - --yes >/dev/null & echo $!`;
@@ -105,7 +105,7 @@ describe('shoal db', () => {
       await waitFor('the import to load', isLoading, 120_000);
       await kill(pid);
       await waitFor('the import to fail', async () => (await show('hurt')).status === 'active', 120_000);
-      expect(await show('hurt')).toMatchObject({ volume, keptVolumes, containerId });
+      expect(await show('hurt')).toMatchObject({ volume, oldCopies, containerId });
     }
     expect(await psql('hurt', 'TABLE t')).toBe('7');
   });

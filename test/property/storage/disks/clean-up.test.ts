@@ -4,7 +4,7 @@ import type { CatalogView } from '../../../../agent/foundation/catalog/core/verd
 import { operationRecords } from '../../../../agent/foundation/catalog/records.ts';
 import { addUp, type DiskItem } from '../../../../agent/storage/disks/core/add-up.ts';
 import { copyKey, currentCopy } from '../../../../agent/storage/volumes/core/copies.ts';
-import { isExpiredCopy } from '../../../../agent/storage/volumes/core/expired-copies.ts';
+import { fateOfCopy } from '../../../../agent/storage/volumes/core/expired-copies.ts';
 import { isGarbage, STAGING_TAG_PREFIX } from '../../../../agent/workloads/runtime/core/engine-garbage.ts';
 import type { Digest } from '../../../../protocol/digest.ts';
 import { type OperationId, ulid } from '../../../../protocol/ids.ts';
@@ -55,10 +55,9 @@ describe('a copy of a volume', () => {
   const ago = (hours: number) => new Date(nowMs - hours * HOUR_MS).toISOString();
   const operationId = 'op_1' as OperationId;
   const story = fc.record({
-    generation: fc.nat(2),
+    state: fc.constantFrom('filling', 'standby', 'active', 'retired'),
+    generation: fc.integer({ min: 1, max: 2 }),
     ageHours: fc.nat(60),
-    isOfMove: fc.boolean(),
-    isStandby: rarely,
     expiredHoursAgo: fc.oneof(fc.constant(undefined), fc.integer({ min: -24, max: 24 })),
   });
   const move = fc.option(
@@ -81,37 +80,31 @@ describe('a copy of a volume', () => {
 
   function decide({ stories, move, isDiskShort, hostState }: Generated) {
     const view = new World();
-    const copies = stories.map(
-      ({ generation, ageHours, isOfMove, isStandby, expiredHoursAgo }, index): VolumeCopy => ({
-        stack: 'team',
-        volume: 'data',
-        id: ulid(nowMs - ageHours * HOUR_MS, () => index / 32),
-        hostId: hostA,
-        hostName: 'h1',
-        dockerName: `copy${index}`,
-        generation,
-        ...(isOfMove && { operationId }),
-        ...(move?.handover && { handover: move.handover }),
-        ...(isStandby && { standby: { sequence: 1 } }),
-        ...(expiredHoursAgo !== undefined && { expiresAt: ago(expiredHoursAgo) }),
-      }),
-    );
+    const copies = stories.map(({ state, generation, ageHours, expiredHoursAgo }, index): VolumeCopy => {
+      const id = ulid(nowMs - ageHours * HOUR_MS, () => index / 32);
+      const facts = { stack: 'team', volume: 'data', id, hostId: hostA, hostName: 'h1', dockerName: `copy${index}` };
+      if (state === 'filling')
+        return { ...facts, state, operationId, ...(move?.handover && { handover: move.handover }) };
+      if (state === 'standby') return { ...facts, state, standby: { sequence: 1 } };
+      if (state === 'active') return { ...facts, state, generation };
+      return { ...facts, state, generation, ...(expiredHoursAgo !== undefined && { expiresAt: ago(expiredHoursAgo) }) };
+    });
     for (const copy of copies) view.records.set(copyKey(copy), copy);
     const end = move && move.state !== 'running' && { finishedAt: ago(move.endedHours) };
     const fields = { kind: 'volume-move', input: { toHostName: 'h2' }, steps: [{ path: [move?.step] }] };
     if (move) view.records.set(operationRecords.key(operationId), { state: move.state, ...end, ...fields });
     const elapsedMs = (start: string | number) => nowMs - new Date(start).getTime();
     const context = { elapsedMs, stateOf: () => hostState, isDiskShort };
-    const expired = copies.filter((copy) => isExpiredCopy(view, copy, context));
+    const expired = copies.filter((copy) => fateOfCopy(view, copy, context) === 'expired');
     return { view: view as CatalogView, copies, expired };
   }
 
   it('on which an app may have run is deleted only after its successor has taken over its data, however short the disk', () => {
     const property = fc.property(world, (generated) => {
       const { view, expired } = decide(generated);
-      for (const copy of expired.filter(({ generation }) => generation > 0)) {
-        expect(copy.id).not.toBe(currentCopy(view, 'team', 'data')?.id);
-        expect(Date.parse(copy.expiresAt ?? '')).toBeLessThanOrEqual(nowMs);
+      for (const copy of expired.filter(({ state }) => state !== 'filling')) {
+        expect(currentCopy(view, 'team', 'data')).toBeDefined();
+        expect(Date.parse((copy.state === 'retired' && copy.expiresAt) || '')).toBeLessThanOrEqual(nowMs);
         expect(generated.hostState).toBe('up');
       }
     });
@@ -123,8 +116,8 @@ describe('a copy of a volume', () => {
       const { move, isDiskShort, stories } = generated;
       const { copies, expired } = decide(generated);
       for (const [index, copy] of copies.entries()) {
-        if (copy.expiresAt !== undefined) continue;
-        const isUnfinished = copy.generation === 0 && copy.operationId !== undefined && copy.standby === undefined;
+        if (copy.state === 'retired' && copy.expiresAt !== undefined) continue;
+        const isUnfinished = copy.state === 'filling';
         const isOld = (move?.endedHours ?? stories[index]?.ageHours ?? 0) >= 24;
         const isEarly = isDiskShort && move?.step === 'copy-live h2' && !move.handover && move.state !== 'succeeded';
         expect(expired.includes(copy)).toBe(isUnfinished && move?.state !== 'running' && (isOld || isEarly));

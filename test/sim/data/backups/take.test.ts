@@ -187,12 +187,12 @@ it(
     await backUp(mesh, { stack: 'team' });
     expect((await mesh.finished(1, ofMesh)).problem).toBeUndefined();
     expect((await db.finished(upgrade)).problem).toBeUndefined();
-    const current = { name: 'db-data-2', database: { version: '18' } };
+    const current = { name: 'db-data-1', database: { version: '18' } };
     expect(backupsAt(mesh.host(1), { stack: 'team' }).map(({ volumes }) => volumes)).toMatchObject([
       [current],
-      [current, { name: 'db-data-1' }],
+      [current],
     ]);
-    expect(readDatabase((await savedOf(mesh, 'team')).definition, 'team', 'db')?.volume).toBe('db-data-2');
+    expect(readDatabase((await savedOf(mesh, 'team')).definition, 'team', 'db')?.version).toBe('18');
   }),
 );
 

@@ -135,7 +135,7 @@ describe('a database', () => {
 
 describe('an upgrade', () => {
   it(
-    'moves the standby to the new volume',
+    'keeps the standby, which gets the new data',
     withDatabase(async (db, mesh) => {
       await deployed(mesh, db.other, { kind: 'database.delete', ...onDb });
       await db.create({ standbyIntervalMs: 60_000, autoFailover: true, failoverDelayMs: 30_000 });
@@ -147,40 +147,34 @@ describe('an upgrade', () => {
           .map(({ standby }) => standby);
       await mesh.until('a standby', () => standbys()[0]?.state === 'current');
       expect((await db.finished(await db.upgrade())).problem).toBeUndefined();
-      await mesh.until('a new standby', () => standbys()[1]?.state === 'current');
-      expect(standbys()).toMatchObject([
-        undefined,
-        { intervalMs: 60_000, autoFailover: true, failoverDelayMs: 30_000 },
-      ]);
+      const upgradedAt = new Date(mesh.clock.nowMs()).toISOString();
+      await mesh.until('a new standby', () => (standbys()[0]?.takenAt ?? '') > upgradedAt, 120_000);
+      expect(standbys()).toMatchObject([{ state: 'current', intervalMs: 60_000, autoFailover: true }]);
     }),
   );
 
   it(
-    'loses no write, moves the backup settings, and keeps a volume that the database can return to',
+    'loses no write, stays on its volume, and keeps an old copy that the database can return to',
     withDatabase(async (db, mesh) => {
       await mesh.run(1, { kind: 'volume.update', stack: 'team', volume: 'db-data-1', backupCommand: ['sync'] });
       const checkRows = db.insertRows();
       expect(await db.finished(await db.upgrade())).toMatchObject({ state: 'succeeded' });
       checkRows();
-      db.expectOnly('db-data-1', 'db-data-2');
-      expect(db.record).toMatchObject({ version: '18', volume: 'db-data-2', keptVolumes: [{ version: '17' }] });
+      db.expectOnly('db-data-1');
+      expect(db.record).toMatchObject({ version: '18', oldCopies: [{ image: 'postgres:17' }] });
+      expect(db.record?.oldCopies[0]).not.toHaveProperty('isSecondHistory');
       expect(
         mesh
           .host(1)
           .platform.versions('team', 'db')
           .flatMap(({ spec }) => spec.volumes),
       ).toContainEqual({
-        name: 'db-data-2',
+        name: 'db-data-1',
         target: '/var/lib/postgresql',
       });
-      expect(mesh.host(1).platform.volumes.list('team')[1]).toMatchObject({
-        name: 'db-data-2',
-        backupCommand: ['sync'],
-      });
-
-      await deployed(mesh, db.other, { kind: 'database.delete', ...onDb });
-      await db.create({ volume: 'db-data-1' });
-      expect(db.record).toMatchObject({ image: 'postgres:17', keptVolumes: [{ volume: 'db-data-2' }] });
+      await db.switchBack();
+      expect(db.record).toMatchObject({ version: '17', health: 'healthy', oldCopies: [{ image: 'postgres:18' }] });
+      expect(db.servers).toMatchObject([{ image: 'postgres:17' }]);
     }),
   );
 
@@ -202,16 +196,16 @@ describe('an upgrade', () => {
   );
 
   it(
-    'returns to the old volume if the new server fails, and keeps the new one',
+    'returns to the old data if the new server fails, and keeps the new one',
     withDatabase(async (db) => {
       db.servers[0]?.files.set('rows', 'abc');
-      db.failingVolume = 'db-data-2';
-      expect(await db.finished(await db.upgrade())).toMatchObject(failure('The new volume db-data-2 is kept'));
+      db.failingVolume = 'db-new-';
+      expect(await db.finished(await db.upgrade())).toMatchObject(failure('The new data is kept'));
       expect(db.record).toMatchObject({
         status: 'active',
         health: 'healthy',
         image: 'postgres:17',
-        keptVolumes: [{ volume: 'db-data-2' }],
+        oldCopies: [{ image: 'postgres:18' }],
       });
       expect(db.rows).toBe('abc');
     }),
@@ -220,12 +214,13 @@ describe('an upgrade', () => {
 
 describe('an import', () => {
   it(
-    'replaces the data, and keeps the old volume',
+    'replaces the data, and keeps the old copy',
     withDatabase(async (db) => {
       db.servers[0]?.files.set('rows', 'old');
       expect(await db.finished(await db.import(gzipped('new')))).toMatchObject({ state: 'succeeded' });
       expect(db.rows).toBe('new');
-      db.expectOnly('db-data-1', 'db-data-2');
+      db.expectOnly('db-data-1');
+      expect(db.record?.oldCopies).toHaveLength(1);
     }),
   );
 

@@ -1,5 +1,4 @@
 import { describe, expect } from 'vitest';
-import type { Replacement } from '../../../../agent/storage/volumes/core/database-owners.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import { importChoicesOf } from '../../../../protocol/import-choices.ts';
 import { begin, deployed } from '../../framework/agent-scenario.ts';
@@ -16,7 +15,7 @@ const onNewDatabase =
         db.failingVolume = '';
         if (
           db.record?.volume !== 'db-data-1' ||
-          db.record.keptVolumes.length > 0 ||
+          db.record.oldCopies.length > 0 ||
           db.record.status !== 'active' ||
           db.record.health !== 'healthy'
         ) {
@@ -29,19 +28,20 @@ const onNewDatabase =
       }),
     )();
 
-/** Checks that one server runs, and that every volume is listed by the database. */
+/** Checks that one server runs, and that the database has one volume. */
 function expectServing(db: Databases, rows: string, version: string): void {
   expect(db.record).toMatchObject({ status: 'active', health: 'healthy', version });
   expect([db.servers.length, db.rows]).toEqual([1, rows]);
-  db.expectOnly(...[db.record, ...(db.record?.keptVolumes ?? [])].map((data) => data?.volume ?? '').sort());
+  db.expectOnly(db.record?.volume ?? '');
 }
 
 atEveryStep('database-upgrade', {
   run: onNewDatabase((db) => ({
     start: () => db.upgrade(),
-    check({ state, isCommitted }) {
+    check({ state, steps }) {
       expectServing(db, 'old', state === 'succeeded' ? '18' : '17');
-      expect(db.record?.keptVolumes).toHaveLength(isCommitted ? 1 : 0);
+      if (state === 'succeeded') expect(db.record?.oldCopies).toMatchObject([{ image: 'postgres:17' }]);
+      if (!steps.some(({ name }) => name === 'switch-data')) expect(db.record?.oldCopies).toEqual([]);
     },
   })),
 });
@@ -51,8 +51,7 @@ atEveryStep('database-import', {
   run: onNewDatabase((db) => ({
     async start(via) {
       const id = await begin(db.mesh, via, { kind: 'database.import', ...onDb });
-      const operation = db.mesh.host(via).platform.operation(id);
-      db.failingVolume = (operation as { input: Replacement }).input.to.volume;
+      db.failingVolume = 'db-new-';
       const stop = db.mesh.clock.every(500, () => {
         const { platform } = db.mesh.running[0] ?? {};
         if (platform?.operation(id)?.finishedAt) stop();
@@ -62,7 +61,7 @@ atEveryStep('database-import', {
     },
     check({ state, problem }) {
       expect(state).not.toBe('succeeded');
-      // A user who cancels the return to the old volume is told how to finish it.
+      // A user who cancels the return to the old data is told how to finish it.
       if (!problem?.detail.includes('could not undo')) expectServing(db, 'old', '17');
     },
   })),
@@ -88,8 +87,7 @@ describe('with several databases', { tags: 'long' }, () => {
       check({ state }) {
         const isDone = state === 'succeeded';
         expectServing(db, isDone ? 'new' : 'old', '17');
-        const names = [db.record, ...(db.record?.keptVolumes ?? [])].map((data) => data?.databaseName);
-        expect(names).toEqual(isDone ? ['shop', 'app'] : ['app']);
+        expect(db.record?.databaseName).toBe(isDone ? 'shop' : 'app');
       },
     })),
   });

@@ -36,11 +36,11 @@ function siteOf(db: Databases, patroni: FakePatroni) {
       files.set = () => files;
       primary().files.set('rows', rows);
     },
-    expectReplicas(rows: string, volume = 'db-data-1'): void {
+    expectReplicas(rows: string): void {
       primary();
       expect(db.servers.map(({ files }) => files.get('rows'))).toEqual([rows, rows, rows]);
-      expect(db.record).toMatchObject({ volume, ha: {} });
-      expect(site.volumesOf('team')).toHaveLength(6 + (db.record?.keptVolumes.length ?? 0));
+      expect(db.record).toMatchObject({ volume: 'db-data-1', ha: {} });
+      expect(site.volumesOf('team')).toHaveLength(6);
     },
     /** Lists the rows of the servers that run the base image. */
     singles: () => db.servers.flatMap(({ image, files }) => (image === 'postgres:17' ? files.get('rows') : [])),
@@ -148,31 +148,13 @@ it(
     site.expectReplicas('old');
     db.isDumpFailing = false;
     expect((await db.finished(await db.upgrade())).problem).toBeUndefined();
-    site.expectReplicas('old', db.record?.volume);
+    site.expectReplicas('old');
     expect((await db.finished(await db.import(gzipped('new')))).problem).toBeUndefined();
-    site.expectReplicas('new', db.record?.volume);
+    site.expectReplicas('new');
     expect(db.record).toMatchObject({
       image: 'postgres:18',
-      keptVolumes: [{ image: 'postgres:17' }, { image: 'postgres:18' }],
+      oldCopies: [{ image: 'postgres:17' }, { image: 'postgres:18' }],
     });
-  }),
-);
-
-it(
-  'advises no restore when the host of a kept volume is lost',
-  withSite(async ({ db, mesh, live }) => {
-    await db.finished(await db.import(gzipped('new')));
-    const kept = () =>
-      live()
-        .platform.volumes.list('team')
-        .find(({ name }) => name === 'db-data-1');
-    const lost = mesh.running.find(({ id }) => id === kept()?.hostId)?.number ?? 0;
-    mesh.kill(lost);
-    mesh.partition(
-      [lost],
-      mesh.running.map(({ number }) => number),
-    );
-    await mesh.until('the advice', () => JSON.stringify(kept()).includes('needs no restore'), 120_000);
   }),
 );
 
@@ -237,7 +219,7 @@ describe.for(['restore', 'database-upgrade'] as const)('%s', { tags: 'long', tim
               const rows = kind === 'restore' && isCommitted ? 'old' : 'new';
               const count = problem?.detail.includes('without synchronous replication') ? 1 : 3;
               await mesh.until('its servers run', () => db.servers.length === count, 120_000);
-              if (count === 3) site.expectReplicas(rows, db.record?.volume);
+              if (count === 3) site.expectReplicas(rows);
               else expect(db.rows).toBe(rows);
             },
           };

@@ -53,12 +53,8 @@ it(
     await team.backUp();
     await team.restore({ as: 'copy' });
     expect(db.api.get('copy', 'db')?.databaseName).toBe('my_shop');
-
-    await mesh.settle(links.unlink({ stack: 'team', name: 'db' }, { stack: 'team', restart: false }, context));
-    await mesh.advance(500);
-    await db.finished(await begin(mesh, db.other, { kind: 'database.delete', ...onDb }));
-    await db.create({ volume: 'db-data-1' });
-    expect(db.record?.databaseName).toBe('app');
-    expect(db.record?.keptVolumes.map(({ databaseName }) => databaseName)).toEqual(['my_shop', 'my_shop']);
+    const first = db.record?.oldCopies.find(({ dockerName }) => dockerName === 'team.db-data-1');
+    await db.switchBack(first?.id);
+    expectName('app');
   }),
 );

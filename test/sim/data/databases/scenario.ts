@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { expect } from 'vitest';
 import type { Exec } from '../../../../agent/foundation/docker/engine.ts';
+import { stewardKeyOf } from '../../../../agent/storage/volumes/records.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
-import { stewardKeyOf } from '../../../../agent/workloads/secrets/records.ts';
 import type { OperationId } from '../../../../protocol/ids.ts';
 import type { DatabaseRequest } from '../../../../protocol/schemas/data/database.ts';
 import { isSequential } from '../../../../protocol/schemas/foundation/operation.ts';
@@ -38,7 +38,7 @@ export class Databases {
   isDumpFailing = false;
   /** While it is set, a dump never ends, and this counts its bytes. */
   endlessBytes: number | undefined;
-  /** Makes the database's own app unhealthy on a volume. */
+  /** Makes the database's own app unhealthy on the Docker volumes that have this in their name. */
   failingVolume = '';
   readonly #isolated = new Set<string>();
 
@@ -175,6 +175,12 @@ export class Databases {
       }
     });
     return () => expect([this.servers.length, this.rows]).toEqual([1, rows]);
+  }
+
+  /** Makes an old copy current, by default the oldest. */
+  async switchBack(id = this.record?.oldCopies[0]?.id ?? ''): Promise<void> {
+    const command = { kind: 'volume.switch', stack: 'team', volume: 'db-data-1', copy: id } as const;
+    expect((await this.finished(await begin(this.mesh, this.other, command))).problem).toBeUndefined();
   }
 
   /** Checks that only the database's own app and these volumes exist. */

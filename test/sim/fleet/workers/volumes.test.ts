@@ -6,7 +6,7 @@ import { catalogViewOf } from '../../../../agent/foundation/catalog/catalog.ts';
 import { overlay } from '../../../../agent/foundation/catalog/core/overlay.ts';
 import { memberRecords, tokenRecords } from '../../../../agent/foundation/hosts/records.ts';
 import { defineCall } from '../../../../agent/foundation/mesh/define-call.ts';
-import { copiesOf, copyWrite, currentCopy } from '../../../../agent/storage/volumes/core/copies.ts';
+import { copiesOf, copyKey, currentCopy } from '../../../../agent/storage/volumes/core/copies.ts';
 import { stepStream } from '../../../../agent/storage/volumes/workers/step-client.ts';
 import { offerCall, reportCall } from '../../../../agent/storage/volumes/workers/worker-calls.ts';
 import { refuseOwnHost } from '../../../../agent/tenancy/teams/core/own-hosts.ts';
@@ -84,7 +84,7 @@ describe('volumes on workers', () => {
       () => calls.call(uplink, offerCall, { ...forged, volume: 'private' }),
       () => calls.call(uplink, reportCall, { ...other, isDeleted: true }),
       () => calls.call(uplink, reportCall, { ...other, isFound: true }),
-      () => catalog.commit(catalog.draft([copyWrite({ ...own, generation: 9 })])),
+      () => catalog.commit(catalog.draft([{ key: copyKey(own), value: { ...own, generation: 9 } }])),
       () => calls.open(mesh.host(9 - host.number).id, stepStream, { name: 'archive', hasInput: false }),
     ])
       await expect(mesh.settle<unknown>(attempt())).rejects.toMatchObject({ code: 'forbidden' });

@@ -44,7 +44,7 @@ it.each([true, false])('changes no record and stops no writer after a partition 
       apps: catalog.list(appRecords.prefix()).map(({ value }) => value),
       copies: catalog
         .list(copyRecords.prefix())
-        .flatMap(({ value: c }) => (c.generation > 0 ? [[c.id, c.generation, c.failedOverAt, c.expiresAt]] : [])),
+        .flatMap(({ value: c }) => (c.state === 'active' ? [[c.id, c.generation, c.failedOverAt]] : [])),
       unplaced: eventsOn(standby, 'app.unplaced'),
     });
     isolate(mesh, source);

@@ -89,7 +89,15 @@ it.each<[string, Command[], string, string]>([
 
 it('warns that the new team gets an adopted directory of a host', () => {
   const world = worldWith([]);
-  const copy = { stack: 'shop', volume: 'files', id: '1', hostName: 'h1', generation: 1, directory: '/srv/shop' };
+  const copy = {
+    stack: 'shop',
+    volume: 'files',
+    id: '1',
+    hostName: 'h1',
+    state: 'active',
+    generation: 1,
+    directory: '/srv/shop',
+  };
   world.records.set(copyRecords.key('shop', 'files', copy.id), copy);
   const plan = planTransfer(world, { stack: 'shop', from: 'red', team: 'blue' }, world.context());
   if ('code' in plan) return expect.unreachable();

@@ -27,7 +27,7 @@ it(
       await team.restore(undo);
       expect(stateOf(db)).toEqual(['new', '18', 'postgres:18']);
     }
-    db.expectOnly('db-data-1', 'db-data-2');
+    db.expectOnly('db-data-1');
   }),
 );
 
@@ -66,7 +66,7 @@ it.for([{}, { isDataOnly: true }])(
 );
 
 it(
-  'restores the volumes of a removed database under a new one, unless that has another engine',
+  'restores the data of a removed database under a new one, unless that has another engine',
   withDatabase(async (db, mesh) => {
     const team = restoresOf(mesh, 'team', () => db.other);
     write(db, 'old');
@@ -77,15 +77,10 @@ it(
     const id = await begin(mesh, db.other, { kind: 'backup.create' });
     await db.finished(id);
     const backup = backupIdOf(id);
-    for (const [version, only, ...state] of [
-      ['17', [], 'new', '18', 'postgres:18'],
-      ['18', ['db-data-1'], 'old', '17', 'postgres:17'],
-    ] as const) {
-      await remove(db, true);
-      await db.create({ version });
-      await team.restore({ backup, only: [...only] });
-      expect([...stateOf(db), await passwordOf(db)]).toEqual([...state, password]);
-    }
+    await remove(db, true);
+    await db.create({ version: '17' });
+    await team.restore({ backup });
+    expect([...stateOf(db), await passwordOf(db)]).toEqual(['new', '18', 'postgres:18', password]);
     await remove(db, true);
     await db.create({ engine: 'redis', version: '8' });
     await expect(team.start({ backup })).rejects.toThrow('cannot read the data of postgres');

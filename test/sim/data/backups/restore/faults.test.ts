@@ -157,7 +157,7 @@ atEveryStep('restore', {
             expect(catalog.keys(restoreChunkRecords.prefix())).toEqual([]);
             if (state === 'succeeded') expect(catalog.get(backupRecords.key('shop', backupIdOf(id)))).toBeDefined();
             await shop.mesh.until('the cleanup', () =>
-              catalog.list(copyRecords.prefix()).every(({ value }) => value.generation > 0),
+              catalog.list(copyRecords.prefix()).every(({ value }) => ['active', 'retired'].includes(value.state)),
             );
           },
         };
