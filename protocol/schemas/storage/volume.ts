@@ -130,7 +130,6 @@ const standbyHealth = {
 
 /** An operation is filling it. No container has started on it. */
 const FillingCopy = copyIn('filling', {
-  operationId: OperationIdSchema,
   /** On the target of a move: the source has `stopped` its containers, or they may be `starting` here. Only the source writes this. */
   handover: Type.Optional(Type.Enum(['stopped', 'starting'])),
 });

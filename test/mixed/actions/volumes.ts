@@ -72,6 +72,12 @@ export const volumeActions: Readonly<Record<string, Action>> = {
     const { path, copy, params, stack } = found;
     return { command: `volume rm ${path} --old-copy ${copy}`, request: { params }, discards: [`${stack}/old-copies`] };
   }),
+  'switch-to-old-copy': sends('switchToOldCopy', { ...volumes, weight: 1 }, async (turn) => {
+    const found = await oldCopy(turn);
+    if (found === undefined) return;
+    const { path, copy, params } = found;
+    return { command: `volume switch ${path} --to ${copy}`, request: { params, body: {} }, ...replaces(found) };
+  }),
   'convert-old-copy': sends('convertOldCopy', { ...volumes, weight: 0.7 }, async (turn) => {
     const found = await oldCopy(turn);
     if (found === undefined) return;

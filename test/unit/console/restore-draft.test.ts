@@ -2,7 +2,14 @@ import { expect, it } from 'vitest';
 import { blankRestore, partsOf, restoreRequestOf } from '../../../console/screens/data/backups/restore-draft.ts';
 
 const facts = { hostName: 'h1', isEmpty: false, sizeBytes: 1 };
-const database = { name: 'db', engine: 'postgres', version: '17', image: 'postgres:17' } as const;
+const database = {
+  name: 'db',
+  engine: 'postgres',
+  version: '17',
+  image: 'postgres:17',
+  user: 'app',
+  databaseName: 'app',
+} as const;
 const volumes = [
   { ...facts, stack: 'shop', name: 'uploads' },
   { ...facts, stack: 'data', name: 'db-data-1', database },

@@ -119,7 +119,7 @@ function writesOf(view: CatalogView, change: CopyChange): Write[] {
           ]
         : [];
     case 'describe':
-      return stored?.state === 'active' ? [decisive(changed(unconfirmed(stored), change.with))] : [];
+      return stored?.state === 'active' ? [decisive(changed<ActiveCopy>(unconfirmed(stored), change.with))] : [];
     case 'mark-failed-over':
       return stored?.state === 'active' ? [decisive({ ...unconfirmed(stored), failedOverAt: change.at })] : [];
     case 'observe':

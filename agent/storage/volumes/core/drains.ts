@@ -5,7 +5,7 @@ import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts'
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { DrainVolumes } from '../../../workloads/apps/core/deploy/version-volumes.ts';
 import { copyRecords } from '../records.ts';
-import { hasTakenEffect, isCurrent, readVolume } from './copies.ts';
+import { hasTakenEffect, isActive, isCurrent, readVolume } from './copies.ts';
 import { isContainerOf, usesOfAll } from './mounts.ts';
 import type { VolumeMove } from './operations.ts';
 
@@ -36,6 +36,7 @@ export function planDrain(
   const copies = view
     .list(copyRecords.prefix())
     .map(({ value }) => value)
+    .filter(isActive)
     .filter((copy) => copy.hostId === drain.hostId && copy.isMissing !== true && isCurrent(view, copy))
     .filter(({ stack, volume }) => usesOfAll(view, stack, [volume]).every(({ app }) => app.mode !== 'global'));
   const { empty = [], kept = [] } = Object.groupBy(copies, (copy) =>

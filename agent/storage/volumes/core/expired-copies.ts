@@ -50,7 +50,7 @@ function isDue(view: CatalogView, copy: VolumeCopy, context: ExpiryContext): boo
 
 /** The operation's host was lost, or it would have discarded the copy. It may still return with a switch that it had stored. */
 function isAbandoned(view: CatalogView, copy: FillingCopy, { elapsedMs, isDiskShort }: ExpiryContext): boolean {
-  const operation = readOperation(view, copy.operationId);
+  const operation = readOperation(view, copy.operationId ?? '');
   // Only the records of ended operations expire.
   if (operation === undefined) return elapsedMs(timeOfUlid(copy.id)) >= KEEP_REPLACED_MS;
   if (operation.state === 'running') return false;

@@ -93,6 +93,25 @@ describe('with several databases', { tags: 'long' }, () => {
   });
 });
 
+atEveryStep('database-repair', {
+  run: onNewDatabase((db) => ({
+    async start(via) {
+      const { platform } = db.mesh.host(via);
+      await db.finished(await db.upgrade());
+      const copy = db.record?.oldCopies[0]?.id ?? '';
+      await begin(db.mesh, via, { kind: 'volume.switch', stack: 'team', volume: 'db-data-1', copy });
+      const repair = () =>
+        platform.operations().find(({ kind, state }) => kind === 'database-repair' && state === 'running');
+      await db.mesh.until('the repair', () => repair() !== undefined);
+      return repair()?.id ?? '';
+    },
+    async check({ state }) {
+      if (state === 'succeeded') expectServing(db, 'old', '17');
+      expect(db.servers.filter(({ image }) => image !== 'postgres:17')).toEqual([]);
+    },
+  })),
+});
+
 atEveryStep('database-remove', {
   run: onNewDatabase((db) => ({
     start: (via) => begin(db.mesh, via, { kind: 'database.delete', ...onDb, volumes: true }),

@@ -39,7 +39,7 @@ atEveryStep('database-rotate', {
 });
 
 it(
-  'keeps the rotated password on restored data and on a kept volume, and refuses one that is set by hand',
+  'keeps the rotated password on restored data and on an old copy, and refuses one that is set by hand',
   withDatabase(async (db, mesh) => {
     const team = restoresOf(mesh, 'team', () => db.other);
     await db.finished(await db.upgrade());
@@ -51,9 +51,8 @@ it(
     );
     await team.restore({});
     expect([await inSecret(db), inServer(db)]).toEqual([password, password]);
-    await db.finished(await begin(mesh, 1, { kind: 'database.delete', ...onDb }));
-    await db.create({ volume: 'db-data-1' });
-    expect(inServer(db)).toBe(password);
+    await db.switchBack();
+    await mesh.until('the password', () => inServer(db) === password);
   }),
 );
 

@@ -1,14 +1,11 @@
 import { expect, it } from 'vitest';
-import { createApi } from '../../../../agent/daemon/api.ts';
 import type { Actor } from '../../../../agent/foundation/catalog/core/permission.ts';
-import { silentLog } from '../../../../agent/foundation/lib/log.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import { verbatim } from '../../../../protocol/messages/message.ts';
 import type { HealthProblem } from '../../../../protocol/schemas/health/health-problem.ts';
 import type { RouteRecord } from '../../../../protocol/schemas/traffic/route.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { inject } from '../../foundation/access/api-scenario.ts';
 import { begin, deployed, deployOf, onMesh } from '../../framework/agent-scenario.ts';
 import { onHost } from '../../inspection/jobs/job-scenario.ts';
 import { composeWith, onShop, url } from '../../stacks/deploys/git-scenario.ts';
@@ -16,21 +13,13 @@ import { stackOn } from '../../stacks/deploys/stack-scenario.ts';
 import { cutPower } from '../../storage/standbys/scenario.ts';
 import { data } from '../../storage/volumes/scenario.ts';
 import { alertsAre, kindsOn, MINUTE_MS, notifiedKinds } from '../notifications/alert-scenario.ts';
+import { admin, listFor } from './list-problems.ts';
 
-const admin: Actor = { id: 'admin', role: 'admin' };
 const member = (role: 'developer' | 'guest', team = 'red'): Actor => ({
   id: 'ann',
   role: 'member',
   teams: [{ team, role }],
 });
-
-async function listFor(mesh: MemoryMesh, actor = admin, via = 1): Promise<HealthProblem[]> {
-  const platform = { ...mesh.host(via).platform, authenticate: async () => actor, isRevoked: () => false };
-  const api = await createApi({ platform, log: silentLog });
-  const { text } = await inject(mesh, api, { url: '/v1/problems', headers: { authorization: 'Bearer token' } });
-  await api.close();
-  return JSON.parse(text).items;
-}
 
 const outline = (problems: readonly HealthProblem[]) =>
   problems.map(({ kind, effects }) => [kind, ...effects.map((each) => each.kind)].join(' '));

@@ -76,6 +76,24 @@ atEveryStep('volume-reset', {
   })),
 });
 
+atEveryStep('volume-switch', {
+  run: withDb(async (mesh) => {
+    const { host } = onlyReplica(mesh);
+    await deployed(mesh, 1, { kind: 'volume.reset', ...onData, toHostId: otherThan(mesh, host, stewardOf(mesh)).id });
+    await expectRow(mesh, undefined);
+    const copy = volumesOf(mesh)[0]?.oldCopies.findLast(({ hostId }) => hostId === host.id)?.id ?? '';
+    return {
+      start: (via) => begin(mesh, via, { kind: 'volume.switch', ...onData, copy }),
+      async check({ state }) {
+        const hasSwitched = volumesOf(mesh)[0]?.hostId === host.id;
+        expect(hasSwitched || state !== 'succeeded').toBe(true);
+        await expectRow(mesh, hasSwitched ? 'saved' : undefined);
+        expect(volumesOf(mesh)[0]?.oldCopies.filter(({ isSecondHistory }) => isSecondHistory)).toEqual([]);
+      },
+    };
+  }),
+});
+
 atEveryStep('volume-seed', {
   run: withDb(async (mesh) => {
     const { host, files } = onlyReplica(mesh);
