@@ -246,13 +246,11 @@ export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogVie
 }
 
 /** Returns the time that a stack has left in the bin. Steps of the clock since its removal do not count. */
-export const timeInBinMs = (
-  { removedAt }: { readonly removedAt: string },
-  nowSinceMs: (start: string) => number,
-): number => Date.parse(removedAt) + limits.stackBinMs - nowSinceMs(removedAt);
+const timeInBinMs = ({ removedAt }: { readonly removedAt: string }, nowSinceMs: (start: string) => number): number =>
+  Date.parse(removedAt) + limits.stackBinMs - nowSinceMs(removedAt);
 
 /** Returns the time until a stack expires, or NaN if it never does. Steps of the clock since its last operation do not count. */
-export const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: (start: string) => number): number =>
+const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: (start: string) => number): number =>
   Date.parse(stack.expiresAt ?? '') - nowSinceMs((readOperation(view, stack.operationId) ?? stack).createdAt);
 
 /** Returns the time until a timer removes a stack, which is negative if that is overdue. It is infinite without a timer, and during a removal. */
