@@ -2,6 +2,7 @@ import { ANCESTORS_MAX } from './check-record.ts';
 import { compareHlc } from './hlc.ts';
 import { historyKey } from './keys.ts';
 import type { CatalogRecord, Hlc } from './record.ts';
+import type { Retention } from './retention.ts';
 
 /** The maximum number of losing versions kept per key. The oldest are dropped first. */
 export const HISTORY_MAX = 8;
@@ -20,6 +21,14 @@ export function covers(later: CatalogRecord, earlier: Hlc): boolean {
   return later.ancestors.includes(earlier);
 }
 
+/** Checks whether a version has nothing that a later one lacks. The rule of its kind corrects the assumption of `covers`. */
+function isContainedIn(later: CatalogRecord, earlier: CatalogRecord, isAheadOf: Retention['isAheadOf']): boolean {
+  if (!covers(later, earlier.hlc)) return false;
+  if (isAheadOf === undefined || later.ancestors.includes(earlier.hlc) || later.deleted || earlier.deleted) return true;
+  // Values are validated as JSON objects when they arrive.
+  return !isAheadOf(JSON.parse(earlier.value), JSON.parse(later.value));
+}
+
 /**
  * Returns the losing versions to keep for a key, newest first: those that are not an ancestor of the winner or of
  * another losing version. The result does not depend on the order in which versions arrive.
@@ -29,14 +38,15 @@ export function covers(later: CatalogRecord, earlier: Hlc): boolean {
 export function losersToKeep(
   winner: CatalogRecord | undefined,
   losers: readonly CatalogRecord[],
+  isAheadOf: Retention['isAheadOf'],
 ): readonly CatalogRecord[] {
   const unique = new Map(losers.map((loser) => [loser.hlc, loser]));
   if (winner !== undefined) unique.delete(winner.hlc);
   const all = [...unique.values()];
-  const isCovered = (hlc: Hlc) =>
-    (winner !== undefined && covers(winner, hlc)) || all.some((other) => covers(other, hlc));
+  const isCovered = (loser: CatalogRecord) =>
+    [winner ?? [], all].flat().some((other) => isContainedIn(other, loser, isAheadOf));
   return all
-    .filter(({ hlc }) => !isCovered(hlc))
+    .filter((loser) => !isCovered(loser))
     .sort((a, b) => compareHlc(b.hlc, a.hlc))
     .slice(0, HISTORY_MAX);
 }

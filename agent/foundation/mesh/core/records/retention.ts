@@ -20,6 +20,11 @@ export interface Retention {
   readonly isEssential?: boolean;
   /** Values are read from the disk when needed, instead of staying in memory. Such records cannot expire. */
   readonly isOnDisk?: boolean;
+  /**
+   * Checks whether a version has something that a later one lacks, such as a later deploy. It is then kept as history, however often
+   * the winner was written. Without this rule, 8 later writes drop it. The function also gets values that match no schema.
+   */
+  readonly isAheadOf?: (earlier: object, later: object) => boolean;
 }
 
 /** Declares that the records of a kind end, and then stay ended: see `draft`. Its functions also get values that match no schema. */

@@ -4,6 +4,7 @@ import { LEAF_BUCKETS, UPPER_BUCKETS } from '../records/hash-tree.ts';
 import { covers } from '../records/history.ts';
 import { hlcMs } from '../records/hlc.ts';
 import { wants } from '../records/merge.ts';
+import { retentionOf } from '../records/retention.ts';
 import { differingLeaves, type KeyStamp, keysOfLeaves, mayBeTruncated } from './compare-catalog.ts';
 
 /** Returns the hashes of all leaves of the catalog's hash tree, in order. */
@@ -27,7 +28,9 @@ export function hasSeenWrite(catalog: CatalogState, { key, hlc }: KeyStamp, nowM
   if (heldHlc === hlc) return true;
   if (heldHlc !== undefined && heldHlc > hlc) {
     const held = catalog.records.get(key);
-    return held !== undefined && covers(held, hlc);
+    if (held === undefined) return false;
+    // For such a kind, only the peer's value can show whether it is in conflict.
+    return retentionOf(catalog, key)?.isAheadOf ? held.ancestors.includes(hlc) : covers(held, hlc);
   }
   // An expired or invalid version never arrives. One from a clock that is ahead arrives later.
   return !wants(catalog, key, hlc, nowMs) && hlcMs(hlc) <= nowMs + limits.clockAheadMs;
