@@ -47,6 +47,8 @@ export class SimulatedWorld implements World {
   /** The hosts that reboot, or whose agent is stopping or starting. */
   readonly #changing = new Map<MemoryHost, Promise<void>>();
   readonly #resources = new AsyncDisposableStack();
+  /** The jumps of the clock that wait for the end of its current step. */
+  readonly #jumps: (() => void)[] = [];
 
   private constructor({ seed, hosts, workers, zones, latencyMs }: Layout, witness: Witness, api: SendToAgent) {
     this.#witness = witness;
@@ -101,6 +103,7 @@ export class SimulatedWorld implements World {
       let lastUpMs = clock.nowMs();
       while (isRunning) {
         await mesh.advance(50).catch(report);
+        this.#jumps.shift()?.();
         if (mesh.running.length + this.#changing.size > 0) lastUpMs = clock.nowMs();
         else if (clock.nowMs() - lastUpMs > SKIP_MS) clock.sleep(SKIP_MS);
       }
@@ -122,6 +125,19 @@ export class SimulatedWorld implements World {
 
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => this.#mesh.clock.after(ms, resolve));
+  }
+
+  /** Lets time pass at once, as if all hosts were suspended. Each timer that has become due then fires once. */
+  async jump(ms: number): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#jumps.push(() => resolve(this.#mesh.clock.sleep(ms)));
+    await promise;
+  }
+
+  /** Lets Patroni treat the replicas on these hosts, and no others, as cut off from the majority of their cluster. */
+  isolateReplicas(hosts: readonly string[]): void {
+    this.#patroni?.lost.clear();
+    for (const name of hosts) this.#patroni?.lost.add(this.#host(name));
   }
 
   send(name: string, request: HttpRequest) {
@@ -239,21 +255,23 @@ export class SimulatedWorld implements World {
     return this.#mesh.hosts.flatMap(({ name: host, engine }) =>
       engine.containers
         .filter((each) => !projectOf(each))
-        .map(({ engineId, labels, state, startedAt, volumes = {} }) => ({
+        .map(({ engineId, image, labels, state, startedAt, volumes = {} }) => ({
           host,
           engineId,
+          image,
           labels,
           isRunning: state === 'running' || state === 'paused',
           startedAt,
           release: engine.startedWith(engineId).env.RELEASE ?? '',
           volume: Object.values(volumes)[0],
+          mounts: volumes,
         })),
     );
   }
 
   async volumes() {
     return this.#mesh.hosts.flatMap(({ name: host, engine }) =>
-      [...engine.volumes].map(([name, { files }]) => ({ host, name, rows: files.get('rows') ?? '' })),
+      [...engine.volumes].map(([name, { files }]) => ({ host, name, files, rows: files.get('rows') ?? '' })),
     );
   }
 

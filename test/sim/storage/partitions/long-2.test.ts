@@ -1,0 +1,3 @@
+import { defineLongRuns } from './long-runs.ts';
+
+defineLongRuns(2);
