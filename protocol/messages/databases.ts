@@ -30,6 +30,8 @@ export const databases = {
     '{database} is a database with data of {engine} {version}, and the tag of {image} does not name that version. To move to a new one, use `shoal db upgrade {database}`.',
   'databases.other-mount':
     '{database} is a database, so it must mount all of its volume {volume} at {path} as the only writer, and must not change PGDATA. To return to older data, use `shoal volume switch {fullName}`.',
+  'databases.other-shape':
+    '{database} is a single server, but this spec has a volume for each replica, as with high availability. Start from a version that fits: shoal deploy {database} --version {version}',
   'databases.password-managed':
     'This secret is the password of database {database}. To change it in the server and its apps, run `shoal db rotate-password {database}`.',
   'databases.password-changed':

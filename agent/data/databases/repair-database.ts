@@ -11,14 +11,14 @@ import type { CheckedState, Finding } from '../../foundation/hosts/extension-poi
 import { defineOperation, type OperationKind } from '../../foundation/operations/operation-kind.ts';
 import type { StepScope } from '../../foundation/operations/step-scope.ts';
 import { currentCopy } from '../../storage/volumes/core/copies.ts';
-import { fitsContents, haVolumesOf, listDatabases, readDatabase } from '../../storage/volumes/core/database-owners.ts';
+import { haVolumesOf, listDatabases, readDatabase } from '../../storage/volumes/core/database-owners.ts';
 import { problemOfCopy } from '../../storage/volumes/core/locations.ts';
 import { stewardKeyOf } from '../../storage/volumes/records.ts';
 import { localContext } from '../../workloads/apps/local-decisions.ts';
-import { appRecords, stackRecords, versionRecords } from '../../workloads/apps/records.ts';
+import { appRecords, stackRecords } from '../../workloads/apps/records.ts';
 import { resolveSpec } from '../../workloads/apps/routes/resolve-image.ts';
 import { type DatabaseId, deployedVersionOf, fullNameOf, onDatabase } from './core/databases.ts';
-import { databaseRepair, hasLostCluster, hasMismatch } from './core/mismatches.ts';
+import { databaseRepair, hasLostCluster, hasMismatch, lastFittingVersionOf } from './core/mismatches.ts';
 import { namesOtherDatabase, withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';
 import { currentOf, deleteVolumes, leaveCluster, replicatedDeployOf } from './ha/conversion.ts';
@@ -151,13 +151,9 @@ async function planRepair(deps: DatabasesDeps, step: StepScope, id: DatabaseId):
 
 /** Returns the image that a single server has last run on such data, with its digest. */
 async function imageFor({ records, platform }: DatabasesDeps, { actor, signal }: StepScope, database: DatabaseRecord) {
-  const { stack, name, image, ha } = database;
+  const { stack, image, ha } = database;
   if (ha) return { image, ...ha.base };
-  const [last] = records
-    .list(versionRecords.prefix(stack, name))
-    .map(({ value }) => value)
-    .filter(({ spec }) => fitsContents(spec, database.volume, database))
-    .sort((a, b) => b.number - a.number);
+  const last = lastFittingVersionOf(records, database);
   if (last)
     return {
       image: last.spec.image,

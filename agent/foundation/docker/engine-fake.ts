@@ -378,6 +378,8 @@ export class FakeEngine implements Engine {
     if (known !== undefined) return known;
     const volume: FakeVolume = { labels, options, files: new Map(), ...(plugin && { plugin }) };
     Object.defineProperty(volume.files, 'set', {
+      writable: true,
+      configurable: true,
       value: (path: string, content: string) => {
         volume.writtenAtMs = this.#clock.nowMs();
         return Map.prototype.set.call(volume.files, path, content);

@@ -27,6 +27,7 @@ import {
 import { restoreRecordOfCopy } from './core/deletions.ts';
 import { isSecondHistory, othersNaming, retirementOf, secondHistoriesOf } from './core/old-copies.ts';
 import type { LocalCopies } from './local-copies.ts';
+import { RecentWriters } from './recent-writers.ts';
 import { copyRecords, deletionRecords, stewardKeyOf, volumeRecords } from './records.ts';
 import type { VolumeUsage } from './volume-files.ts';
 
@@ -55,6 +56,7 @@ export class CopyReconciler {
   readonly #context: VolumesContext;
   readonly #copies: LocalCopies;
   readonly #copyRecorder: CopyRecorder;
+  readonly #recent: RecentWriters;
   /** When each copy is next checked, on the monotonic clock. */
   readonly #dueMs = new Map<string, number>();
   /** For each disposable copy, the last container that was about to be created on it. Docker does not know of that yet. */
@@ -68,6 +70,7 @@ export class CopyReconciler {
     this.#context = context;
     this.#copyRecorder = copyRecorder;
     this.#copies = copies;
+    this.#recent = new RecentWriters(context);
     const { controllers, catalog, records, hostChanges, hostId, view, findLocalContainer } = context;
     const byHost = new RecordIndex(catalog, copyRecords.prefix(), (copy) => [copy.hostId]);
     const mayBeHere = (owner: string) => owner === hostId || !view.isHost(owner);
@@ -172,7 +175,12 @@ export class CopyReconciler {
   async #keep(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
     const { records } = this.#context;
     const mayHaveWriter = isActive(copy) && !copy.hadWriter && isSecondHistory(records, copy);
-    if (mayHaveWriter && (await this.#hasWriter(copy, signal))) await this.#copies.observe(copy, { hadWriter: true });
+    // A container that has stopped may have used a newer copy on this host.
+    const isOnlyCopy = copiesOf(records, copy.stack, copy.volume).every(
+      (other) => other.hostId !== copy.hostId || generationOf(other) <= generationOf(copy),
+    );
+    const hadWriter = async () => (isOnlyCopy && this.#recent.hadWriterOf(copy)) || this.#hasWriter(copy, signal);
+    if (mayHaveWriter && (await hadWriter())) await this.#copies.observe(copy, { hadWriter: true });
     if (!isUsable(records, copy)) await this.#removeContainers(copy, false, signal);
     if (isDisposable(copy)) await this.#settle(copy, signal);
     else if (retirementOf(records, copy) !== undefined) await this.#copyRecorder.retire(copy);

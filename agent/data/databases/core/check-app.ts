@@ -6,6 +6,7 @@ import type { DatabaseRecord } from '../../../../protocol/schemas/data/database.
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import {
+  fitsContents,
   HA_REPLICAS,
   haSecretOf,
   haVolumesOf,
@@ -23,6 +24,7 @@ import {
   unsupportedFieldsOf,
 } from '../ha/core/specs.ts';
 import { type DatabaseId, deployedVersionOf, fullNameOf, refuseBusy } from './databases.ts';
+import { lastFittingVersionOf } from './mismatches.ts';
 import { namesOtherDatabase } from './specs.ts';
 
 /** The commands that start a database's app, or delete what an operation would return to. */
@@ -85,9 +87,10 @@ function whyNotSpec(view: CatalogView, record: DatabaseRecord, command: AppComma
     return msg('databases.needs-password', { database, secret: record.passwordSecret });
   if (namesOtherDatabase(spec, record)) return msg('databases.other-name', { database, name: record.databaseName });
   const path = dataPathOf(engine, version);
-  return mountsData(spec, record, path)
-    ? undefined
-    : msg('databases.other-mount', { database, volume, path, fullName: `${record.stack}/${volume}` });
+  if (!mountsData(spec, record, path))
+    return msg('databases.other-mount', { database, volume, path, fullName: `${record.stack}/${volume}` });
+  if (fitsContents({ ...spec, image }, volume, record)) return undefined;
+  return msg('databases.other-shape', { database, version: lastFittingVersionOf(view, record)?.number ?? 1 });
 }
 
 function whyNotReplicas(spec: VersionSpec, record: DatabaseRecord): Message | undefined {

@@ -29,6 +29,8 @@ export const databases: Record<keyof typeof english, string> = {
     '{database} 是存有 {engine} {version} 数据的数据库，而 {image} 的标签未指明该版本。如需升级到新版本，请使用 `shoal db upgrade {database}`。',
   'databases.other-mount':
     '{database} 是数据库，因此必须作为唯一的写入者把整个卷 {volume} 挂载到 {path}，且不得更改 PGDATA。如需回到较早的数据，请使用 `shoal volume switch {fullName}`。',
+  'databases.other-shape':
+    '{database} 是单机服务器，但此规格像高可用那样为每个副本提供一个卷。请从匹配的版本开始：shoal deploy {database} --version {version}',
   'databases.password-managed':
     '此密钥是数据库 {database} 的密码。要同时在服务器及其应用中更改，请运行 `shoal db rotate-password {database}`。',
   'databases.password-changed': '密码已更改。重启失败的应用可能仍在使用旧密码，请用 `shoal restart` 重启它。',

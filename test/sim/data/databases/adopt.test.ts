@@ -88,7 +88,7 @@ it('warns when the ignored service changes, but not when it moves in the file', 
       expect(await warningsOf(changed)).toMatchObject([{ level: 'warning' }]);
   }));
 
-it("takes over the volume of the image's VOLUME, and no longer mounts it after an upgrade", () =>
+it("takes over the volume of the image's VOLUME, and mounts it only once after an upgrade", () =>
   withShop(async ({ mesh, db, start, record, rowOf }) => {
     for (const { engine } of mesh.hosts) engine.imageVolumes.set('postgres:17', [DATA]);
     await start({ db: postgres('') });
@@ -96,7 +96,9 @@ it("takes over the volume of the image's VOLUME, and no longer mounts it after a
     expect([record()?.volume, rowOf()]).toEqual(['db_var-lib-postgresql-data', 'old']);
     const { databases, volumes } = db.platform();
     await deployed(mesh, 1, await mesh.settle(databases.upgradeCommand('shop', 'db', { version: '18' }, context)));
-    expect(volumes.list('shop').flatMap(({ name, users }) => (users.length > 0 ? name : []))).toEqual(['db-data-1']);
+    expect(volumes.list('shop').flatMap(({ name, users }) => users.map(({ target }) => `${name} ${target}`))).toEqual([
+      'db_var-lib-postgresql-data /var/lib/postgresql',
+    ]);
     expect(db.envOf('shop/db')).toMatchObject({ POSTGRES_USER: 'shop_user', POSTGRES_DB: 'orders' });
   }));
 

@@ -29,8 +29,8 @@ const onNewDatabase =
     )();
 
 /** Checks that one server runs, and that the database has one volume. */
-function expectServing(db: Databases, rows: string, version: string): void {
-  expect(db.record).toMatchObject({ status: 'active', health: 'healthy', version });
+function expectServing(db: Databases, rows: string, version: string, health = /^healthy$/): void {
+  expect(db.record).toMatchObject({ status: 'active', health: expect.stringMatching(health), version });
   expect([db.servers.length, db.rows]).toEqual([1, rows]);
   db.expectOnly(db.record?.volume ?? '');
 }
@@ -62,7 +62,8 @@ atEveryStep('database-import', {
     check({ state, problem }) {
       expect(state).not.toBe('succeeded');
       // A user who cancels the return to the old data is told how to finish it.
-      if (!problem?.detail.includes('could not undo')) expectServing(db, 'old', '17');
+      // The crashes on the new data were those of the same version, so they count for a while.
+      if (!problem?.detail.includes('could not undo')) expectServing(db, 'old', '17', /^(healthy|degraded)$/);
     },
   })),
 });
@@ -106,8 +107,12 @@ atEveryStep('database-repair', {
       return repair()?.id ?? '';
     },
     async check({ state }) {
-      if (state === 'succeeded') expectServing(db, 'old', '17');
       expect(db.servers.filter(({ image }) => image !== 'postgres:17')).toEqual([]);
+      // A repair that a user has cancelled is started again.
+      const { platform } = db.mesh.host(db.other);
+      const areIdle = () => platform.operations().every((each) => each.state !== 'running');
+      await db.mesh.until('the end of the switch', areIdle, state === 'succeeded' ? 30_000 : 400_000);
+      expectServing(db, 'old', '17');
     },
   })),
 });

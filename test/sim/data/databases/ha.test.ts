@@ -117,7 +117,9 @@ it(
     expect(await convert(db, false)).toContain('exit');
     expect(mesh.clock.nowMs() - startMs).toBeLessThan(300_000);
     db.failingVolume = '';
-    await deployed(mesh, 1, { kind: 'app.deploy', stack: 'team', app: 'db', cluster: 'default', image: 'postgres:17' });
+    const deploy = { kind: 'app.deploy', stack: 'team', app: 'db', cluster: 'default' } as const;
+    await expect(mesh.run(1, { ...deploy, image: 'postgres:17' })).rejects.toThrow('--version 1');
+    await deployed(mesh, 1, { ...deploy, version: 1 });
     expect(db.servers).toHaveLength(1);
   }),
 );
@@ -251,8 +253,11 @@ it.each([
         const forced = await turnOff(true);
         expect([forced.problem, JSON.stringify(forced)]).toEqual([undefined, expect.stringContaining('are missing')]);
         expect(last.host.platform.volumes.list('team')).toMatchObject([
-          { name: 'db-data-1', hostId: last.host.id },
-          { name: 'db-data-1@1' },
+          {
+            name: 'db-data-1',
+            hostId: last.host.id,
+            oldCopies: [{ isSecondHistory: true }, { isSecondHistory: true }],
+          },
         ]);
         expect(last.host.platform.databases.get('team', 'db')?.health).toBe('healthy');
       },

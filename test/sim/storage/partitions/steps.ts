@@ -222,20 +222,9 @@ export const dataSteps = {
     only: 'database',
     needs: ['upgrade'],
     excludes: ['high availability'],
-    // A new database cannot ask for a worker.
-    fits: (side) => side.members.includes(side.dataHost ?? ''),
+    fits: hasData,
     run: replacing(
-      async ({ user, ledger, firstVolume: volume }) => {
-        const removed = await user.run('deleteDatabase', { params: onDatabase });
-        if (removed !== 'done') return removed;
-        const created = await user.run('createDatabase', {
-          params: onStack,
-          body: { ...databaseRequestOf('17'), volume },
-        });
-        if (created === 'done' || created === 'open') return created;
-        ledger.allowed.stop ??= 'app';
-        return 'failed';
-      },
+      async (turn) => turn.user.run('switchToOldCopy', { params: await onOldCopy(turn), body: {} }),
       [FIRST_ROW],
     ),
   },
