@@ -20,7 +20,7 @@ import {
   isUsable,
   readVolume,
 } from './core/copies.ts';
-import { fitsContents } from './core/database-owners.ts';
+import { fitsContents, readDatabase } from './core/database-owners.ts';
 import { isContainerOf, isExclusive, isSoleWriter, normalPath, usesOfAll } from './core/mounts.ts';
 import { canStartOnCopy } from './extension-points.ts';
 import type { LocalCopies } from './local-copies.ts';
@@ -178,9 +178,11 @@ export class StartGuard {
 
   /** Returns why a database's server would misread its data. The copy of the first replica says what all replicas hold. */
   #misfitOf({ stack, app, name, spec }: ContainerIdentity, mounted: readonly Mounted[]): Message | undefined {
-    if (extraNameIn(name) !== undefined) return undefined;
+    const { records, isWorkerHost } = this.#context;
+    // A worker has no record of most databases.
+    if (extraNameIn(name) !== undefined || !(isWorkerHost || readDatabase(records, stack, app))) return undefined;
     for (const { mount } of mounted) {
-      const { database } = currentCopy(this.#context.records, stack, mount.name) ?? {};
+      const { database } = currentCopy(records, stack, mount.name) ?? {};
       if (database?.name === app && !fitsContents(spec, mount.name, database))
         return msg('volumes.server-does-not-fit', {
           volume: `${stack}/${mount.name}`,

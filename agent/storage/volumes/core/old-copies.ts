@@ -32,7 +32,9 @@ const isReplacedAsConfirmed = (view: CatalogView, { stack, volume, confirmedFor,
 /** Checks whether a copy is that of a database's replica that has cloned the primary again. The other replicas have all of its commits. */
 function isReplacedReplica(view: CatalogView, copy: ActiveCopy): boolean {
   const current = currentCopy(view, copy.stack, copy.volume) ?? copy;
-  return current.id !== copy.id && originOf(current) === originOf(copy) && isOfReplica(view, copy);
+  // A second history from the database's time as a single server can have the same origin.
+  const wasSingleServer = copy.database !== undefined && copy.database.ha === undefined;
+  return current.id !== copy.id && originOf(current) === originOf(copy) && isOfReplica(view, copy) && !wasSingleServer;
 }
 
 export const isSecondHistory = (view: CatalogView, copy: VolumeCopy): boolean =>
