@@ -93,7 +93,7 @@ export interface Plan {
   readonly replacing: number;
   /** The number of replacements that this plan starts. */
   readonly starts: number;
-  /** The number of desired replicas that are waiting for a lost host. */
+  /** The number of desired replicas that are waiting for a lost host, or for a lost volume. */
   readonly onLostHosts: number;
   /** Containers that should leave their host or be replaced, but cannot because of their volumes. */
   readonly heldByVolumes: readonly PlacedContainer[];
@@ -160,15 +160,22 @@ export function planDeployment(input: PlanInput): Plan {
   // Replicas on lost hosts count as done only if the version runs on a reachable host. Otherwise it is untested.
   const isVersionTested = input.pace.isReverting || openSlots.some((slot) => isOnReachableHost(upToDateOf(slot)));
   const wereProven = input.pace.isReverting || (rollout !== undefined && rollout.proven >= rollout.open);
+  // A replica whose host was removed has no container left. It waits for its volume, whichever version it is to run.
+  const awaitsVolume = ({ replica, desired, outgoing, isPending }: Slot): boolean => {
+    const { volumeRefusal } = volumesOf(deployment.version).of(replica);
+    return (desired ?? outgoing) === undefined && !isPending && volumeRefusal !== undefined && !conditions.isolated;
+  };
   const isProven = (slot: Slot): boolean => {
-    if (isExempt(slot)) return true;
+    if (isExempt(slot) || (input.pace.isReverting && awaitsVolume(slot))) return true;
     const upToDate = upToDateOf(slot);
     if (upToDate === undefined) return isVersionTested && isOnLostHost(slot.outgoing, conditions);
     return isOnLostHost(upToDate, conditions) ? wereProven : isAvailable(upToDate) && input.isProven(upToDate);
   };
   const { takesContainers } = conditions;
   const { pace } = input;
-  const onLostHosts = slots.filter(({ desired, outgoing }) => isOnLostHost(desired ?? outgoing, conditions)).length;
+  const onLostHosts = slots.filter(
+    (slot) => isOnLostHost(slot.desired ?? slot.outgoing, conditions) || awaitsVolume(slot),
+  ).length;
   // Replicas that the rollout adds do not count as unavailable. During a revert, neither do those on lost hosts.
   const before = Math.min(deployment.replicas, rollout?.from.replicas ?? deployment.replicas);
   const replicas = before - (pace.isReverting ? onLostHosts : 0) - slots.filter(hasEnded).length;
@@ -203,7 +210,7 @@ export function planDeployment(input: PlanInput): Plan {
   const stopping = slots.filter(({ outgoing }) => outgoing !== undefined && stops.has(outgoing));
   const isClean = [...excess.map(({ container }) => container), ...removing].every((c) => !isReachable(c));
   const isDone = (slot: Slot): boolean => {
-    if (isExempt(slot)) return slot.isOpen;
+    if (isExempt(slot) || (pace.isReverting && awaitsVolume(slot))) return slot.isOpen;
     const upToDate = upToDateOf(slot);
     const isOldLeft = slot.outgoing !== undefined && !isNew(slot.outgoing) && isReachable(slot.outgoing);
     const isUpToDate =
