@@ -45,12 +45,25 @@ export function watchOutages(run: Run, visitors: Visitors): () => Promise<void> 
   };
 }
 
+/** Lists the highly available databases, if fewer than three members are left. Each of their replicas needs a member of its own. */
+export async function databasesShortOfHosts(run: Run): Promise<string[]> {
+  if (run.members.length >= 3) return [];
+  return (await run.admin().list('listDatabases')).flatMap(({ stack, name, ha }) => (ha ? `${stack}/${name}` : []));
+}
+
 /** Once every replica runs and every route serves, no member may say that an app, a route or a host fails. */
 export async function nothingIsListed(run: Run): Promise<Doubt | undefined> {
   const crashing = new Set((await run.world.containers()).filter(({ release }) => isCrashing(release)).map(appOf));
+  const short = await databasesShortOfHosts(run);
+  const isOfMissingReplica = (kind: string, subject: string) =>
+    short.some((database) =>
+      kind === 'volume.unavailable'
+        ? subject.startsWith(`${database}-data-`)
+        : ['database.replica-missing', 'app.degraded'].includes(kind) && subject === database,
+    );
   for (const host of run.members) {
     const wrong = flatten(await run.client('admin', host).list('listProblems')).find(
-      ({ kind, subject }) => !HISTORY.test(kind) && !crashing.has(subject),
+      ({ kind, subject }) => !HISTORY.test(kind) && !crashing.has(subject) && !isOfMissingReplica(kind, subject),
     );
     if (wrong !== undefined)
       return { kind: `${wrong.kind} stays`, detail: `${host}: ${wrong.detail}. ${wrong.evidence?.detail}` };

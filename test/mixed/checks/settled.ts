@@ -9,7 +9,7 @@ import { appOf, DATABASE, isCrashing, isTemporary } from '../test-app.ts';
 import type { DockerContainer } from '../world.ts';
 import { oldProjectsRun } from './adoptions.ts';
 import { historyIsTrue, rollbacksHold } from './history.ts';
-import { nothingIsListed } from './problems.ts';
+import { databasesShortOfHosts, nothingIsListed } from './problems.ts';
 import type { Visitors } from './visitors.ts';
 
 type Check = (run: Run, visitors: Visitors) => Promise<Doubt | undefined>;
@@ -57,10 +57,14 @@ const hostsAgree: Check = async (run) => {
 const replicasMatch: Check = async (run) => {
   const replicasOf = await replicasByApp(run);
   const admin = run.admin();
+  const short = await databasesShortOfHosts(run);
   for (const { stack, name, mode = 'replicated', deployments } of await admin.list('listApps')) {
     const replicas = replicasOf(`${stack}/${name}`);
     if (replicas === undefined || mode !== 'replicated') continue;
-    const wanted = deployments.flatMap(({ version, replicas }) => Array<string>(replicas).fill(`v${version}`));
+    const maxReplicas = short.includes(`${stack}/${name}`) ? run.members.length : Number.POSITIVE_INFINITY;
+    const wanted = deployments.flatMap(({ version, replicas }) =>
+      Array<string>(Math.min(replicas, maxReplicas)).fill(`v${version}`),
+    );
     const found = replicas.map(({ labels }) => `v${labels[labelKeys.version]}`);
     if (wanted.toSorted().join() === found.toSorted().join()) continue;
     const difference =

@@ -1,4 +1,7 @@
+import { dropSlotCommand, readLogCommand } from '../../../agent/data/backups/wal/scripts.ts';
+import { taskCommandOf } from '../../../agent/data/databases/scripts.ts';
 import type { EngineContainer, Exec } from '../../../agent/foundation/docker/engine.ts';
+import { FakeExec } from '../../../agent/foundation/docker/exec-fake.ts';
 import type { Clock } from '../../../agent/foundation/lib/clock.ts';
 import { messageOfError, ShoalError } from '../../../protocol/errors.ts';
 import { msg } from '../../../protocol/messages/message.ts';
@@ -11,6 +14,8 @@ const PULL_MS = 400;
 /** Docker gives up on a registry that sends nothing. */
 const PULL_STALLED_MS = 60_000;
 const LOAD_MS = 2_000;
+
+const fakeExec = (verb: string) => new FakeExec({ command: [verb], tty: false, cols: 0, rows: 0 });
 
 /** Returns the files in the volume of a container. */
 export const filesOf = ({ engine }: MemoryHost, { volumes = {} }: EngineContainer) =>
@@ -49,13 +54,16 @@ export function simulateDocker(host: MemoryHost, clock: Clock): void {
     const routine = answerRoutine({ command });
     if (routine !== undefined) return routine;
     const isRunning = () => engine.containers.some((each) => each.engineId === engineId && each.state === 'running');
-    if (isTableTask(command)) return tableTask(command, filesOf(host, container) ?? new Map());
-    return databaseTask(
-      filesOf(host, container) ?? new Map(),
-      command.join().includes('exec pg_dumpall'),
-      isRunning,
-      clock,
-    );
+    const files = filesOf(host, container) ?? new Map();
+    if (isTableTask(command)) return tableTask(command, files);
+    const startsWith = (known: readonly string[]) => known.every((word, index) => command[index] === word);
+    const isTask = (task: Parameters<typeof taskCommandOf>[1]) => startsWith(taskCommandOf('postgres', task));
+    if (isTask('dump') || isTask('load') || isTask('import'))
+      return databaseTask(files, isTask('dump'), isRunning, clock);
+    if (startsWith(['true']) || startsWith(dropSlotCommand)) return fakeExec('true');
+    // It never answers, so no log is archived.
+    if (startsWith(readLogCommand)) return Object.assign(fakeExec('cat'), { write: async () => {} });
+    throw new Error(`the simulated Docker does not know the command: ${command.join(' ').slice(0, 200)}`);
   };
 }
 
