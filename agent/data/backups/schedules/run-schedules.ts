@@ -136,13 +136,22 @@ class ScheduleRun {
     return nowMs + BUSY_RETRY_MS;
   }
 
-  /** Returns when to look again. A stopped stack keeps its backups. */
+  /**
+   * Returns when to look again. A stopped stack keeps its backups. So does any stack while a member is out of contact, because a user
+   * may have raised the retention numbers through that member.
+   */
   async #deleteExpired(): Promise<number> {
     const [{ records, clock, meshId }, stack] = [this.#deps, this.#stack];
     let nextMs = Infinity;
     if (stack !== undefined && isStackStopped(records, stack)) return nextMs;
+    const isDue = (atMs: number) => atMs <= clock.nowMs();
+    if (
+      deletionTimesOf(records, stack, meshId).values().some(isDue) &&
+      !(await this.#deps.hasSeenAllWrites(this.#signal))
+    )
+      return clock.nowMs() + BUSY_RETRY_MS;
     for (const [id, atMs] of deletionTimesOf(records, stack, meshId)) {
-      const isDeleted = atMs <= clock.nowMs() && (await this.#delete(id));
+      const isDeleted = isDue(atMs) && (await this.#delete(id));
       if (!isDeleted) nextMs = Math.min(nextMs, Math.max(atMs, clock.nowMs() + BUSY_RETRY_MS));
     }
     return nextMs;

@@ -39,10 +39,19 @@ const CHECK_MS = 3_600_000;
 /** The record of a piece can arrive before that of its chain. */
 const STRAY_MS = 60_000;
 const BUSY_MS = 5_000;
+/** How often an expiry that waits for all members is tried again. */
+const ABSENT_MEMBER_MS = 60_000;
 /** Each attempt pauses the database, so the delay doubles. */
 const BASE_RETRY_MS = { first: 15_000, max: 3_600_000 };
 /** The part of the budget of default backups that logs may use. The rest stays free for the backups. */
 const LOG_SHARE = 0.5;
+
+type RetentionPlan = ReturnType<typeof planLogRetention>;
+
+const expiresMore = (plan: RetentionPlan, other: RetentionPlan): boolean =>
+  plan.expiredPieces.length > other.expiredPieces.length ||
+  plan.expiredBases.length > other.expiredBases.length ||
+  plan.chains.length < other.chains.length;
 
 /** Takes the base backups that chains lack, and deletes the log and the bases that are no longer kept. */
 export function maintainArchives(deps: WalDeps): void {
@@ -120,11 +129,7 @@ export function maintainArchives(deps: WalDeps): void {
     return STRAY_MS;
   }
 
-  async function expire(
-    id: DatabaseId,
-    plan: () => ReturnType<typeof planLogRetention>,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async function expire(id: DatabaseId, plan: () => RetentionPlan, signal: AbortSignal): Promise<void> {
     const { stack, name } = id;
     const {
       expiredBases,
@@ -169,15 +174,24 @@ export function maintainArchives(deps: WalDeps): void {
       id,
       (LOG_SHARE * quotaBytes * readSetting(records, defaultBackups).budgetPercent) / 100,
     );
-    const plan = () =>
-      planLogRetention(records, id, { nowMs: clock.nowMs(), isOngoing: isChainOngoing(deps, id), isOverShare });
+    const planIf = (isRetentionUnsure: boolean) =>
+      planLogRetention(records, id, {
+        nowMs: clock.nowMs(),
+        isOngoing: isChainOngoing(deps, id),
+        isOverShare,
+        isRetentionUnsure,
+      });
+    const isDue = expiresMore(planIf(false), planIf(true));
+    const mayExpire = isDue && (await deps.hasSeenAllWrites(signal));
+    const recheckMs = isDue && !mayExpire ? ABSENT_MEMBER_MS : CHECK_MS;
+    const plan = () => planIf(!mayExpire);
     const { placesWithoutBase } = plan();
     // A restored mesh has yet to list the bases in its target.
     const isPaused = outsidePauseOf(records) !== undefined;
     const isInUse = finishedBackups(records, id.stack).some((each) => isBeingRestored(records, each.id));
     if (!isPaused && !isInUse) await expire(id, plan, signal);
     const places = placesWithoutBase.filter((place) => isChainOngoing(deps, id) && (place === IN_MESH || !isPaused));
-    return { requeueAfterMs: Math.min(strayCheckMs, await takeBase(key, places, signal)) };
+    return { requeueAfterMs: Math.min(strayCheckMs, recheckMs, await takeBase(key, places, signal)) };
   }
 
   deps.controllers.define({

@@ -143,3 +143,23 @@ it('refuses what it could not do, lets only admins add a target, and gives forks
     await fork();
     expect([schedule.get().isDefault, schedule.get('copy').isEnabled]).toEqual([true, false]);
   }));
+
+it('deletes no backup by retention numbers that an absent member may have changed', () =>
+  onMesh({ hosts: 2, latencyMs: 2 }, async (mesh) => {
+    const schedule = scheduleOn(mesh);
+    await deployed(mesh, 1, { kind: 'volume.create', stack: 'shop', volume: 'one', hostId: mesh.host(1).id });
+    await stackOn(mesh).up(services);
+    filesOf(mesh, 'shop/db').set('row', 'a');
+    await schedule.set(everyMinute);
+    await mesh.until('two backups', () => schedule.backups().length === 2, 200_000);
+    await mesh.advance(5_000);
+    const [first] = schedule.backups();
+    mesh.partition([1], [2]);
+    await mesh.advance(30_000);
+    await mesh.run(2, { kind: 'backup.schedule', stack: 'shop', keep: { ...everyMinute.keep, last: 9 } });
+    await mesh.advance(60_000);
+    mesh.heal();
+    await mesh.advance(20_000);
+    expect(schedule.backups().length).toBeGreaterThan(2);
+    expect(schedule.backups()[0]?.id).toBe(first?.id);
+  }));

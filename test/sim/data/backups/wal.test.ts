@@ -181,6 +181,26 @@ it('follows a rename, and deletes log and bases after a week', () =>
     expect([countPieces(), countBases()]).toEqual([0, 0]);
   }));
 
+it('keeps old log while a member is away, which may know of a longer retention', () =>
+  onMesh({ hosts: 3, latencyMs: 2, localImages: ['postgres:17'] }, async (mesh) => {
+    const db = new Databases(mesh);
+    await db.create();
+    await isArchiving(db);
+    await commit(db, 'one');
+    const { number } = hostOf(db);
+    const absent = (number % 3) + 1;
+    const countPieces = () => mesh.host(number).services.catalog.keys(walPieceRecords.prefix()).length;
+    await mesh.run(1, { kind: 'backup.schedule', stack: 'team', isEnabled: false });
+    await mesh.advance(5_000);
+    for (const host of mesh.hosts) await mesh.stopAgent(host.number);
+    for (const host of mesh.hosts) host.skewMs += 8 * 24 * HOUR_MS;
+    for (const host of mesh.hosts) if (host.number !== absent) await mesh.restart(host.number);
+    await mesh.advance(60_000);
+    expect(countPieces()).toBeGreaterThan(0);
+    await mesh.restart(absent);
+    await mesh.until('the log has expired', () => countPieces() === 0, 120_000);
+  }));
+
 it(
   'gives up the log of its oldest base when it is over its share of the disk',
   withDatabase(async (db, mesh) => {

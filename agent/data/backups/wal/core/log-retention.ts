@@ -42,21 +42,25 @@ interface Circumstances {
   /** True while the last chain is being received. */
   readonly isOngoing: boolean;
   readonly isOverShare: boolean;
+  /** True if a member that is out of contact may have a longer retention. Nothing then expires by its age. */
+  readonly isRetentionUnsure?: boolean;
 }
 
 /**
  * Decides what an archive keeps, and which places need a new base. It reaches back as many days as daily backups are kept, and at least
  * a week. Over its share of the disk, it gives up the log of its oldest base, but never that of its only one.
  */
-export function planLogRetention(view: CatalogView, id: DatabaseId, { nowMs, isOngoing, isOverShare }: Circumstances) {
+export function planLogRetention(view: CatalogView, id: DatabaseId, circumstances: Circumstances) {
+  const { nowMs, isOngoing, isOverShare, isRetentionUnsure } = circumstances;
   const [archive, backups] = [walArchiveOf(view, id), finishedBackups(view, id.stack)];
   const oldestMs = nowMs - Math.max(WINDOW_DAYS_MIN, scheduleOf(view, id.stack).keep.daily) * DAY_MS;
+  const keptSinceMs = isRetentionUnsure ? 0 : oldestMs;
   const all = basedChainsOf(archive, backups, isOngoing);
   // The last chain of a database that is down has its newest data, however old that is.
   const current = readDatabase(view, id.stack, id.name) && all.at(-1)?.source ? all.at(-1) : undefined;
   const inWindow = all
-    .filter((chain) => chain === current || chain.end.completeMs >= oldestMs)
-    .flatMap(({ bases }) => bases.filter((_, index) => (bases[index + 1]?.readyMs ?? Infinity) > oldestMs));
+    .filter((chain) => chain === current || chain.end.completeMs >= keptSinceMs)
+    .flatMap(({ bases }) => bases.filter((_, index) => (bases[index + 1]?.readyMs ?? Infinity) > keptSinceMs));
   const isTrimmed = isOverShare && inWindow.length > 1;
   const kept = inWindow.slice(isTrimmed ? 1 : 0);
   const chains = all.flatMap(({ bases, ...chain }): WalChain | [] => {
@@ -75,7 +79,7 @@ export function planLogRetention(view: CatalogView, id: DatabaseId, { nowMs, isO
     backup.cause === 'base' &&
     backup.only?.[0] === id.name &&
     !kept.some((base) => base.backup === backup) &&
-    Date.parse(backup.takenAt) < (kept.at(-1)?.takenMs ?? oldestMs);
+    Date.parse(backup.takenAt) < (kept.at(-1)?.takenMs ?? keptSinceMs);
   // A new base lets the next run trim the log. Each pauses the database, so they do not follow each other closely.
   const freshMs = isOverShare && !isTrimmed ? nowMs - BASE_INTERVAL_MS : oldestMs;
   const fresh = (current?.bases ?? []).filter((base) => kept.includes(base) && base.takenMs > freshMs);
