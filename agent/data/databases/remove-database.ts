@@ -44,6 +44,8 @@ export const removeDatabase = (deps: DatabasesDeps): OperationKind =>
       for (const volume of volumes)
         await op.command(`delete-volume ${volume}`, { kind: 'volume.delete', stack, volume });
       op.atEnd(({ actor: id, actorRole: role }) => {
+        // A change on the other side of a partition has brought the app back.
+        if (readApp(records, stack, name)?.state === 'active') return [];
         // A password that another app uses stays as an ordinary secret.
         const secrets = [passwordSecretOf(name), haSecretOf(name)].flatMap((secret) => {
           const deletion = deleteSecret(

@@ -1,6 +1,7 @@
 import { limits } from '../../../protocol/limits.ts';
 import { DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
-import { VolumeCopy, VolumeDeletion, VolumeRecord } from '../../../protocol/schemas/storage/volume.ts';
+import { VolumeCopy, VolumeRecord } from '../../../protocol/schemas/storage/volume.ts';
+import { VolumeDeletion } from '../../../protocol/schemas/storage/volume-deletion.ts';
 import { volumePlugins } from '../../../protocol/schemas/storage/volume-plugin.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';

@@ -3,6 +3,7 @@ import { formatRoute } from '../../../protocol/route-syntax.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { RecordKind } from '../../foundation/catalog/core/record-kind.ts';
+import type { HasSeenAllWrites } from '../../foundation/catalog/has-seen-all-writes.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
@@ -26,12 +27,19 @@ export interface RouteMaintenanceDeps {
   readonly controllers: Controllers;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
+  readonly hasSeenAllWrites: HasSeenAllWrites;
 }
 
 /** On the steward of the routes: reports conflicts, assigns missing subdomains and ports, and deletes the routes of deleted apps. */
 export function maintainRoutes(deps: RouteMaintenanceDeps): void {
   assignAddresses(deps);
-  deleteOrphans(deps, 'orphan-routes', routeRecords, (key) => deps.catalog.keys(routesOfAppKey(key)));
+  deleteOrphans(
+    deps,
+    'orphan-routes',
+    routeRecords,
+    (key) => deps.catalog.keys(routesOfAppKey(key)),
+    deps.hasSeenAllWrites,
+  );
 }
 
 /** All routes compete for the same names and ports, so they share one key. */
@@ -68,12 +76,17 @@ function conflictMessage(conflict: Conflict, isMoved: boolean) {
     : msg('ingress.conflict-lost', { ...params, reason: describeConflict(conflict) });
 }
 
-/** Deletes the records of one kind whose app has been deleted. `keysOfApp` takes the catalog key of an app. */
+/**
+ * Deletes the records of one kind whose app has been deleted. `keysOfApp` takes the catalog key of an app.
+ *
+ * @param isDeletionFinal must confirm the deletion of an app, which a later change on the other side of a partition undoes
+ */
 export function deleteOrphans<Id extends readonly unknown[]>(
   { controllers, catalog, steward, clock }: Pick<RouteMaintenanceDeps, 'controllers' | 'catalog' | 'steward' | 'clock'>,
   name: string,
   records: RecordKind<Partial<Pick<RouteRecord, 'stack' | 'app' | 'appUid'>>, Id>,
   keysOfApp: (key: string) => readonly string[],
+  isDeletionFinal: HasSeenAllWrites = async () => true,
 ): void {
   const deadlinesMs = new Map<string, number>();
   const isOrphan = (key: string): boolean => {
@@ -85,6 +98,10 @@ export function deleteOrphans<Id extends readonly unknown[]>(
       catalog.record(appKey)?.deleted === true || (catalog.get(appKey)?.value.uid ?? route.appUid) !== route.appUid
     );
   };
+  const isAppRecreated = (key: string): boolean => {
+    const { stack = '', app = '' } = (records.owns(key) && catalog.get(key)?.value) || {};
+    return catalog.get(appRecords.key(stack, app)) !== undefined;
+  };
   controllers.define({
     name,
     watches: [watchRecords(catalog, [records], (key) => [key]), watchRecords(catalog, [appRecords], keysOfApp)],
@@ -93,11 +110,13 @@ export function deleteOrphans<Id extends readonly unknown[]>(
     requires: ['synced'],
     // Users' commands wait in the same queue of the steward.
     concurrency: 1,
-    async reconcile(key) {
+    async reconcile(key, signal) {
       if (!isOrphan(key)) return void deadlinesMs.delete(key);
       const deadlineMs = deadlinesMs.get(key) ?? clock.monotonicMs() + ORPHAN_GRACE_MS;
       deadlinesMs.set(key, deadlineMs);
       if (clock.monotonicMs() < deadlineMs) return { requeueAfterMs: deadlineMs - clock.monotonicMs() };
+      // An app that was created again has chosen its versions later, so the old one does not come back.
+      if (!isAppRecreated(key) && !(await isDeletionFinal(signal))) return { requeueAfterMs: ORPHAN_GRACE_MS };
       await steward.change(ingressSettingsRecord.key(), () => (isOrphan(key) ? [{ key, value: undefined }] : []));
       return {};
     },

@@ -12,11 +12,15 @@ import { Version } from '../../../protocol/schemas/workloads/version.ts';
 import { defineRecordKind } from '../../foundation/catalog/core/record-kind.ts';
 import { resourceRecords } from '../../foundation/catalog/core/resource-records.ts';
 
-/** Checks whether a version of a stack's record has a change that a later version lacks. */
+/** Checks whether a version of a stack's record has a change or a pinned data path that a later version lacks. */
 function isStackAhead(earlier: Partial<StackRecord>, later: Partial<StackRecord>): boolean {
   const timesMs: Partial<Record<string, number>> = { ...later.changed };
   const createdMs = Date.parse(later.createdAt ?? '');
-  return Object.entries(earlier.changed ?? {}).some(([part, atMs]) => atMs > (timesMs[part] ?? createdMs));
+  const pathsOf = ({ deploys }: Partial<StackRecord>) => Object.keys(deploys?.inventory?.pins ?? {});
+  return (
+    Object.entries(earlier.changed ?? {}).some(([part, atMs]) => atMs > (timesMs[part] ?? createdMs)) ||
+    pathsOf(earlier).some((path) => !pathsOf(later).includes(path))
+  );
 }
 
 /** The stacks and their settings. */

@@ -180,15 +180,6 @@ export const VolumeCopy = Type.Object({
 });
 export type VolumeCopy = Type.Static<typeof VolumeCopy>;
 
-/** A deleted volume and its current copy, as they were before the deletion. */
-export const VolumeDeletion = Type.Object({
-  volume: VolumeRecord,
-  copy: Type.Optional(VolumeCopy),
-  /** The uids of the apps that began to use the name after they saw the deletion, and therefore expect a new volume. */
-  seenBy: Type.Array(Type.String({ maxLength: 64 }), { maxItems: limits.appsPerStack }),
-});
-export type VolumeDeletion = Type.Static<typeof VolumeDeletion>;
-
 const place = Type.Pick(VolumeCopy, ['hostId', 'hostName', 'dockerName', 'directory', 'sizeBytes']);
 
 const StandbyStatus = Type.Object({

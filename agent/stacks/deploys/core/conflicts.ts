@@ -45,6 +45,19 @@ function merge(view: CatalogView, kept: StackRecord, lost: StackRecord, nowMs: n
   return withHistory(merged, history);
 }
 
+/** Keeps the pins of both sides, because a data path has its data on that host, even if the deploy that pinned it has lost. */
+function keepPins(view: CatalogView, merged: StackRecord, sides: readonly StackRecord[]): StackRecord {
+  const { name, deploys } = merged;
+  if (deploys === undefined) return merged;
+  // A removal, which may give up the pins, deletes the content of all deploys.
+  const missing = sides
+    .flatMap((side) => (hasContent(view, name, side.deploys) ? Object.entries(side.deploys?.inventory.pins ?? {}) : []))
+    .filter(([path]) => !Object.hasOwn(deploys.inventory.pins, path));
+  if (missing.length === 0) return merged;
+  const pins = { ...deploys.inventory.pins, ...Object.fromEntries(missing) };
+  return { ...merged, deploys: { ...deploys, inventory: { ...deploys.inventory, pins } } };
+}
+
 /** Keeps the later rename, because the version that has lost will expire. `kept` already has its name. */
 function keepRename(merged: StackRecord, kept: StackRecord, lost: StackRecord): StackRecord {
   const { lastRename } = hasLaterRename(lost, kept) ? lost : kept;
@@ -76,7 +89,8 @@ export function settleConflict(
 ): Write[] {
   const [key, kept] = [stackRecords.key(stack), readStack(view, stack)];
   for (const { value: lost } of view.list(historyOf(key))) {
-    const merged = kept && keepRename(merge(view, kept, lost, nowMs), kept, lost);
+    const settled = kept && keepRename(merge(view, kept, lost, nowMs), kept, lost);
+    const merged = settled && kept && keepPins(view, settled, [kept, lost]);
     const orphans = [kept, lost]
       .flatMap((each) => ifRunning(view, each?.deploys) ?? [])
       .filter(({ id }) => id !== merged?.deploys?.operationId);

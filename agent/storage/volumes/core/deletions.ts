@@ -1,6 +1,7 @@
 import { timeOfUlid } from '../../../../protocol/ids.ts';
 import { limits } from '../../../../protocol/limits.ts';
-import type { VolumeCopy, VolumeDeletion } from '../../../../protocol/schemas/storage/volume.ts';
+import type { VolumeCopy } from '../../../../protocol/schemas/storage/volume.ts';
+import type { VolumeDeletion } from '../../../../protocol/schemas/storage/volume-deletion.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import type { CatalogView, Write } from '../../../foundation/catalog/core/verdict.ts';
 import { appRecords, runRecords } from '../../../workloads/apps/records.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../../foundation/catalog/core/verdict.ts';
 import { hasPrimary, replicasLock } from '../../../workloads/apps/core/planned-stops.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
-import { deletionRecords, volumeRecords } from '../records.ts';
+import { databaseRecords, deletionRecords, volumeRecords } from '../records.ts';
 import { copiesOf, copyWrite, currentCopy, readVolume, volumeWrite } from './copies.ts';
 import { isLeftBehind } from './left-behind.ts';
 import { baseName, linkedVolumes, usesOfAll } from './mounts.ts';
@@ -92,9 +92,15 @@ export function deleteVolume(
     return refuse('conflict', msg('volumes.in-use', { volume: `${stack}/${name}`, apps }));
   const primaryKey = volumeRecords.key(stack, name);
   const current = currentCopy(view, stack, name);
+  const database = view.list(databaseRecords.prefix(stack)).find(({ value }) => value.volume === name)?.value;
   const deletion = {
     key: deletionRecords.key(stack, name),
-    value: { volume, ...(current && { copy: current }), seenBy: [...new Set(uses.map(({ app }) => app.uid))] },
+    value: {
+      volume,
+      ...(current && { copy: current }),
+      ...(database && { database }),
+      seenBy: [...new Set(uses.map(({ app }) => app.uid))],
+    },
   };
   const expired = copiesOf(view, stack, name).map((copy) =>
     copyWrite({ ...copy, generation: 0, expiresAt: timestamp(context), wasCurrent: copy.id === current?.id }),

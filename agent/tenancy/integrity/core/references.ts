@@ -1,6 +1,7 @@
 import type { Digest } from '../../../../protocol/digest.ts';
 import { imagesOf } from '../../../../protocol/extra-containers.ts';
 import { parseResolvedImage } from '../../../../protocol/image-reference.ts';
+import type { VolumeDeletion } from '../../../../protocol/schemas/storage/volume-deletion.ts';
 import type { DanglingReference } from '../../../../protocol/schemas/tenancy/dangling-reference.ts';
 import { DEFAULT_NETWORK } from '../../../../protocol/schemas/traffic/network.ts';
 import type { App } from '../../../../protocol/schemas/workloads/app.ts';
@@ -9,7 +10,7 @@ import type { Write } from '../../../foundation/catalog/core/verdict.ts';
 import { clusterRecords } from '../../../foundation/hosts/records.ts';
 import { manifestRecords } from '../../../images/registry/records.ts';
 import { mustRestore, restoreVolume, usersOf } from '../../../storage/volumes/core/deletions.ts';
-import { deletionRecords } from '../../../storage/volumes/records.ts';
+import { databaseRecords, deletionRecords } from '../../../storage/volumes/records.ts';
 import { deployedAttachments } from '../../../traffic/network/core/desired-state.ts';
 import { networkRecords } from '../../../traffic/network/records.ts';
 import { versionsInUse } from '../../../workloads/apps/core/delete-versions.ts';
@@ -41,10 +42,21 @@ export function missingRecords(view: RepairView, app: App, numbers: Iterable<num
       name === DEFAULT_NETWORK ? [] : ifMissing(view, 'network', name, networkRecords.key(name)),
     ),
     ...volumes.map(
-      ({ value }): Missing => ({ kind: 'volume', name: value.volume.name, writes: restoreVolume(view, value) }),
+      ({ value }): Missing => ({
+        kind: 'volume',
+        name: value.volume.name,
+        writes: [...restoreVolume(view, value), ...restoreDatabase(view, value)],
+      }),
     ),
     ...[...numbers].flatMap((number) => missingOfVersion(view, app, number)),
   ];
+}
+
+/** Brings back the database that was removed together with a volume. */
+function restoreDatabase(view: RepairView, { database }: VolumeDeletion): Write[] {
+  if (database === undefined) return [];
+  const key = databaseRecords.key(database.stack, database.name);
+  return view.get(key) === undefined ? [{ key, value: database }] : [];
 }
 
 function ifMissing<T extends object>(

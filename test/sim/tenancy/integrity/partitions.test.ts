@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { Command } from '../../../../protocol/schemas/commands.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
+import { onDb, withDatabase } from '../../data/databases/scenario.ts';
 import {
   begin,
   deployed,
@@ -64,21 +65,24 @@ async function heal(mesh: MemoryMesh): Promise<void> {
 describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
   const options = { ...three, seed };
 
-  it('an app that survives its deletion has its versions, files, secret, network, image and stack', () =>
+  it('an app that survives its deletion has its versions, files, secret, network, image, route and stack', () =>
     onMesh(options, async (mesh) => {
       await deployAttached(mesh);
       const image = testImage('one', MiB);
       await push(mesh, 1, image, 'team/app', '1');
       const spec = { image: 'team/app:1', env: { SIDE: 'pushed' } };
       await mesh.run(1, { kind: 'version.create', ...web, spec, resolvedImage: `team/app@${image.digest}` });
+      await mesh.run(1, { kind: 'route.put', ...web, host: 'a.test', targetPort: 80 });
       await cut(mesh);
       await deployed(mesh, 3, { kind: 'app.delete', ...web });
+      await mesh.advance(15_000);
       for (const command of deletions) await mesh.run(3, command);
       expect(await keptBy(mesh, 3, 'team')).toBeUndefined();
       await mesh.run(3, { kind: 'image.delete', repository: 'team/app', digest: image.digest });
       await deployed(mesh, 1, scaleOf('web', 3));
       await heal(mesh);
       expect(sidesOf(mesh)).toEqual(['first', 'pushed']);
+      expect(mesh.host(3).platform.ingress.routes({ stack: 'team' })).toMatchObject([{ host: 'a.test' }]);
       await deployed(mesh, 3, scaleOf('web', 5));
       await mesh.settle(pulling(mesh.host(3), 'team/app', image.digest));
     }));
@@ -203,6 +207,20 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       expect(dockerVolumes(mesh)).toHaveLength(1);
     }));
 });
+
+it(
+  'a database whose server survives its removal is a database again',
+  withDatabase(async (db, mesh) => {
+    const { host } = onlyReplica(mesh);
+    db.servers[0]?.files.set('rows', '7');
+    const remover = otherThan(mesh, host).number;
+    await cut(mesh, remover);
+    await deployed(mesh, remover, { kind: 'database.delete', ...onDb, volumes: true });
+    await deployed(mesh, host.number, { kind: 'app.restart', stack: 'team', app: 'db', cluster: 'default' });
+    await heal(mesh);
+    expect([db.record?.status, db.rows]).toEqual(['active', '7']);
+  }),
+);
 
 it.each(seeds(8))('random edits on both sides of a partition leave an app whole (seed %i)', (seed) =>
   onMesh({ ...three, seed }, async (mesh) => {

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { appRecords } from '../../../../agent/workloads/apps/records.ts';
 import { labelKeys } from '../../../../agent/workloads/runtime/labels.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
-import { begin, deployed, deployOf, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
+import { services, withBackup } from '../../data/backups/restore/scenario.ts';
+import { begin, deployed, deployOf, onEngines, onMesh, scaleOf } from '../../framework/agent-scenario.ts';
 import { stackOn } from '../../stacks/deploys/stack-scenario.ts';
 
 const two = { hosts: 2, latencyMs: 2, localImages: ['other:1'] };
@@ -23,13 +24,14 @@ async function cut(mesh: MemoryMesh): Promise<{ steward: number; other: number }
 }
 
 /** Heals the partition, and returns the images of the containers that are created afterwards. */
-async function heal(mesh: MemoryMesh): Promise<string[]> {
-  const before = new Set(containersOf(mesh).map(({ labels }) => JSON.stringify(labels)));
+async function heal(mesh: MemoryMesh, app = 'web'): Promise<string[]> {
+  const before = new Set(containersOf(mesh, app).map(({ labels }) => JSON.stringify(labels)));
   const created = new Set<string>();
   mesh.heal();
   for (let step = 0; step < 300; step++) {
     await mesh.advance(100);
-    for (const { image, labels } of containersOf(mesh)) if (!before.has(JSON.stringify(labels))) created.add(image);
+    for (const { image, labels } of containersOf(mesh, app))
+      if (!before.has(JSON.stringify(labels))) created.add(image);
   }
   const { platform } = mesh.host(1);
   expect(platform.operations().filter(({ state }) => state === 'running')).toEqual([]);
@@ -87,6 +89,34 @@ describe('after a partition heals', () => {
       await deployed(mesh, steward, scaleOf('web', 3));
       await heal(mesh);
       expect(imagesOf(mesh)).toEqual(['test:2']);
+    }));
+
+  it('a restart does not start newer code on restored data', () =>
+    withBackup(async (shop) => {
+      const { mesh, stack, first, second, steward } = shop;
+      await stack.up({ ...services, db: `image: "other:1", ${services.db}` });
+      await mesh.advance(1_000);
+      mesh.partition([steward.number], [first.number, second.number]);
+      await mesh.advance(45_000);
+      await shop.restore();
+      await begin(mesh, steward.number, { ...restart, stack: 'shop', app: 'db' });
+      expect(await heal(mesh, 'db')).toEqual([]);
+      expect([imagesOf(mesh, 'db'), shop.read()]).toEqual([['test:1'], ['saved', 'saved']]);
+    }));
+
+  it('a data path stays pinned to its host, although later deploys did not know of it', () =>
+    onMesh(two, async (mesh) => {
+      const [one, other] = [stackOn(mesh), stackOn(mesh, 'shop', 2)];
+      const db = 'restart: always, volumes: ["/srv/db:/data"]';
+      await one.up({ web: '' });
+      await cut(mesh);
+      await other.up({ db, web: '' });
+      await other.up({ web: '' });
+      await deployed(mesh, 2, deployOf('load', 3));
+      for (let count = 0; count < 5; count++) await one.up({ web: `environment: { COUNT: ${count} }` });
+      await heal(mesh);
+      await one.up({ db, web: '' });
+      expect(onEngines(mesh, 'db')).toEqual(['0@h2 v1']);
     }));
 
   it('the later deploy of a stack applies to all its apps, and the next one does what its files say', () =>

@@ -159,7 +159,7 @@ describe('deploy', () => {
     const before = world.get('apps/web/shop');
     const again = started(world, deploy(3));
     expect(again).toMatchObject({ state: 'succeeded', finishedAt: again.createdAt });
-    expect(world.get('apps/web/shop')).toEqual({ ...before, changedMs: expect.anything() });
+    expect(world.get('apps/web/shop')).toEqual({ ...(before as object), changedMs: expect.anything() });
   });
 
   it.each(['failed', 'cancelled'] as const)(
