@@ -3,7 +3,7 @@ import { formatRoute } from '../../../protocol/route-syntax.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import type { Catalog } from '../../foundation/catalog/catalog.ts';
 import type { RecordKind } from '../../foundation/catalog/core/record-kind.ts';
-import type { HasSeenAllWrites } from '../../foundation/catalog/has-seen-all-writes.ts';
+import type { CatalogServices } from '../../foundation/catalog/index.ts';
 import type { Steward } from '../../foundation/catalog/steward.ts';
 import { watchRecords } from '../../foundation/catalog/watch-records.ts';
 import type { EventRecorder } from '../../foundation/events/event-recorder.ts';
@@ -19,7 +19,7 @@ const ORPHAN_GRACE_MS = 10_000;
 /** Limit on the records written in one round. The writes trigger another round. */
 const WRITES_MAX = 256;
 
-export interface RouteMaintenanceDeps {
+export interface RouteMaintenanceDeps extends Pick<CatalogServices, 'hasSeenAllWrites'> {
   readonly catalog: Catalog;
   readonly steward: Pick<Steward, 'change'>;
   readonly table: () => RouteTable;
@@ -27,7 +27,6 @@ export interface RouteMaintenanceDeps {
   readonly controllers: Controllers;
   readonly events: Pick<EventRecorder, 'record'>;
   readonly clock: Clock;
-  readonly hasSeenAllWrites: HasSeenAllWrites;
 }
 
 /** On the steward of the routes: reports conflicts, assigns missing subdomains and ports, and deletes the routes of deleted apps. */
@@ -86,7 +85,7 @@ export function deleteOrphans<Id extends readonly unknown[]>(
   name: string,
   records: RecordKind<Partial<Pick<RouteRecord, 'stack' | 'app' | 'appUid'>>, Id>,
   keysOfApp: (key: string) => readonly string[],
-  isDeletionFinal: HasSeenAllWrites = async () => true,
+  isDeletionFinal: (signal: AbortSignal) => Promise<boolean> = async () => true,
 ): void {
   const deadlinesMs = new Map<string, number>();
   const isOrphan = (key: string): boolean => {

@@ -67,6 +67,8 @@ async function restore(run: Run, backup: StackBackup, takenAtMs: number, listedA
     (isAccepted(reply) && (await run.admin().get('getOperation', { params: { operation } }))) || reply;
   await checkResult(operation);
   if (problem && /database-unknown/.test(kindOf(problem)) && (await predatesAdoption(run, backup))) return true;
+  // With fewer than three members, a highly available database is restored as a single server.
+  if (problem && /ha\.needs-hosts/.test(kindOf(problem)) && run.members.length < 3) return true;
   // The backup may have a release that crashes.
   if (problem !== undefined && !problem.code.startsWith('container-') && !EXPECTED.test(kindOf(problem)))
     journal.fail('backups restore', kindOf(problem), `${id} of ${stack}: ${problem.detail}`);
