@@ -26,6 +26,7 @@ export const problemKinds = {
   'certificate.expiring': ['warning', 'shoal cert ls'],
   'certificate.failed': ['warning', 'shoal cert retry'],
   'controller.failing': ['warning', 'ssh {} journalctl -u shoal'],
+  'database.mismatch': ['critical', 'shoal db show {}'],
   'database.replica-missing': ['warning', 'shoal ps {}'],
   'database.writes-wait': ['critical', 'shoal ps {}'],
   'deploy.failed': ['warning', 'shoal stack history {}'],
@@ -71,11 +72,14 @@ export const problemKinds = {
   'route.failing': ['critical', 'shoal logs {}'],
   'route.no-host': ['critical', 'shoal setting set ingress --unset selector'],
   'route.skipped': ['warning', 'shoal route hosts'],
+  'stack.expiry-waiting': ['warning', 'shoal host ls'],
   'standby.degraded': ['warning', 'shoal volume show {}'],
   'standby.stale': ['warning', 'shoal volume show {}'],
+  'volume.diverged': ['warning', 'shoal volume show {}'],
   'volume.failed-over': ['warning', 'shoal volume ls {}'],
   'volume.failover-blocked': ['warning', 'shoal volume ls {}'],
   'volume.fenced': ['warning', 'shoal volume ls {}'],
+  'volume.split-brain': ['critical', 'shoal volume show {}'],
   'volume.unavailable': ['warning', 'shoal volume show {}'],
 } as const satisfies Record<string, readonly [Severity, next: string]>;
 

@@ -3,7 +3,7 @@ import { ShoalError } from '../../../protocol/errors.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { limits } from '../../../protocol/limits.ts';
 import { HostIdSchema, Name, VolumeName } from '../../../protocol/schemas/foundation/common.ts';
-import { CopyId } from '../../../protocol/schemas/storage/volume.ts';
+import { CopyId } from '../../../protocol/schemas/storage/old-copy.ts';
 import { isStaleStandby } from '../../../protocol/standby-age.ts';
 import { isReachable } from '../../foundation/hosts/core/placed-container.ts';
 import { subnetRecords } from '../../foundation/hosts/records.ts';
@@ -11,6 +11,7 @@ import { defineCall } from '../../foundation/mesh/define-call.ts';
 import { isCurrent } from '../volumes/core/copies.ts';
 import { copyRecords } from '../volumes/records.ts';
 import type { StandbysContext } from './context.ts';
+import type { Grant } from './core/lease-grants.ts';
 import { timing } from './core/timing.ts';
 
 const maxItems = limits.containersPerHost * limits.volumes;
@@ -18,7 +19,10 @@ const maxItems = limits.containersPerHost * limits.volumes;
 /** Asks a member to confirm that the sender's copies are current. It reads no disk, so a busy one cannot make a lease expire. */
 export const leaseCall = defineCall('standbys.lease', {
   request: Type.Array(Type.Object({ stack: Name, volume: VolumeName, id: CopyId }), { maxItems }),
-  response: Type.Object({ isGranted: Type.Boolean(), replaced: Type.Array(CopyId, { maxItems }) }),
+  response: Type.Object({
+    grant: Type.Enum(['granted', 'unsure', 'refused']),
+    replaced: Type.Array(CopyId, { maxItems }),
+  }),
   timeoutMs: timing.callMs,
 });
 
@@ -73,10 +77,10 @@ export class Witness {
         const replaced = claims.filter(({ stack, volume, id }) => {
           const copy = records.get(copyRecords.key(stack, volume, id));
           // The activation of a copy may not have arrived yet.
-          return copy !== undefined && (copy.generation > 0 ? !isCurrent(records, copy) : copy.expiresAt !== undefined);
+          return copy !== undefined && !['filling', 'standby'].includes(copy.state) && !isCurrent(records, copy);
         });
         return {
-          isGranted: this.#since(this.#votedMs, from) >= timing.promiseMs,
+          grant: this.#grantFor(from),
           replaced: replaced.map(({ id }) => id),
         };
       },
@@ -124,6 +128,12 @@ export class Witness {
     const isSilent =
       this.silentMs(hostId) >= timing.silenceMs && this.#since(this.#respondedMs, hostId) >= timing.tunnelSilenceMs;
     return isSilent ? 'lost' : 'undecided';
+  }
+
+  /** An earlier agent may have voted against another host until this one started. */
+  #grantFor(hostId: HostId): Grant {
+    if (this.#since(this.#votedMs, hostId) < timing.promiseMs) return 'refused';
+    return hostId !== this.#context.hostId && this.#context.uptimeMs() < timing.promiseMs ? 'unsure' : 'granted';
   }
 
   /** Returns whether a host responds through the tunnel, or undefined if this host cannot tell. */

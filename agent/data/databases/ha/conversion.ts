@@ -1,3 +1,4 @@
+import { staleReason } from '../../../../protocol/container-status.ts';
 import { ShoalError } from '../../../../protocol/errors.ts';
 import type { HostId } from '../../../../protocol/ids.ts';
 import { parseResolvedImage } from '../../../../protocol/image-reference.ts';
@@ -6,7 +7,7 @@ import type { DatabaseRecord, HighAvailability } from '../../../../protocol/sche
 import type { Container } from '../../../../protocol/schemas/foundation/host.ts';
 import type { VersionSpec } from '../../../../protocol/schemas/workloads/version.ts';
 import type { StepScope, Steps } from '../../../foundation/operations/step-scope.ts';
-import { failureOf, type StepOptions } from '../../../foundation/operations/steps.ts';
+import { failureOf, NO_TIMEOUT, type StepOptions } from '../../../foundation/operations/steps.ts';
 import { pullImage } from '../../../images/registry/image-tasks.ts';
 import { currentCopy } from '../../../storage/volumes/core/copies.ts';
 import {
@@ -19,16 +20,17 @@ import {
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { latestVersion, readVersion } from '../../../workloads/apps/core/versions.ts';
 import { localContext } from '../../../workloads/apps/local-decisions.ts';
-import { type DatabaseId, databaseWrite, deployedVersionOf, fullNameOf } from '../core/databases.ts';
+import { type DatabaseId, deployedVersionOf, describeDatabase, fullNameOf } from '../core/databases.ts';
 import type { DatabasesDeps } from '../deps.ts';
+import { hasFirstEveryCommit } from './core/first-copy.ts';
 import { holderOf, type Survivor, takeData } from './core/replicas.ts';
 import { asReplicated, asSingleServer } from './core/specs.ts';
 import { LEAVE_CLUSTER, replicaCommand } from './scripts.ts';
+import { watchFirstCopy } from './watch-first-copy.ts';
 
 const DAY_MS = 86_400_000;
 /** The certificate never leaves the replicas, and its expiry would stop the database. */
 const CERTIFICATE_MS = 36_500 * DAY_MS;
-const PRIMARY_WAIT_MS = 300_000;
 const FAILOVER_WAIT_MS = 45_000;
 const OUTPUT_LENGTH = 1_024;
 /**
@@ -94,7 +96,7 @@ export const replicatedDeployOf = (spec: VersionSpec, record: DatabaseRecord, ha
     rollout: { healthyDeadlineMs: DAY_MS },
   }) as const;
 
-async function deleteVolumes(step: StepScope, stack: string, volumes: readonly string[]): Promise<void> {
+export async function deleteVolumes(step: StepScope, stack: string, volumes: readonly string[]): Promise<void> {
   for (const volume of volumes) await step.run({ kind: 'volume.delete', stack, volume }, { key: volume });
 }
 
@@ -120,21 +122,17 @@ export async function toReplicated(
   });
   await steps.step(`stop ${name}`, async (step) => {
     const { record, version } = currentOf(deps, id, number);
-    await step.write(() => [databaseWrite({ ...record, image: asSingleServer(version.spec, record).image, ha })]);
+    const { image } = asSingleServer(version.spec, record);
+    await step.write(() => describeDatabase(deps.records, { ...record, image, ha }));
     await step.run({ kind: 'app.undeploy', ...onApp(id) });
     await deleteVolumes(step, stack, haVolumesOf(deps.records, record));
   });
   await steps.step(`start-replicas ${name}`, async (step) => {
     const { record, version, extras } = currentOf(deps, id, number);
     const deploy = await step.send({ ...replicatedDeployOf(version.spec, record, ha), ...extras });
-    const has = (role: 'primary' | 'sync') => holderOf(containersOf(deps, id), role) !== undefined;
-    let seenMs = deps.clock.monotonicMs();
-    await step.join(deploy, () => {
-      if (has('primary')) seenMs = deps.clock.monotonicMs();
-      if (deps.clock.monotonicMs() - seenMs > PRIMARY_WAIT_MS)
-        throw new ShoalError('timeout', msg('ha.not-started', { database: fullNameOf(id) }));
-    });
-    await step.wait(msg('ha.waiting-for-standby'), () => has('primary') && has('sync'));
+    const isWritable = watchFirstCopy(deps, step, id);
+    await step.join(deploy, isWritable);
+    await step.wait(msg('ha.waiting-for-standby'), isWritable, NO_TIMEOUT);
   });
 }
 
@@ -162,15 +160,26 @@ async function chooseSurvivor(
   const positions = await Promise.all(
     containersOf(deps, id).map(async (container) => {
       const text = await outputOf(deps, step, container, replicaCommand('position')).catch(() => '');
-      return { replica: container.replica, text };
+      return { replica: container.replica, text, isReporting: staleReason(container) === undefined };
     }),
   );
+  const hasFailedOver = currentOf(deps, id).record.ha?.primary !== undefined;
+  if (mode === 'first' && hasFirstEveryCommit(positions, hasFailedOver)) return { replica: 0, isComplete: true };
   const [newest] = positions
     .filter(({ text }) => /^\d+ \d+$/.test(text))
     .sort((a, b) => b.text.localeCompare(a.text, 'en', { numeric: true }) || a.replica - b.replica);
   if (newest === undefined && mode === 'newest') throw new ShoalError('conflict', msg('ha.no-data', { database }));
   const empty = positions.filter(({ text }) => text === 'empty');
   return { replica: newest?.replica ?? 0, isComplete: newest !== undefined && empty.length === HA_REPLICAS - 1 };
+}
+
+/** Waits for a single server that has the data of a replica, and makes it writable. */
+export async function leaveCluster(deps: DatabasesDeps, step: StepScope, id: DatabaseId): Promise<void> {
+  const { volume } = currentOf(deps, id).record;
+  const isServer = ({ ready, hostId }: Container) =>
+    ready && hostId === currentCopy(deps.records, id.stack, volume)?.hostId;
+  const what = msg('databases.waiting-for-server', { database: fullNameOf(id) });
+  await outputOf(deps, step, await step.wait(what, () => containersOf(deps, id).find(isServer)), LEAVE_CLUSTER);
 }
 
 /** Replaces the replicas with one server on the primary's data. It cannot be undone, but it can be run again after a failure. */
@@ -192,11 +201,9 @@ export async function toSingleServer(
   });
   const stop = async (step: StepScope, survivor: Survivor) => {
     await step.run({ kind: 'app.undeploy', ...onApp(id) });
-    const { ha: _, ...record } = currentOf(deps, id).record;
-    await step.write(() => [
-      databaseWrite(record),
-      ...takeData(records, record, survivor, localContext(deps, step.actor)),
-    ]);
+    const { record } = currentOf(deps, id);
+    // A repeated step must not take the data twice.
+    if (record.ha) await step.write(() => takeData(records, record, survivor, localContext(deps, step.actor)));
     // Otherwise its etcd volume would tie replica 0 to its old host, which may be down.
     await deleteVolumes(step, stack, [etcdVolumeOf(record)]);
   };
@@ -204,10 +211,7 @@ export async function toSingleServer(
     const { record, version, extras } = currentOf(deps, id, chosen?.number);
     const spec = asSingleServer(version.spec, record);
     await step.run({ kind: 'app.deploy', ...onApp(id), replicas: 1, spec, ...chosen?.base, ...extras });
-    const isServer = ({ ready, hostId }: Container) =>
-      ready && hostId === currentCopy(records, stack, record.volume)?.hostId;
-    const what = msg('databases.waiting-for-server', { database: fullNameOf(id) });
-    await outputOf(deps, step, await step.wait(what, () => containersOf(deps, id).find(isServer)), LEAVE_CLUSTER);
+    await leaveCluster(deps, step, id);
   };
   if (chosen !== undefined) {
     await steps.step(`stop-replicas ${name}`, (step) => stop(step, chosen), persistent);
@@ -215,17 +219,9 @@ export async function toSingleServer(
   }
   await steps.step('delete-replicas', async (step) => {
     const { record } = currentOf(deps, id);
-    const all = chosen ? haVolumesOf(records, record) : [];
-    const kept = chosen?.isComplete ? [] : all.filter((volume) => volume.startsWith(`${record.volume}@`));
-    if (kept.length > 0)
-      step.note(
-        msg('ha.may-have-lost', { replica: chosen?.replica ?? 0, volumes: kept, volume: `${stack}/${record.volume}` }),
-      );
-    await deleteVolumes(
-      step,
-      stack,
-      all.filter((volume) => !kept.includes(volume)),
-    );
+    const volume = `${stack}/${record.volume}`;
+    if (chosen?.isComplete === false) step.note(msg('ha.may-have-lost', { replica: chosen.replica, volume }));
+    await deleteVolumes(step, stack, chosen ? haVolumesOf(records, record) : []);
     await step.run({ kind: 'secret.delete', stack, secret: haSecretOf(name) });
   });
 }

@@ -4,7 +4,7 @@ import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { DeployRecord } from '../../../../protocol/schemas/stacks/deploy.ts';
 import type { StackPart } from '../../../../protocol/schemas/stacks/stack.ts';
 import { isStackOperation, type StackInput } from '../../../../protocol/schemas/stacks/stack-operation.ts';
-import type { DeployState } from '../../../../protocol/schemas/workloads/stack.ts';
+import type { DeployState, StackRecord } from '../../../../protocol/schemas/workloads/stack.ts';
 import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import { overlay } from '../../../foundation/catalog/core/overlay.ts';
 import {
@@ -60,7 +60,7 @@ export function deployStateWrite(
   deploys: DeployState,
   nowMs?: number,
   history = storedDeploysOf(view, stack),
-): Write {
+): Write & { readonly value: StackRecord } {
   const record = readStack(view, stack) ?? newStack(view, stack, deploys.createdAt);
   const value = withHistory(markChanged({ ...record, deploys }, 'deploysMs', nowMs), history);
   return { key: stackRecords.key(stack), value };
@@ -148,10 +148,11 @@ export function deployStack(
     key: chunkRecords.key(stack, operation.id, index),
     value,
   }));
+  const write = deployStateWrite(view, stack, deployState, context.nowMs, historyWith(view, command, operation));
   return accepted(operation, [
     ...chunks,
     ...pushesReplacedBy(view, command, context.nowMs),
-    deployStateWrite(view, stack, deployState, context.nowMs, historyWith(view, command, operation)),
+    ttlMs === undefined ? write : { ...write, value: markChanged(write.value, 'expiryMs', context.nowMs) },
     ...started.writes,
   ]);
 }
@@ -245,13 +246,11 @@ export function deleteStack(command: CommandOf<'stack.delete'>, view: CatalogVie
 }
 
 /** Returns the time that a stack has left in the bin. Steps of the clock since its removal do not count. */
-export const timeInBinMs = (
-  { removedAt }: { readonly removedAt: string },
-  nowSinceMs: (start: string) => number,
-): number => Date.parse(removedAt) + limits.stackBinMs - nowSinceMs(removedAt);
+const timeInBinMs = ({ removedAt }: { readonly removedAt: string }, nowSinceMs: (start: string) => number): number =>
+  Date.parse(removedAt) + limits.stackBinMs - nowSinceMs(removedAt);
 
 /** Returns the time until a stack expires, or NaN if it never does. Steps of the clock since its last operation do not count. */
-export const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: (start: string) => number): number =>
+const timeToLiveMs = (view: CatalogView, stack: DeployState, nowSinceMs: (start: string) => number): number =>
   Date.parse(stack.expiresAt ?? '') - nowSinceMs((readOperation(view, stack.operationId) ?? stack).createdAt);
 
 /** Returns the time until a timer removes a stack, which is negative if that is overdue. It is infinite without a timer, and during a removal. */
@@ -263,6 +262,12 @@ export function timeToExpiryMs(view: CatalogView, stack: string, nowSinceMs: (st
     stop?.bin ? timeInBinMs(stop.bin, nowSinceMs) : Infinity,
   );
 }
+
+/**
+ * Checks whether a stack expires only when the writes of all members are known. A user may have cancelled its time to live, or undeleted
+ * it, through a member that is cut off. Forks and previews do not wait, because they are made to be thrown away.
+ */
+export const waitsForAllMembers = ({ fork, preview }: StackRecord): boolean => (fork ?? preview) === undefined;
 
 /** Checks whether its stack refers to an operation, and whether the change set of a deploy is here. */
 export function isCurrent(view: CatalogView, { id, kind, stack }: StackRun): boolean {
