@@ -157,7 +157,7 @@ const StandbyCopy = copyIn('standby', {
 export type StandbyCopy = Type.Static<typeof StandbyCopy>;
 
 /** Containers may have written to it. The active copy with the highest generation is current. */
-const ActiveCopy = copyIn('active', {
+export const ActiveCopy = copyIn('active', {
   generation: Type.Integer({ minimum: 1 }),
   /** True while there is nothing to keep: the copy is empty, and is for an image's `VOLUME` or an app that has not started. */
   isDisposable: Type.Optional(Type.Boolean()),
@@ -191,15 +191,6 @@ const DeletedCopy = copyIn('deleted', {
 /** One Docker volume that holds, or held, the data of a volume. */
 export const VolumeCopy = Type.Union([FillingCopy, StandbyCopy, ActiveCopy, RetiredCopy, DeletedCopy]);
 export type VolumeCopy = Type.Static<typeof VolumeCopy>;
-
-/** A deleted volume and its current copy, as they were before the deletion. */
-export const VolumeDeletion = Type.Object({
-  volume: VolumeRecord,
-  copy: Type.Optional(ActiveCopy),
-  /** The uids of the apps that began to use the name after they saw the deletion, and therefore expect a new volume. */
-  seenBy: Type.Array(Type.String({ maxLength: 64 }), { maxItems: limits.appsPerStack }),
-});
-export type VolumeDeletion = Type.Static<typeof VolumeDeletion>;
 
 const StandbyStatus = Type.Object({
   state: Type.Union([Type.Literal('pending'), Type.Literal('current'), Type.Literal('stale')], {

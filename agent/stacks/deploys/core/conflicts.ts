@@ -46,6 +46,19 @@ function merge(view: CatalogView, kept: StackRecord, lost: StackRecord, nowMs: n
   return withHistory(merged, history);
 }
 
+/** Keeps the pins of both sides, because a data path has its data on that host, even if the deploy that pinned it has lost. */
+function keepPins(view: CatalogView, merged: StackRecord, sides: readonly StackRecord[]): StackRecord {
+  const { name, deploys } = merged;
+  if (deploys === undefined) return merged;
+  // A removal, which may give up the pins, deletes the content of all deploys.
+  const missing = sides
+    .flatMap((side) => (hasContent(view, name, side.deploys) ? Object.entries(side.deploys?.inventory.pins ?? {}) : []))
+    .filter(([path]) => !Object.hasOwn(deploys.inventory.pins, path));
+  if (missing.length === 0) return merged;
+  const pins = { ...deploys.inventory.pins, ...Object.fromEntries(missing) };
+  return { ...merged, deploys: { ...deploys, inventory: { ...deploys.inventory, pins } } };
+}
+
 /**
  * Keeps the time to live that a user chose later. A deploy without `--ttl` only carries the old one along, so it must not undo
  * a `--ttl none` on the other side. A stack that has none gets none, because it may have been removed with the wish to keep its data.
@@ -92,7 +105,8 @@ export function settleConflict(
 ): Write[] {
   const [key, kept] = [stackRecords.key(stack), readStack(view, stack)];
   for (const { value: lost } of view.list(historyOf(key))) {
-    const merged = kept && keepRename(keepExpiry(merge(view, kept, lost, nowMs), kept, lost), kept, lost);
+    const settled = kept && keepRename(keepExpiry(merge(view, kept, lost, nowMs), kept, lost), kept, lost);
+    const merged = settled && kept && keepPins(view, settled, [kept, lost]);
     const orphans = [kept, lost]
       .flatMap((each) => ifRunning(view, each?.deploys) ?? [])
       .filter(({ id }) => id !== merged?.deploys?.operationId);
