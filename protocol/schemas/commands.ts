@@ -32,7 +32,6 @@ import { buildWebhookCommands } from './stacks/build-trigger.ts';
 import { gitStackCommands } from './stacks/git-stack.ts';
 import { stackCommands } from './stacks/stack.ts';
 import { seedCommands } from './storage/seed.ts';
-import { standbyCommands } from './storage/standby.ts';
 import { volumeCommands } from './storage/volume.ts';
 import { quotaCommands } from './tenancy/quota.ts';
 import { teamCommands } from './tenancy/team-requests.ts';
@@ -101,7 +100,6 @@ export const Command = Type.Union([
   ...gitStackCommands,
   ...stackCommands,
   ...seedCommands,
-  ...standbyCommands,
   ...volumeCommands,
   ...quotaCommands,
   ...teamCommands,

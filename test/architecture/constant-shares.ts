@@ -135,7 +135,7 @@ export const notShared = {
     terminal/shell-session:INPUTS_MAX volumes/helper-containers:CONNECTIONS_MAX
     backups/last-with-data:KEPT_MAX volumes/local-point-in-time:LIVE_PASSES_MAX
     backups/tar-index:INDEX_BYTES_MAX metrics/paths:ROUTE_PATHS_MAX metrics/ring-file:UNWRITTEN_POINTS_MAX metrics/ring-file:WAITING_MAX
-    standbys/copy-writes:RETIRED_MAX
+    standbys/succession:RETIRED_MAX databases/databases:OLD_COPIES_MAX
     volumes/worker-calls:WRITES_PER_MINUTE_MAX
     volumes/move-source:LIVE_PASSES_MAX volumes/volume-steps:PERFORMERS_MAX volumes/rsync-volume-files:BUFFERED_BYTES_MAX volumes/transfer-client:ADDRESSES_MAX`,
 };

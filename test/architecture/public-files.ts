@@ -27,7 +27,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'traffic/certificates': 'signer certificate-source challenge-dns-zones core/names pem',
   daemon: 'main',
   'data/databases':
-    'core/databases core/specs core/postgres-session core/saved-server passwords/core/rotation ha/core/single-servers ha/core/replicas with-pinned-image byte-streams server-of container-tasks',
+    'core/databases core/specs core/postgres-session core/saved-server passwords/core/rotation ha/core/single-servers ha/core/replicas with-pinned-image byte-streams server-of container-tasks watch-databases',
   'foundation/docker': `core/engine-usage brief-pauses directory-volume engine engine-fake dockerode/docker-engine dockerode/errors dockerode/json-lines dockerode/pull-progress
     dockerode/subpaths`,
   'foundation/events': 'event-recorder',
@@ -84,7 +84,7 @@ export const publicFiles: Readonly<Record<string, string>> = {
   'tenancy/teams': 'core/acquire-name core/check-fork core/names',
   'storage/volumes': `core/volumes core/database-owners plugin-options point-in-time volume-files volume-files-fake volume-task core/copies core/deletions core/locations core/mounts core/sharing
     choose-host volume-calls core/left-behind core/standby-copies core/start-operation core/operations volume-steps volume-tasks
-    core/expired-copies rsync/host-programs data-host core/plugins core/related-apps core/worker-volumes
+    core/copy-writes core/old-copies rsync/host-programs data-host core/plugins core/related-apps core/worker-volumes
     workers/relayed-transfers workers/serve-steps workers/step-client workers/step-server workers/steps`,
 };
 

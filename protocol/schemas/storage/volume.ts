@@ -286,6 +286,7 @@ export const volumeCommands = [
   command('volume.delete', volume),
   command('volume.move', { ...volume, toHostId: HostIdSchema, drainId: Type.Optional(OperationIdSchema) }),
   command('volume.reset', { ...volume, toHostId: HostIdSchema }),
+  command('volume.failover', volume),
   command('volume.switch', { ...volume, copy: CopyId }),
   command('volume-copy.delete', { ...volume, copy: CopyId }),
   command('volume-copy.convert', { ...volume, copy: CopyId, name: AppName }),

@@ -10,6 +10,7 @@ const exempt: Record<string, string> = {
   apps: 'Users edit an app and use its name again, so the later of a deletion and a deploy wins',
   'deleted/apps': 'It is written once',
   secrets: 'A deletion is undone if an app turns out to use the secret',
+  volumecopies: 'The deletion of a volume can be undone. `changeCopies` has its own rules for merges',
   machinepools: 'Users edit a pool and use its name again',
   drills: 'It lists the results of operations that have ended',
   deliveries: 'It is the current state of a channel, and never ends',

@@ -137,6 +137,7 @@ export const sampleCommands: readonly AnyCommand[] = [
   { kind: 'volume.delete', stack: 'shop', volume: 'data' },
   { kind: 'volume.move', stack: 'shop', volume: 'data', toHostId: hostId },
   { kind: 'volume.failover', stack: 'shop', volume: 'data' },
+  { kind: 'volume.switch', stack: 'shop', volume: 'data', copy: '0'.repeat(26) },
   { kind: 'volume-copy.delete', stack: 'shop', volume: 'data', copy: '0'.repeat(26) },
   { kind: 'volume-copy.convert', stack: 'shop', volume: 'data', copy: '0'.repeat(26), name: 'old' },
   { kind: 'volume.reset', stack: 'shop', volume: 'data', toHostId: hostId },
