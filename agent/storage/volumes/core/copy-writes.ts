@@ -161,7 +161,7 @@ const unconfirmed = ({ confirmedFor: _, ...copy }: ActiveCopy): ActiveCopy => co
 function observed(copy: VolumeCopy, observation: Observation): VolumeCopy {
   const { isDisposable: _disposable, keptSince: _kept, hadWriter: _writer, ...ofStandby } = observation;
   const { standbyProblem: _problem, staleStandbyAt: _stale, ...facts } = ofStandby;
-  if (copy.state === 'active') return changed(copy, observation);
+  if (copy.state === 'active') return changed<ActiveCopy>(copy, observation);
   return copy.state === 'standby'
     ? changed<StandbyCopy>(copy, ofStandby)
     : (changed<CopyFacts>(copy, facts) as VolumeCopy);
