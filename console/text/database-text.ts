@@ -50,7 +50,7 @@ const en = {
   dumpBroken: 'The dump broke off, so nothing was saved. Try again.',
   import: 'Import dump',
   importHint:
-    'Replaces all data. The dump is loaded into a new volume, and the database switches to it only if that works. The old volume is kept. Leave this page open until the upload has ended. If the dump has several databases, the next page asks which one the links should use.',
+    'Replaces all data. The dump is loaded into a second server, and the database switches to the new data only if that works. The old data is kept as an old copy. Leave this page open until the upload has ended. If the dump has several databases, the next page asks which one the links should use.',
   fileHint: 'It may be compressed. For a directory of pg_dump, choose a tar file of it: tar -cf dump.tar DIRECTORY',
   chooseDatabase: 'Which database should the links use?',
   useDatabase: 'Use {name}',
@@ -59,7 +59,7 @@ const en = {
   file: 'Dump file',
   upgrade: 'Upgrade',
   upgradeHint:
-    'Copies the data into a new volume by dump and import, and keeps the old one. Clients cannot connect meanwhile. After a failure, version {version} serves again.',
+    'Copies the data into a new server by dump and import, and keeps the old data as an old copy. Clients cannot connect meanwhile. After a failure, version {version} serves again.',
   newVersion: 'New major version',
   remove: 'Remove database',
   removeHint: 'Stops the database and removes its app. Its data and its password are kept, unless you delete them too.',
@@ -131,14 +131,15 @@ const zh: typeof en = {
   dumpBroken: '转储中断，因此没有保存任何内容。请重试。',
   import: '导入转储',
   importHint:
-    '替换全部数据。转储会加载到新卷中，只有加载成功后数据库才会切换过去。旧卷会保留。上传结束前请不要关闭此页面。如果转储包含多个数据库，下一页会询问链接应使用哪一个。',
+    '替换全部数据。转储会加载到另一台服务器中，只有加载成功后数据库才会切换到新数据。旧数据会作为旧拷贝保留。上传结束前请不要关闭此页面。如果转储包含多个数据库，下一页会询问链接应使用哪一个。',
   fileHint: '可以是压缩文件。对于 pg_dump 的目录，请选择它的 tar 文件：tar -cf dump.tar DIRECTORY',
   chooseDatabase: '链接应使用哪个数据库？',
   useDatabase: '使用 {name}',
   useDatabaseHint: '连接字符串将指向 {name}。如果它因此改变，已链接的应用会重启。其他数据库也会一并导入。',
   file: '转储文件',
   upgrade: '升级',
-  upgradeHint: '通过转储和导入将数据复制到新卷，并保留旧卷。期间客户端无法连接。如果失败，版本 {version} 会恢复服务。',
+  upgradeHint:
+    '通过转储和导入将数据复制到新的服务器，并把旧数据作为旧拷贝保留。期间客户端无法连接。如果失败，版本 {version} 会恢复服务。',
   newVersion: '新的主版本',
   remove: '移除数据库',
   removeHint: '停止数据库并移除其应用。除非一并删除，否则数据和密码会保留。',

@@ -138,7 +138,7 @@ export const databaseRoutes = defineRoutes<DatabasesPlatform>('databases', (api,
     needs: ['database.upgrade', 'stack'],
     summary: 'Move a database to a new major version',
     description:
-      'Copies the data into a new volume by dump and import, and keeps the old one. Clients cannot connect meanwhile, ' +
+      'Copies the data into a new server by dump and import, and keeps the old data as an old copy. Clients cannot connect meanwhile, ' +
       'so no write is lost. After a failure, the old version serves again.',
     params,
     body: DatabaseUpgradeRequest,

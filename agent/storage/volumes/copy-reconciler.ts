@@ -261,15 +261,14 @@ export class CopyReconciler {
   async #recordUsage(copy: VolumeCopy, { sizeBytes, writtenAtMs }: VolumeUsage): Promise<void> {
     const { clock, records } = this.#context;
     const hasOtherSize = Math.abs(sizeBytes - (copy.sizeBytes ?? -1)) > sizeBytes * SIZE_STEP;
+    if (writtenAtMs === undefined || secondHistoriesOf(records, copy.stack, copy.volume).length === 0)
+      return hasOtherSize ? this.#copies.observe(copy, { sizeBytes }) : undefined;
     // A container can give its files any time.
-    const nowMs = writtenAtMs === undefined ? undefined : Math.max(0, Math.min(writtenAtMs, clock.nowMs()));
+    const atMs = Math.max(0, Math.min(writtenAtMs, clock.nowMs()));
     const stepMs = isCurrent(records, copy) ? WRITTEN_STEP_MS : 1;
-    const hasOtherTime =
-      nowMs !== undefined &&
-      !(Math.abs(nowMs - Date.parse(copy.writtenAt ?? '')) < stepMs) &&
-      secondHistoriesOf(records, copy.stack, copy.volume).length > 0;
+    const hasOtherTime = copy.writtenAt === undefined || Math.abs(atMs - Date.parse(copy.writtenAt)) >= stepMs;
     if (hasOtherSize || hasOtherTime)
-      await this.#copies.observe(copy, { sizeBytes, ...(hasOtherTime && { writtenAt: timestamp({ nowMs }) }) });
+      await this.#copies.observe(copy, { sizeBytes, writtenAt: timestamp({ nowMs: atMs }) });
   }
 }
 

@@ -28,7 +28,7 @@ export function addDumpCommands(db: Command, handle: Handle): void {
   handle(dump, dumpDatabase);
   const load = db
     .command('import')
-    .description('Replace all data of a database with a dump, and keep the old volume')
+    .description('Replace all data of a database with a dump, and keep the old data')
     .argument('<stack/database>')
     .argument('<file>', "A dump, which may be compressed or a directory, or '-' for standard input")
     .option(
@@ -92,7 +92,7 @@ async function importDump(
     await api.call('importDatabase', { params, body: { operationId: operation, databaseName } });
     await watchOperation(session, operation);
   }
-  session.info(`the old volume is kept; shoal db show ${text} lists it`);
+  session.info(`the old data is kept as an old copy; shoal db show ${text} lists it`);
 }
 
 /** Returns undefined without a terminal, or after an empty answer. */

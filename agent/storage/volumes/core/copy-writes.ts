@@ -209,7 +209,7 @@ function activated(
 function reused(copy: VolumeCopy, as: Omit<CopyRef, 'stack'>): CopyFacts {
   const { stack, hostId, hostName, dockerName, isAdopted, isFromHost, directory, sizeBytes, isMissing } = copy;
   const place = { stack, hostId, hostName, dockerName, ...withoutUndefined({ isAdopted, isFromHost, directory }) };
-  const database: DatabaseContents | undefined = as.volume === copy.volume ? copy.database : undefined;
+  const database = as.volume === copy.volume ? copy.database : undefined;
   return { ...place, ...as, labelId: labelOf(copy), ...withoutUndefined({ sizeBytes, isMissing, database }) };
 }
 
@@ -221,6 +221,8 @@ const retired = (copy: VolumeCopy, expiresAt: string | undefined): VolumeCopy =>
 
 /** A copy that its host has already removed comes back as missing, so that replicas wait instead of starting empty. */
 function undeleted(view: CatalogView, stored: VolumeCopy | undefined, copy: ActiveCopy): Write[] {
+  // The deletion of the copy can arrive after that of its volume, and must lose then too.
+  if (stored?.state === 'active') return [ordinary(unconfirmed(stored))];
   if (stored !== undefined) return stored.state === 'deleted' ? [ordinary(unconfirmed(copy))] : [];
   return currentCopy(view, copy.stack, copy.volume) ? [] : [ordinary({ ...unconfirmed(copy), isMissing: true })];
 }

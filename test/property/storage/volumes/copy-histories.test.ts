@@ -222,5 +222,5 @@ it('keeps every row that no user has deleted and no host has given up, however t
       expect(holders.some(isServedOrNamed)).toBe(true);
     }
   });
-  fc.assert(property, { numRuns: Number(process.env.RUNS ?? 600) });
+  fc.assert(property, { numRuns: 600 });
 });
