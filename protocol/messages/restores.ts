@@ -38,8 +38,12 @@ export const restores = {
     'The current data could not be backed up. {reason} To restore without that backup, add --no-undo.',
   'restores.switched': 'All volumes have the restored data.',
   'restores.undo': 'To undo the restore, run: shoal restore {stack} --backup {backup}{flags}',
+  'restores.undo-without-data':
+    'No volume was backed up first. To undo the restore of the apps and settings, run: shoal restore {stack} --backup {backup}{flags}',
   'restores.no-undo':
     'The current data of these volumes is not backed up first, so their restore cannot be undone: {names}.',
+  'restores.second-history':
+    'The host of these volumes is unreachable: {names}. If it returns, its data is kept as an old copy, and `shoal volume switch` goes back to it.',
   'restores.not-healthy':
     'These apps are not healthy on the restored data: {apps}. Check their output with shoal logs.',
   'restores.latest-lacks-data':

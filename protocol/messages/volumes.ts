@@ -97,6 +97,7 @@ export const volumes = {
   'volumes.history-was-absent': 'it was replaced without {host}',
   'volumes.history-unmeasured': 'on {host}',
   'volumes.history': 'on {host}, last written at {at}',
+  'volumes.history-in-use': 'on {host}, last written at {at} or later',
   'volumes.second-history':
     'Volume "{volume}" has two histories. Its apps use the copy {current}. The old copy {id}, {other}, may have writes that they lack, because {cause}. Both are kept. To use the old copy instead, run `shoal volume switch {volume} --to {id}`. To look at it, run `{look}`. To delete it, run `shoal volume rm {volume} --old-copy {id}`.',
   'volumes.server-does-not-fit':
@@ -148,6 +149,8 @@ export const volumes = {
   'volumes.event-reset': 'an empty volume was requested in place of {volume}',
   'volumes.event-copy-converted': 'old copy {id} of volume {volume} became the volume {name}',
   'volumes.event-copy-deleted': 'old copy {id} of volume {volume} was deleted',
+  'volumes.event-copy-kept':
+    'old copy {id} of volume {volume} is kept, because {host} wrote to it after it was deleted',
   'volumes.event-switch': 'a switch of volume {volume} to its old copy {id} was requested',
   'volumes.event-move': 'a move of volume {volume} to {host} was requested',
   'volumes.event-found': 'a copy of volume {volume} was found on {host}, which has joined again',

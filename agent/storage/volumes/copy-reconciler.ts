@@ -16,6 +16,7 @@ import {
   type CopyRef,
   copiesOf,
   copyKey,
+  currentCopy,
   generationOf,
   isActive,
   isCurrent,
@@ -63,8 +64,8 @@ export class CopyReconciler {
   readonly #reserved = new Map<string, { readonly containerId: ContainerId; readonly atMs: number }>();
   /** The disposable copies on which a container has been ready, even if only between two checks. */
   readonly #started = new Set<string>();
-  /** The second histories that this agent has measured. */
-  readonly #examined = new Set<string>();
+  /** For each copy, the second histories that its volume had when it was last measured. */
+  readonly #measuredFor = new Map<string, string>();
 
   constructor(context: VolumesContext, copies: LocalCopies, copyRecorder: CopyRecorder) {
     this.#context = context;
@@ -101,7 +102,7 @@ export class CopyReconciler {
         copy.hostId === hostId ? this.#reconcile(copy, signal) : this.#reclaim(copy, signal),
       ),
       forget: (key) => {
-        for (const byId of [this.#dueMs, this.#reserved, this.#started, this.#examined])
+        for (const byId of [this.#dueMs, this.#reserved, this.#started, this.#measuredFor])
           byId.delete(key.split('/')[3] ?? '');
       },
     });
@@ -155,20 +156,32 @@ export class CopyReconciler {
       const fate = isCurrent(records, copy) ? 'kept' : await this.#copyRecorder.fateOf(copy, isDiskShort);
       if (fate === 'undecided') return POLL;
       if (fate === 'taken-over') return this.#copyRecorder.forget(copy);
-      if (fate === 'expired') await this.#expire(copy, signal);
-      else if (generationOf(copy) > 0) await this.#keep(copy, signal);
+      if (fate === 'expired') return this.#expire(copy, signal);
+      if (generationOf(copy) > 0) await this.#keep(copy, signal);
       const isChanging = isActive(copy) && (copy.isDisposable || copy.confirmedFor) && !isSecondHistory(records, copy);
       return isChanging ? POLL : { requeueAfterMs: EXPIRY_CHECK_MS };
     });
   }
 
-  async #expire(copy: VolumeCopy, signal: AbortSignal): Promise<void> {
+  async #expire(copy: VolumeCopy, signal: AbortSignal): Promise<Result> {
     const { log, recordCleanup } = this.#context;
     await this.#removeContainers(copy, true, signal);
+    if (await this.#hasWriter(copy, signal)) return POLL;
+    if (await this.#isWrittenSinceDeletion(copy, signal)) return this.#copyRecorder.keepHistory(copy);
     await this.#delete(copy, signal);
     const volume = `${copy.stack}/${copy.volume}`;
     log.info({ volume, dockerName: copy.dockerName }, 'deleted an expired copy of a volume');
     if (copy.state === 'filling') recordCleanup([msg('runtime.removed-unfinished-copy', { volume })]);
+  }
+
+  /** The user who deleted a second history while this host was cut off cannot have meant the writes that it took afterwards. */
+  async #isWrittenSinceDeletion(copy: VolumeCopy, signal: AbortSignal): Promise<boolean> {
+    const { records, volumeFiles, clock } = this.#context;
+    const history = copy.state === 'deleted' && currentCopy(records, copy.stack, copy.volume) && copy.history;
+    if (!history || !(await this.#copies.exists(copy, signal))) return false;
+    const { writtenAtMs = 0 } = await volumeFiles.measure(copy.dockerName, signal);
+    // A file from the future would undo every deletion.
+    return writtenAtMs > Date.parse(history.deletedAt) && writtenAtMs <= clock.nowMs();
   }
 
   /** Takes containers off a copy that was replaced, and records what has become of it. */
@@ -242,33 +255,38 @@ export class CopyReconciler {
     const { clock, records, volumeFiles, hostId } = this.#context;
     const isHistory = isSecondHistory(records, copy);
     if (copy.hostId !== hostId || !(isHistory || this.#isKept(copy))) return;
-    if (isHistory && this.#examined.has(copy.id)) return;
+    // Users compare the last writes of all histories, so a new one does not wait for the next measurement.
+    const histories = secondHistoriesOf(records, copy.stack, copy.volume)
+      .map((each) => `${each.id} ${each.hadWriter}`)
+      .join();
+    const isNews = histories !== '' && histories !== this.#measuredFor.get(copy.id);
+    if (isHistory && !isNews) return;
     if (isHistory && (await this.#hasWriter(copy, signal))) return POLL;
     const [startMs, dueMs = 0] = [clock.monotonicMs(), this.#dueMs.get(copy.id)];
-    if (startMs < dueMs && !isHistory) return { requeueAfterMs: dueMs - startMs };
+    if (startMs < dueMs && !isNews) return { requeueAfterMs: dueMs - startMs };
     this.#dueMs.set(copy.id, startMs + CHECK_MS);
     const isMissing = !(await this.#copies.exists(copy, signal));
     if (isMissing !== (copy.isMissing ?? false)) await this.#copies.observe(copy, { isMissing });
     if (!isMissing) {
       const usage = await volumeFiles.measure(copy.dockerName, signal);
       this.#dueMs.set(copy.id, startMs + Math.max(CHECK_MS, MEASURE_SHARE * (clock.monotonicMs() - startMs)));
-      await this.#recordUsage(copy, usage);
+      await this.#recordUsage(copy, usage, isNews);
     }
-    if (isHistory) this.#examined.add(copy.id);
+    this.#measuredFor.set(copy.id, histories);
     return { requeueAfterMs: CHECK_MS };
   }
 
-  async #recordUsage(copy: VolumeCopy, { sizeBytes, writtenAtMs }: VolumeUsage): Promise<void> {
+  async #recordUsage(copy: VolumeCopy, { sizeBytes, writtenAtMs }: VolumeUsage, isNews: boolean): Promise<void> {
     const { clock, records } = this.#context;
-    const hasOtherSize = Math.abs(sizeBytes - (copy.sizeBytes ?? -1)) > sizeBytes * SIZE_STEP;
-    if (writtenAtMs === undefined || secondHistoriesOf(records, copy.stack, copy.volume).length === 0)
-      return hasOtherSize ? this.#copies.observe(copy, { sizeBytes }) : undefined;
     // A container can give its files any time.
-    const atMs = Math.max(0, Math.min(writtenAtMs, clock.nowMs()));
-    const stepMs = isCurrent(records, copy) ? WRITTEN_STEP_MS : 1;
-    const hasOtherTime = copy.writtenAt === undefined || Math.abs(atMs - Date.parse(copy.writtenAt)) >= stepMs;
-    if (hasOtherSize || hasOtherTime)
-      await this.#copies.observe(copy, { sizeBytes, writtenAt: timestamp({ nowMs: atMs }) });
+    const atMs = Math.max(0, Math.min(writtenAtMs ?? 0, clock.nowMs()));
+    const written = writtenAtMs !== undefined && { writtenAt: timestamp({ nowMs: atMs }) };
+    if (isSecondHistory(records, copy)) return this.#copies.observe(copy, { sizeBytes, hadWriter: false, ...written });
+    const hasOtherSize = Math.abs(sizeBytes - (copy.sizeBytes ?? -1)) > sizeBytes * SIZE_STEP;
+    const isCompared = written && secondHistoriesOf(records, copy.stack, copy.volume).length > 0;
+    const hasOtherTime = isCompared && !(Math.abs(atMs - Date.parse(copy.writtenAt ?? '')) < WRITTEN_STEP_MS);
+    if (hasOtherSize || hasOtherTime || (isCompared && isNews))
+      await this.#copies.observe(copy, { sizeBytes, ...(isCompared && written) });
   }
 }
 

@@ -23,6 +23,8 @@ export interface CopyRecorder {
   resume(copy: CopyRef): Promise<boolean>;
   /** Retires a copy, if the switch that its host has confirmed is complete. */
   retire(copy: CopyRef): Promise<void>;
+  /** Undoes the deletion of a second history. */
+  keepHistory(copy: CopyRef): Promise<void>;
   fateOf(copy: CopyRef, isDiskShort: boolean): Promise<CopyFate>;
   /** Deletes the record of a copy whose Docker volume is gone, or belongs to another copy. */
   forget(copy: CopyRef): Promise<void>;
@@ -68,6 +70,14 @@ export function createCopyRecorder(context: VolumesContext): CopyRecorder {
       const copy = records.get(copyKey(ref));
       const retirement = copy && retirementOf(records, copy);
       if (retirement) await write(changeCopies(records, { do: 'retire', copy, ...retirement }));
+    },
+    async keepHistory(ref) {
+      const copy = records.get(copyKey(ref));
+      const writes = changeCopies(records, { do: 'keep-history', copy: ref });
+      if (copy === undefined || writes.length === 0) return;
+      const { stack, id, hostId: host, hostName } = copy;
+      const message = msg('volumes.event-copy-kept', { volume: `${stack}/${copy.volume}`, id, host: hostName });
+      await write([context.events.writeOf({ kind: 'volume.copy-kept', message, stack, host }), ...writes]);
     },
     async fateOf(ref, isDiskShort) {
       const facts = { elapsedMs: (start: string | number) => elapsedMs(clock, start), stateOf, isDiskShort };

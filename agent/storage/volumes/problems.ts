@@ -3,7 +3,7 @@ import type { Volume, VolumeCopy } from '../../../protocol/schemas/storage/volum
 import type { CheckedState, Finding } from '../../foundation/hosts/extension-points.ts';
 import { causeAmong } from '../../foundation/hosts/problems.ts';
 import { currentCopy, isActive } from './core/copies.ts';
-import { isSecondHistory } from './core/old-copies.ts';
+import { isExamined, isSecondHistory } from './core/old-copies.ts';
 import { copyRecords } from './records.ts';
 
 /** Finds the volumes whose data is missing or cannot be reached. */
@@ -28,7 +28,7 @@ export function* findVolumeProblems({ view }: CheckedState, volumes: readonly Vo
 /** Finds the second histories that their hosts have examined since they came back. An empty one is no problem. */
 export function* findSecondHistories({ records, view }: CheckedState): Generator<Finding> {
   for (const { value: copy } of records.list(copyRecords.prefix())) {
-    if (!isActive(copy) || copy.writtenAt === undefined || !view.isHost(copy.hostId)) continue;
+    if (!isActive(copy) || !isExamined(copy) || copy.writtenAt === undefined || !view.isHost(copy.hostId)) continue;
     const current = currentCopy(records, copy.stack, copy.volume);
     if (current === undefined || !isSecondHistory(records, copy)) continue;
     const { stack, id } = copy;
@@ -36,8 +36,8 @@ export function* findSecondHistories({ records, view }: CheckedState): Generator
     const message = msg('volumes.second-history', {
       volume,
       id,
-      current: historyOf(current),
-      other: historyOf(copy),
+      current: historyOf(current, 'volumes.history-in-use'),
+      other: historyOf(copy, 'volumes.history'),
       cause: msg(copy.hadWriter ? 'volumes.history-had-writer' : 'volumes.history-was-absent', { host: copy.hostName }),
       look: `shoal volume create ${stack}/NAME --from-old-copy ${copy.volume}:${id}`,
     });
@@ -45,5 +45,7 @@ export function* findSecondHistories({ records, view }: CheckedState): Generator
   }
 }
 
-const historyOf = ({ hostName: host, writtenAt: at }: VolumeCopy): Message =>
-  at === undefined ? msg('volumes.history-unmeasured', { host }) : msg('volumes.history', { host, at });
+const historyOf = (
+  { hostName: host, writtenAt: at }: VolumeCopy,
+  code: 'volumes.history' | 'volumes.history-in-use',
+): Message => (at === undefined ? msg('volumes.history-unmeasured', { host }) : msg(code, { host, at }));

@@ -11,7 +11,14 @@ import type { Clock } from '../../foundation/lib/clock.ts';
 import { type Controllers, watch } from '../../foundation/lib/controllers/controller.ts';
 import type { Emitter } from '../../foundation/lib/emitter.ts';
 import { appRecords } from '../../workloads/apps/records.ts';
-import { appKeyOf, assignAddress, type Conflict, describeConflict, type RouteTable } from './core/route-table.ts';
+import {
+  appKeyOf,
+  assignAddress,
+  type Conflict,
+  conflictOf,
+  describeConflict,
+  type RouteTable,
+} from './core/route-table.ts';
 import { ingressSettingsRecord, routeRecords, routesOfAppKey } from './records.ts';
 
 /** The route of a recreated app can arrive before the app does. Until then, it looks like a route of the deleted app. */
@@ -31,13 +38,18 @@ export interface RouteMaintenanceDeps extends Pick<CatalogServices, 'hasSeenAllW
 
 /** On the steward of the routes: reports conflicts, assigns missing subdomains and ports, and deletes the routes of deleted apps. */
 export function maintainRoutes(deps: RouteMaintenanceDeps): void {
+  const isTaken = (key: string) => {
+    const route = routeRecords.owns(key) ? deps.catalog.get(key)?.value : undefined;
+    return route !== undefined && conflictOf(route, deps.table()) !== undefined;
+  };
   assignAddresses(deps);
   deleteOrphans(
     deps,
     'orphan-routes',
     routeRecords,
     (key) => deps.catalog.keys(routesOfAppKey(key)),
-    deps.hasSeenAllWrites,
+    // If the app came back, its older route would take the address from the one that has it now.
+    async (key, signal) => isTaken(key) || deps.hasSeenAllWrites(signal),
   );
 }
 
@@ -85,7 +97,7 @@ export function deleteOrphans<Id extends readonly unknown[]>(
   name: string,
   records: RecordKind<Partial<Pick<RouteRecord, 'stack' | 'app' | 'appUid'>>, Id>,
   keysOfApp: (key: string) => readonly string[],
-  isDeletionFinal: (signal: AbortSignal) => Promise<boolean> = async () => true,
+  isDeletionFinal: (key: string, signal: AbortSignal) => Promise<boolean> = async () => true,
 ): void {
   const deadlinesMs = new Map<string, number>();
   const isOrphan = (key: string): boolean => {
@@ -115,7 +127,7 @@ export function deleteOrphans<Id extends readonly unknown[]>(
       deadlinesMs.set(key, deadlineMs);
       if (clock.monotonicMs() < deadlineMs) return { requeueAfterMs: deadlineMs - clock.monotonicMs() };
       // An app that was created again has chosen its versions later, so the old one does not come back.
-      if (!isAppRecreated(key) && !(await isDeletionFinal(signal))) return { requeueAfterMs: ORPHAN_GRACE_MS };
+      if (!isAppRecreated(key) && !(await isDeletionFinal(key, signal))) return { requeueAfterMs: ORPHAN_GRACE_MS };
       await steward.change(ingressSettingsRecord.key(), () => (isOrphan(key) ? [{ key, value: undefined }] : []));
       return {};
     },

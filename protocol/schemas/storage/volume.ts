@@ -167,7 +167,7 @@ export const ActiveCopy = copyIn('active', {
   awaited: Type.Optional(Type.Object({ source: Type.Optional(Type.Object({ backup: BackupId, data: RestoredData })) })),
   /** Its host has agreed that this operation replaces the copy, and has started no container on it since. */
   confirmedFor: Type.Optional(OperationIdSchema),
-  /** True if its host found a writer running on it after it was replaced. */
+  /** Present once its host has examined it as a second history. True if a writer still ran on it after it was replaced. */
   hadWriter: Type.Optional(Type.Boolean()),
   ...standbyHealth,
 });
@@ -186,6 +186,8 @@ export type RetiredCopy = Type.Static<typeof RetiredCopy>;
 const DeletedCopy = copyIn('deleted', {
   /** True if the copy was current when its volume was deleted. */
   wasCurrent: Type.Optional(Type.Boolean()),
+  /** Present if a user deleted it as a second history. Its host keeps it if it was written after that time. */
+  history: Type.Optional(Type.Object({ generation: ActiveCopy.properties.generation, deletedAt: Timestamp })),
 });
 
 /** One Docker volume that holds, or held, the data of a volume. */

@@ -136,12 +136,14 @@ function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, table, 
       .join(', ');
   const [replaced, created] = [named(true), named(false)];
   const noUndo = notices.find(({ codedDetail }) => codedDetail?.code === 'restores.no-undo');
+  const isKept = notices.some(({ codedDetail }) => codedDetail?.code === 'restores.second-history');
+  const unlessKept = isKept ? ', unless its unreachable host returns' : '';
   const sentences = [
     `This restores backup ${backup} from ${pastTimeText(takenAt)}.`,
     table ? `It changes only table ${table.name} of database ${table.database}.` : created && `It fills ${created}.`,
     table?.isReplaced === false && 'That table does not exist now, and is created.',
     table?.isReplaced && 'That table exists: all its rows are replaced, and kept in the schema shoal_replaced.',
-    replaced && `Everything written since then is lost in ${replaced}.`,
+    replaced && `Everything written since then is lost in ${replaced}${unlessKept}.`,
     ...volumes.map(
       ({ stack, name, database = name, recoveredTo, isReplaced }) =>
         recoveredTo &&
@@ -150,7 +152,9 @@ function consequenceOf({ backup, takenAt, volumes, stoppedApps, notices, table, 
     ...risks.map(({ needsConfirmation, detail }) => needsConfirmation && detail),
     stoppedApps.length > 0 && `It stops and starts ${stoppedApps.join(', ')}.`,
     volumes.some(({ isReplaced }) => isReplaced) &&
-      (noUndo ? 'You cannot undo this.' : 'The current data is backed up first, so you can undo this.'),
+      (noUndo
+        ? `You cannot undo this${isKept ? ' while that host is away' : ''}.`
+        : 'The current data is backed up first, so you can undo this.'),
   ];
   return printable(sentences.filter(Boolean).join('\n'));
 }

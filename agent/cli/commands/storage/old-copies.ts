@@ -53,10 +53,11 @@ async function findOldCopy(session: Session, text: string, wanted: string) {
   const params = parseVolumeName(text);
   const { oldCopies }: Volume = await (await session.api()).call('getVolume', { params });
   const [copy, other] = oldCopies.filter(({ id, hostName }) => ['', id, hostName].includes(wanted));
+  const ids = oldCopies.map(({ id, hostName }) => `${id} (${hostName})`).join(', ');
   const next = `shoal volume show ${text}`;
   if (copy === undefined) throw usageError(`${text} has no ${wanted ? `old copy '${wanted}'` : 'old copies'}`, next);
-  if (other !== undefined) throw usageError(`${text} has several old copies; give the id of one`, next);
-  return { hostName: copy.hostName, params: { ...params, copy: copy.id } };
+  if (other !== undefined) throw usageError(`${text} has several old copies; give the id of one: ${ids}`, next);
+  return { ...copy, params: { ...params, copy: copy.id } };
 }
 
 /** Turns an old copy, which `source` names as `VOLUME` or `VOLUME:COPY`, into a new volume of the same stack. */
@@ -79,8 +80,11 @@ export async function removeOldCopy(
   text: string,
   wanted: string,
 ): Promise<void> {
-  const { params, hostName } = await findOldCopy(session, text, wanted);
-  await confirm(session, flags, text, `This permanently deletes the old copy of ${text} on ${hostName}.`);
+  const { params, hostName, isSecondHistory } = await findOldCopy(session, text, wanted);
+  const warning = isSecondHistory
+    ? ` It may have writes that no other copy has. If ${hostName} is cut off and writes to it again, it is kept.`
+    : '';
+  await confirm(session, flags, text, `This permanently deletes the old copy of ${text} on ${hostName}.${warning}`);
   await (await session.api()).call('deleteOldCopy', { params });
   session.done(`old copy of ${text} on ${hostName} removed`);
 }

@@ -189,6 +189,11 @@ export class InPlacePlanner {
     return copy !== undefined && problemOfCopy(copy, this.#deps.volumeHost.stateOf) === undefined;
   }
 
+  #isHostDown(stack: string, volume: string): boolean {
+    const copy = currentCopy(this.#deps.records, stack, volume);
+    return copy !== undefined && this.#deps.volumeHost.stateOf(copy.hostId) === 'down';
+  }
+
   #describe({ stack, volume, data }: RestoreTarget): RestorePlan['volumes'][number] {
     const database = this.#databases.find(({ record }) => record.stack === stack && record.volume === volume)?.record
       .name;
@@ -335,6 +340,8 @@ export class InPlacePlanner {
     const kept = skipBackup ? [] : replaced.filter((target) => this.#isAvailable(target));
     const lost = replaced.filter((target) => !kept.includes(target)).map(fullNameOf);
     this.#draft.notices.push(...noticeOf('warning', lost, (names) => msg('restores.no-undo', { names })));
+    const absent = replaced.filter(({ stack, volume }) => this.#isHostDown(stack, volume)).map(fullNameOf);
+    this.#draft.notices.push(...noticeOf('note', absent, (names) => msg('restores.second-history', { names })));
     if (skipBackup || (kept.length === 0 && !(this.#definition && apps.length > 0))) return undefined;
     const volumes = kept.map(({ stack, volume: name }) => ({ stack, name }));
     return { volumes, isDataOnly: this.#definition === undefined, flags: allowShared ? ' --allow-shared' : '' };

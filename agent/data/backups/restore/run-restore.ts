@@ -241,7 +241,13 @@ class Restore {
     const hasSwitched = findStep(steps, 'switch-volumes')?.state === 'done';
     if (problem !== undefined) op.note(hasSwitched ? msg('restores.switched') : msg('restores.unchanged'));
     if (hasSwitched && inPlace?.undo)
-      op.note(msg('restores.undo', { stack: op.stack, backup: backupIdOf(id), flags: inPlace.undo.flags }));
+      op.note(
+        msg(volumes.length > 0 && inPlace.undo.volumes.length === 0 ? 'restores.undo-without-data' : 'restores.undo', {
+          stack: op.stack,
+          backup: backupIdOf(id),
+          flags: inPlace.undo.flags,
+        }),
+      );
     const unused = volumes
       .filter(
         ({ stack, volume }) =>

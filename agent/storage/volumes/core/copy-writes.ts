@@ -2,7 +2,7 @@
  * Every write of a copy's record comes from `changeCopies`. Each record is merged by last writer wins, so these rules make merges safe:
  *
  * 1. A record only moves forward: `filling` or `standby`, then `active`, `retired` and `deleted`. Data that is used again gets a new
- *    record, so a stale deletion of the old one cannot reach it. The only way back is to undo the deletion of a whole volume.
+ *    record, so a stale deletion of the old one cannot reach it. The only way back is to undo a deletion that turns out to be stale.
  * 2. Only a user's command and an activation are ordinary writes. All others are follow-ups, which lose against those two.
  * 3. Only a copy's own host retires it, and an active copy is otherwise deleted only by a user.
  * 4. A change starts from the record in the view, never from the caller's older value. If its state does not allow it, nothing is written.
@@ -70,8 +70,15 @@ export type CopyChange =
   | { readonly do: 'retire'; readonly copy: CopyRef; readonly expiresAt?: string | undefined }
   /** Gives up a copy that has never been current. */
   | { readonly do: 'discard'; readonly copy: CopyRef }
-  /** A user deletes it, or its host knows that no container has started on it. */
-  | { readonly do: 'delete'; readonly copy: CopyRef; readonly wasCurrent?: boolean }
+  /** A user deletes it, or its host knows that no container has started on it. `historyAt` is the time, if it is a second history. */
+  | {
+      readonly do: 'delete';
+      readonly copy: CopyRef;
+      readonly wasCurrent?: boolean;
+      readonly historyAt?: string | undefined;
+    }
+  /** Its host undoes the deletion of a second history, because that has got writes since. */
+  | { readonly do: 'keep-history'; readonly copy: CopyRef }
   /** Undoes the deletion of its volume. */
   | { readonly do: 'undelete'; readonly copy: ActiveCopy }
   /** Its host removes the record, because the Docker volume is gone or belongs to another copy. */
@@ -137,8 +144,10 @@ function writesOf(view: CatalogView, change: CopyChange): Write[] {
         ? [decisive({ ...factsOf(stored), state: 'deleted' })]
         : [];
     case 'delete':
-      return stored
-        ? [ordinary({ ...factsOf(stored), state: 'deleted', ...(change.wasCurrent && { wasCurrent: true }) })]
+      return stored ? [ordinary(deleted(stored, change))] : [];
+    case 'keep-history':
+      return stored?.state === 'deleted' && stored.history && currentCopy(view, stored.stack, stored.volume)
+        ? [ordinary({ ...factsOf(stored), state: 'active', generation: stored.history.generation, hadWriter: true })]
         : [];
     case 'undelete':
       return undeleted(view, stored, change.copy);
@@ -161,7 +170,8 @@ const unconfirmed = ({ confirmedFor: _, ...copy }: ActiveCopy): ActiveCopy => co
 function observed(copy: VolumeCopy, observation: Observation): VolumeCopy {
   const { isDisposable: _disposable, keptSince: _kept, hadWriter: _writer, ...ofStandby } = observation;
   const { standbyProblem: _problem, staleStandbyAt: _stale, ...facts } = ofStandby;
-  if (copy.state === 'active') return changed<ActiveCopy>(copy, observation);
+  if (copy.state === 'active')
+    return changed<ActiveCopy>(copy, { ...observation, ...(copy.hadWriter && { hadWriter: true }) });
   return copy.state === 'standby'
     ? changed<StandbyCopy>(copy, ofStandby)
     : (changed<CopyFacts>(copy, facts) as VolumeCopy);
@@ -218,6 +228,11 @@ const retired = (copy: VolumeCopy, expiresAt: string | undefined): VolumeCopy =>
   state: 'retired',
   ...withoutUndefined({ generation: generationOf(copy) || undefined, expiresAt }),
 });
+
+function deleted(copy: VolumeCopy, { wasCurrent, historyAt }: Extract<CopyChange, { do: 'delete' }>): VolumeCopy {
+  const history = copy.state === 'active' && historyAt && { generation: copy.generation, deletedAt: historyAt };
+  return { ...factsOf(copy), state: 'deleted', ...(wasCurrent && { wasCurrent }), ...(history && { history }) };
+}
 
 /** A copy that its host has already removed comes back as missing, so that replicas wait instead of starting empty. */
 function undeleted(view: CatalogView, stored: VolumeCopy | undefined, copy: ActiveCopy): Write[] {

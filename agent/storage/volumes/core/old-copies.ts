@@ -40,6 +40,9 @@ function isReplacedReplica(view: CatalogView, copy: ActiveCopy): boolean {
 export const isSecondHistory = (view: CatalogView, copy: VolumeCopy): boolean =>
   isActive(copy) && isOldCopy(view, copy) && !isReplacedAsConfirmed(view, copy) && !isReplacedReplica(view, copy);
 
+/** Checks whether the host of a second history has looked at it since it was replaced. Until then, its `writtenAt` is outdated. */
+export const isExamined = (copy: VolumeCopy): boolean => isActive(copy) && copy.hadWriter !== undefined;
+
 export const secondHistoriesOf = (view: CatalogView, stack: string, name: string): ActiveCopy[] =>
   copiesOf(view, stack, name)
     .filter(isActive)
@@ -57,6 +60,12 @@ export function retirementOf(view: CatalogView, copy: VolumeCopy): { readonly ex
   if (state !== 'succeeded' || finishedAt === undefined || !EXPIRING_KINDS.includes(kind)) return {};
   return { expiresAt: timestamp({ nowMs: Date.parse(finishedAt) + KEEP_REPLACED_MS }) };
 }
+
+/** Checks whether a failover in a stack has left a copy that its host has not looked at since. Afterwards, that copy has its own problem. */
+export const hasUnexaminedFailover = (view: CatalogView, stack: string): boolean =>
+  view
+    .list(copyRecords.prefix(stack))
+    .some(({ value }) => isActive(value) && value.failedOverAt !== undefined && !isExamined(value));
 
 /** Lists the other copies that name a copy's Docker volume and are not deleted. While there is one, that volume must stay. */
 export const othersNaming = (view: CatalogView, copy: VolumeCopy): VolumeCopy[] =>
@@ -84,7 +93,10 @@ export const listOldCopies = (view: CatalogView, stack: string, name: string): O
     .filter((copy) => isOldCopy(view, copy))
     .map((copy) => {
       const { expiresAt } = copy.state === 'retired' ? copy : (retirementOf(view, copy) ?? {});
-      const history = isSecondHistory(view, copy) && { isSecondHistory: true, writtenAt: copy.writtenAt };
+      const history = isSecondHistory(view, copy) && {
+        isSecondHistory: true,
+        writtenAt: isExamined(copy) ? copy.writtenAt : undefined,
+      };
       return {
         id: copy.id,
         ...placeOf(copy),

@@ -33,11 +33,21 @@ function findOldCopy(
 }
 
 /** Deletes an old copy. Its record stays until its host has removed it, which keeps its containers out of routing. */
-export function deleteOldCopy(command: CommandOf<'volume-copy.delete'>, view: CatalogView): Verdict {
+export function deleteOldCopy(
+  command: CommandOf<'volume-copy.delete'>,
+  view: CatalogView,
+  context: DecideContext,
+): Verdict {
   const found = findOldCopy(view, command);
   if (!found.ok) return found;
   const { copy } = found;
-  return { ok: true, writes: changeCopies(view, { do: 'delete', copy }), body: {}, primaryKey: copyKey(copy) };
+  const historyAt = isSecondHistory(view, copy) ? timestamp(context) : undefined;
+  return {
+    ok: true,
+    writes: changeCopies(view, { do: 'delete', copy, historyAt }),
+    body: {},
+    primaryKey: copyKey(copy),
+  };
 }
 
 /** Makes an old copy the data of a new volume. No file is copied. */

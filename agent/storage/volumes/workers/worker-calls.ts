@@ -43,6 +43,7 @@ export const reportCall = defineCall('volumes.report', {
     isKept: flag,
     isFound: flag,
     isReplaced: flag,
+    isWrittenSinceDeletion: flag,
     isDeleted: flag,
   }),
   ...done,
@@ -88,6 +89,7 @@ export function createWorkerCopyRecorder(context: VolumesContext): CopyRecorder 
       const uplink = context.view.stewardOf('');
       return uplink !== undefined && (await calls.tryCall(uplink, resumeCall, refOf(copy), { signal })) === true;
     },
+    keepHistory: (copy) => report({ ...refOf(copy), isWrittenSinceDeletion: true }),
     retire: (copy) => report({ ...refOf(copy), isReplaced: true }),
     fateOf: async (copy, isDiskShort) =>
       calls.call(uplinkOf(context), fateCall, { ...refOf(copy), isDiskShort }, { signal }),
@@ -145,6 +147,7 @@ export function serveWorkerCalls(context: VolumesContext, copyRecorder: CopyReco
       const mayForget = async () =>
         isDisposable(copy) || ['expired', 'taken-over'].includes(await copyRecorder.fateOf(copy, true));
       if (report.isDeleted && (await mayForget())) await copyRecorder.forget(copy);
+      else if (report.isWrittenSinceDeletion) await copyRecorder.keepHistory(copy);
       else if (report.isReplaced) await copyRecorder.retire(copy);
       else {
         const { sizeBytes, writtenAt, isMissing, hadWriter } = report;

@@ -82,6 +82,7 @@ export const volumes = {
   'volumes.history-was-absent': '它在没有 {host} 参与的情况下被替换',
   'volumes.history-unmeasured': '位于 {host}',
   'volumes.history': '位于 {host}，最后写入于 {at}',
+  'volumes.history-in-use': '位于 {host}，最后写入于 {at} 或更晚',
   'volumes.second-history':
     '卷“{volume}”有两份历史。其应用使用的拷贝{current}。旧拷贝 {id} {other}，可能含有应用缺少的写入，因为{cause}。两份拷贝都会保留。如需改用旧拷贝，请运行 `shoal volume switch {volume} --to {id}`。如需查看，请运行 `{look}`。如需删除，请运行 `shoal volume rm {volume} --old-copy {id}`。',
   'volumes.server-does-not-fit': '服务器 {image} 与卷“{volume}”中的数据不匹配，因此未启动。Shoal 将改为部署 {needed}。',
@@ -126,6 +127,7 @@ export const volumes = {
   'volumes.event-reset': '已请求用空卷取代 {volume}',
   'volumes.event-copy-converted': '卷 {volume} 的旧拷贝 {id} 已成为卷 {name}',
   'volumes.event-copy-deleted': '删除了卷 {volume} 的旧拷贝 {id}',
+  'volumes.event-copy-kept': '卷 {volume} 的旧拷贝 {id} 被保留，因为 {host} 在它被删除之后仍向其写入',
   'volumes.event-switch': '已请求将卷 {volume} 切换到其旧拷贝 {id}',
   'volumes.event-move': '已请求将卷 {volume} 迁移到 {host}',
   'volumes.event-found': '在重新加入的主机 {host} 上找到了卷 {volume} 的副本',

@@ -117,7 +117,10 @@ class Mesh {
   delete(host: HostId, pick: number): void {
     const copy = this.#oldCopy(host, pick);
     if (copy === undefined) return;
-    this.#apply(host, deleteOldCopy({ kind: 'volume-copy.delete', ...onData, copy: copy.id }, this.viewOf(host)));
+    this.#apply(
+      host,
+      deleteOldCopy({ kind: 'volume-copy.delete', ...onData, copy: copy.id }, this.viewOf(host), this.#world.context()),
+    );
     this.#deletedIds.add(copy.id);
     for (const row of this.rows) if (row.dockerName === copy.dockerName && row.copyId < copy.id) this.givenUp.add(row);
   }

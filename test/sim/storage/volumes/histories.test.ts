@@ -19,6 +19,7 @@ async function withRow(mesh: MemoryMesh) {
   await deployed(mesh, 1, deployOf('db', 1, { volumes: [data] }));
   const { host: first, files } = onlyReplica(mesh);
   files.set('row', 'first');
+  await mesh.advance(5_000);
   const second = otherThan(mesh, first);
   return { first, second, third: otherThan(mesh, first, second), files };
 }
@@ -87,9 +88,33 @@ describe('a copy that was replaced without its host', () => {
       const copy = volumeOn(standby).oldCopies.find(({ isSecondHistory }) => isSecondHistory)?.id ?? '';
       await deployed(mesh, standby.number, { kind: 'volume.switch', ...onData, copy });
       expect([volumeOn(standby).hostName, volumeOn(standby, 'log').hostName]).toEqual([source.name, source.name]);
-      expect(await historyProblems(mesh, standby)).toEqual([]);
+      expect(await listFor(mesh, admin, standby.number)).not.toContainEqual(
+        expect.objectContaining({ kind: expect.stringMatching(/^volume\./) }),
+      );
     }));
 });
+
+it.each([
+  ['keeps', true],
+  ['removes', false],
+])('%s a second history that a user has deleted behind a partition, if it is written afterwards: %s', (_, isWritten) =>
+  onMesh(three, async (mesh) => {
+    const { first, second, files } = await withRow(mesh);
+    isolate(mesh, first);
+    await mesh.advance(30_000);
+    await deployed(mesh, second.number, { kind: 'volume.reset', ...onData, toHostId: second.id });
+    const copy = volumeOn(second).oldCopies[0]?.id ?? '';
+    await mesh.run(second.number, { kind: 'volume-copy.delete', ...onData, copy });
+    await mesh.advance(1_000);
+    if (isWritten) files.set('row', 'later');
+    mesh.heal();
+    await mesh.advance(60_000);
+    expect(first.engine.volumes.size).toBe(Number(isWritten));
+    expect(await historyProblems(mesh, second)).toHaveLength(Number(isWritten));
+    if (isWritten) await mesh.run(second.number, { kind: 'volume-copy.delete', ...onData, copy });
+    await mesh.until('its removal', () => first.engine.volumes.size === 0);
+  }),
+);
 
 it('asks no question about a copy whose host has confirmed its reset', () =>
   onMesh(three, async (mesh) => {

@@ -87,6 +87,20 @@ describe.each(seeds(2))('after a partition heals (seed %i)', (seed) => {
       await mesh.settle(pulling(mesh.host(3), 'team/app', image.digest));
     }));
 
+  it('an app that survives its deletion does not take its domain back from another app', () =>
+    onMesh(options, async (mesh) => {
+      await deployAttached(mesh);
+      await mesh.run(1, { kind: 'route.put', ...web, host: 'a.test', targetPort: 80 });
+      await cut(mesh);
+      await deployed(mesh, 3, { kind: 'app.delete', ...web });
+      await deployed(mesh, 3, deployOf('site', 1));
+      await mesh.run(3, { kind: 'route.put', ...web, app: 'site', host: 'a.test', targetPort: 80 });
+      await mesh.advance(15_000);
+      await deployed(mesh, 1, scaleOf('web', 3));
+      await heal(mesh);
+      expect(mesh.host(1).platform.ingress.routes({ stack: 'team' })).toMatchObject([{ app: 'site' }]);
+    }));
+
   it.each(['network', 'image'])('an app that has not changed gets back its deleted %s', (kind) =>
     onMesh(options, async (mesh) => {
       const image = testImage('one', MiB);
