@@ -159,7 +159,8 @@ it('refuses a hostile file and keeps nothing of it, or confines it to its stack'
       backupsAt(mesh.host(1)).length,
     ];
     const before = kept();
-    const database = { name: 'db', engine: 'postgres', version: '18', image: '127.0.0.1:5000/bank/web:1' };
+    const server = { engine: 'postgres', version: '18', image: '127.0.0.1:5000/bank/web:1' };
+    const database = { name: 'db', ...server, user: 'app', databaseName: 'app' };
     const attacks: [Buffer | Promise<Buffer>, string | RegExp][] = [
       [original, /namespace.*bank/],
       [forged(original, ({ stack }) => stack.images.pop()), 'image bank/web@'],
