@@ -21,7 +21,7 @@ import { type DatabaseId, deployedVersionOf, fullNameOf, onDatabase } from './co
 import { databaseRepair, hasLostCluster, hasMismatch, lastFittingVersionOf } from './core/mismatches.ts';
 import { namesOtherDatabase, withData } from './core/specs.ts';
 import type { DatabasesDeps } from './deps.ts';
-import { currentOf, deleteVolumes, leaveCluster, replicatedDeployOf } from './ha/conversion.ts';
+import { currentOf, deleteVolumes, leaveCluster, persistent, replicatedDeployOf } from './ha/conversion.ts';
 import { takeData } from './ha/core/replicas.ts';
 import { asSingleServer } from './ha/core/specs.ts';
 import { restartClients } from './passwords/restart-clients.ts';
@@ -113,10 +113,14 @@ export const repairOperation = (deps: DatabasesDeps): OperationKind =>
         cluster: repair.cluster,
       });
       if (repair.leavesCluster) await op.step('delete-replicas', (step) => dissolveCluster(deps, step, id));
-      await op.step(`start ${id.name}`, async (step) => {
-        await step.run(fittingDeployOf(deps, id, repair));
-        if (repair.leavesCluster) await leaveCluster(deps, step, id);
-      });
+      await op.step(
+        `start ${id.name}`,
+        async (step) => {
+          await step.run(fittingDeployOf(deps, id, repair));
+          if (repair.leavesCluster) await leaveCluster(deps, step, id);
+        },
+        persistent,
+      );
       if (repair.isRenamed) await op.step('restart-clients', (step) => restartClients(deps, step, id));
     },
   });

@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { ShoalError } from '../../../protocol/errors.ts';
-import { ulid } from '../../../protocol/ids.ts';
+import { type HostId, ulid } from '../../../protocol/ids.ts';
 import { type Message, msg } from '../../../protocol/messages/message.ts';
 import type { CommandOf } from '../../../protocol/schemas/commands.ts';
 import type { DatabaseContents, DatabaseRecord } from '../../../protocol/schemas/data/database.ts';
@@ -321,9 +321,16 @@ class DataReplacer {
 
   /** Returns the ID of the current copy. The app is undeployed, because a rollout could start its old version again by itself. */
   async #stopServer(step: StepScope): Promise<string | undefined> {
-    const { records, volumeHost } = this.#deps;
-    const { stack, volume } = this.database;
+    const { records, view, volumeHost } = this.#deps;
+    const { stack, name, volume } = this.database;
     await step.run({ kind: 'app.undeploy', ...this.onApp });
+    // An undeploy does not wait for a host without an agent, but the server there still takes writes.
+    const mayRun = ({ hostId }: { readonly hostId: HostId }) =>
+      !['lost', 'shut-down'].includes(view.faultOf(hostId) ?? '');
+    await step.wait(
+      msg('stopped-stacks.waiting-for-stop', { apps: [name] }),
+      () => !view.containersOf(stack, name).some(mayRun),
+    );
     await step.wait(
       msg('databases.waiting-for-volume', { volume }),
       () => !runningOperationOf(records, { stack, name: volume }),

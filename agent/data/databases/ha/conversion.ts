@@ -37,7 +37,7 @@ const OUTPUT_LENGTH = 1_024;
  * A stopped database is an outage, so these steps are tried for about an hour. A server that exits needs a user's deploy or restore,
  * which must not wait that long.
  */
-const persistent: StepOptions = {
+export const persistent: StepOptions = {
   retry: ({ code }, attempt) => (attempt < (code === 'container-exited' ? 4 : 40) ? 5_000 * attempt : undefined),
 };
 

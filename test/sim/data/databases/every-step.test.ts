@@ -106,12 +106,12 @@ atEveryStep('database-repair', {
       await db.mesh.until('the repair', () => repair() !== undefined);
       return repair()?.id ?? '';
     },
-    async check({ state }) {
+    async check() {
       expect(db.servers.filter(({ image }) => image !== 'postgres:17')).toEqual([]);
       // A repair that a user has cancelled is started again.
       const { platform } = db.mesh.host(db.other);
       const areIdle = () => platform.operations().every((each) => each.state !== 'running');
-      await db.mesh.until('the end of the switch', areIdle, state === 'succeeded' ? 30_000 : 400_000);
+      await db.mesh.until('the end of the switch', areIdle, 400_000);
       expectServing(db, 'old', '17');
     },
   })),
