@@ -180,7 +180,6 @@ const RetiredCopy = copyIn('retired', {
   /** When its host deletes it. Without this, it stays until a user deletes it. */
   expiresAt: Type.Optional(Timestamp),
 });
-export type RetiredCopy = Type.Static<typeof RetiredCopy>;
 
 /** Its host removes the Docker volume, and then the record. */
 const DeletedCopy = copyIn('deleted', {

@@ -32,7 +32,7 @@ export type Observation = Changes<
 >;
 
 /** What a copy gets when it becomes current. By default, `dataSince` and `database` are those of the copy that it replaces. */
-export type Activation = Changes<
+type Activation = Changes<
   Pick<ActiveCopy, 'operationId' | 'sizeBytes' | 'dataSince' | 'database' | 'isDisposable' | 'awaited'>
 >;
 
