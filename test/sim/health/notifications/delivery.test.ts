@@ -47,25 +47,30 @@ const pinnedTo = (...hosts: readonly MemoryHost[]) => ({
 const recordFailure = (host: MemoryHost, text: string, stack = 'team') =>
   host.services.events.record({ kind: 'git.disconnected', stack, message: verbatim(text) });
 
-it.each(seeds(6))('sends one message about a failover, and one when the host is back (seed %i)', (seed) =>
-  onMesh({ hosts: 3, seed, latencyMs: 2 }, async (mesh) => {
-    const ops = await addChannel(mesh);
-    const { source, standby, stopWriting } = await withStandby(mesh, true, {});
-    stopWriting();
-    cutPower(mesh, source);
-    await mesh.advance(180_000);
-    expect(titlesOf(ops)).toEqual([`Host ${source.name} was lost: volumes failed over, all apps are running`]);
-    const [{ incidents, notes } = expect.unreachable()] = ops.messages;
-    expect(incidents.slice(0, 2)).toMatchObject([
-      { kind: 'host.lost' },
-      { kind: 'volume.failed-over', message: expect.stringMatching(/Up to \d+s of writes/) },
-    ]);
-    expect(notes).toContain(`Shoal replaced 1 replica of team/db, on ${standby.name}.`);
-    await boot(mesh, source);
-    await mesh.advance(200_000);
-    expect(titlesOf(ops).slice(1)).toEqual([`Resolved: host ${source.name} is back`]);
-    expect(ops.messages[1]).toMatchObject({ state: 'resolved', incidents: [], resolved: [{ kind: 'host.lost' }] });
-  }),
+it.each(seeds(6))(
+  'sends one message about a failover, and says that the host is back with a second history (seed %i)',
+  (seed) =>
+    onMesh({ hosts: 3, seed, latencyMs: 2 }, async (mesh) => {
+      const ops = await addChannel(mesh);
+      const { source, standby, stopWriting } = await withStandby(mesh, true, {});
+      stopWriting();
+      cutPower(mesh, source);
+      await mesh.advance(180_000);
+      expect(titlesOf(ops)).toEqual([`Host ${source.name} was lost: volumes failed over, all apps are running`]);
+      const [{ incidents, notes } = expect.unreachable()] = ops.messages;
+      expect(incidents.slice(0, 2)).toMatchObject([
+        { kind: 'host.lost' },
+        { kind: 'volume.failed-over', message: expect.stringMatching(/Up to \d+s of writes/) },
+      ]);
+      expect(notes).toContain(`Shoal replaced 1 replica of team/db, on ${standby.name}.`);
+      await boot(mesh, source);
+      await mesh.advance(200_000);
+      expect(titlesOf(ops).slice(1)).toEqual([
+        'Volume "team/data" has two histories (and 1 more)',
+        `Resolved: host ${source.name} is back`,
+      ]);
+      expect(ops.messages[2]).toMatchObject({ state: 'resolved', incidents: [], resolved: [{ kind: 'host.lost' }] });
+    }),
 );
 
 it('reports hosts that are lost together once, apart from an unrelated failure, and again when they are removed', () =>
