@@ -22,6 +22,8 @@ export const databases = {
   'databases.needs-single-server': 'a single server of {image}',
   'databases.mismatch':
     'The app of database {database} does not fit its data, which needs {needed}. Shoal deploys that as soon as the data is available.',
+  'databases.other-app-replaced':
+    'An app of the same name was deployed during a network partition, and the database has replaced it. Its data is kept in these volumes: {volumes}.',
   'databases.other-name':
     'Links to {database} use its database {name}, so POSTGRES_DB and MARIADB_DATABASE must name that. Remove the change to the variable.',
   'databases.too-many-copies':

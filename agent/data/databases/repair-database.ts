@@ -105,6 +105,7 @@ export const repairOperation = (deps: DatabasesDeps): OperationKind =>
       const repair = await op.step(`check ${id.name}`, (step) => planRepair(deps, step, id));
       if (repair === undefined) return;
       await op.commit();
+      if (repair.unmounted.length > 0) op.note(msg('databases.other-app-replaced', { volumes: repair.unmounted }));
       // A rollout could return to the version that does not fit.
       await op.command(`stop ${id.name}`, {
         kind: 'app.undeploy',
@@ -133,6 +134,8 @@ interface Repair extends Pick<Version, 'resolvedImage' | 'platforms'> {
   readonly image: string;
   /** True if a single server takes the place of replicas. */
   readonly leavesCluster: boolean;
+  /** The volumes of an ordinary app that took the database's name on the other side of a partition. */
+  readonly unmounted: readonly string[];
   /** True if links get another connection string. */
   readonly isRenamed: boolean;
 }
@@ -144,9 +147,12 @@ async function planRepair(deps: DatabasesDeps, step: StepScope, id: DatabaseId):
   const cluster = deployedVersionOf(records, id)?.deployment.cluster;
   if (cluster === undefined || !hasMismatch(records, record)) return undefined;
   const wasReplicated = asSingleServer(version.spec, record) !== version.spec;
+  const mounted = (version.spec.volumes ?? []).map(({ name }) => name);
+  const isOtherApp = !mounted.includes(record.volume);
   return {
     cluster,
-    number: version.number,
+    number: (isOtherApp && lastFittingVersionOf(records, record)?.number) || version.number,
+    unmounted: isOtherApp ? mounted : [],
     ...(await imageFor(deps, step, record)),
     leavesCluster: record.ha ? hasLostCluster(records, record) : wasReplicated,
     isRenamed: namesOtherDatabase(version.spec, record),
@@ -179,7 +185,9 @@ async function dissolveCluster(deps: DatabasesDeps, step: StepScope, id: Databas
 function fittingDeployOf(deps: DatabasesDeps, id: DatabaseId, repair: Repair): CommandOf<'app.deploy'> {
   const { record, version, extras } = currentOf(deps, id, repair.number);
   const { cluster, image, resolvedImage, platforms } = repair;
-  const spec = withData(asSingleServer(version.spec, record), record, { ...record, image });
+  const single = asSingleServer(version.spec, record);
+  const volumes = (single.volumes ?? []).filter(({ name }) => !repair.unmounted.includes(name));
+  const spec = withData({ ...single, volumes }, record, { ...record, image });
   if (record.ha) return { ...replicatedDeployOf(spec, record, record.ha), ...extras };
   const pin = withoutUndefined({ resolvedImage, platforms });
   return { kind: 'app.deploy', stack: id.stack, app: id.name, cluster, replicas: 1, spec, ...pin, ...extras };

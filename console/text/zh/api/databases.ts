@@ -21,6 +21,8 @@ export const databases: Record<keyof typeof english, string> = {
   'databases.needs-replicas': '三个 {image} 副本',
   'databases.needs-single-server': '一台 {image} 单机服务器',
   'databases.mismatch': '数据库 {database} 的应用与其数据不匹配，这些数据需要{needed}。数据可用后，Shoal 会立即部署。',
+  'databases.other-app-replaced':
+    '网络分区期间部署了一个同名应用，数据库已将其取代。它的数据保留在这些卷中：{volumes}。',
   'databases.other-name':
     '指向 {database} 的链接使用其中的数据库 {name}，因此 POSTGRES_DB 和 MARIADB_DATABASE 必须是该名称。请撤销对该变量的更改。',
   'databases.too-many-copies':
