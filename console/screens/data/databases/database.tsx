@@ -104,7 +104,7 @@ function DetailsPanel({ database }: Props) {
     <ul>
       {oldCopies.map(({ id, hostName, image }) => (
         <li key={id}>
-          <a href={linkTo(['volumes', stack, volume])}>{hostName}</a> <span class="muted">{image}</span>
+          <a href={linkTo(['volumes', stack, volume])}>{[hostName, image].filter(Boolean).join(', ')}</a>
         </li>
       ))}
     </ul>
