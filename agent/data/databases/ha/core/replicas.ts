@@ -65,7 +65,8 @@ export function takeData(
   context: Context,
 ): Write[] {
   const { stack, volume } = database;
-  const [first, others] = [currentCopy(view, stack, volume), replicaCopiesOf(view, database)];
+  const first = currentCopy(view, stack, volume);
+  const others = replicaCopiesOf(view, database);
   const survivor = others.find((copy) => copy.volume === `${volume}@${replica}`);
   const record = readVolume(view, stack, volume);
   const single = singleServerOf(database);
