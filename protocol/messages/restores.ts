@@ -64,6 +64,8 @@ export const restores = {
   'restores.database-version': 'Database "{database}" returns to {image}, which its data needs.',
   'restores.database-password':
     'Database "{database}" gets the password of its restored data. Its linked apps restart.',
+  'restores.variables-left-out':
+    'The data in the backup was written with other values of these variables: {names}. {stack} keeps the current ones. To get the old ones back, remove the stack first.',
   'restores.secrets': 'These secrets return to their values in the backup: {names}.',
   'restores.upload-need': 'The uploaded backup needs {need}. Accept that only if you trust its author.',
   'restores.leaves-bin': 'Stack "{stack}" leaves the bin.',

@@ -8,20 +8,7 @@ export interface KnownFailure {
 }
 
 /** A run counts these and goes on. The list must be empty at a release. */
-const knownFailures: readonly KnownFailure[] = [
-  {
-    issue: 110,
-    signature: /^the expected state: restoreStack without a source variable$/,
-    description:
-      'A removed stack keeps its variables with its volumes, but a restore of its backup does not bring them back',
-  },
-  {
-    issue: 110,
-    signature: /^the expected state: deployStack app route$/,
-    description:
-      'A backup from the middle of a deploy has the old source and the new route policy. After its restore, deploys keep that policy',
-  },
-];
+const knownFailures: readonly KnownFailure[] = [];
 
 /** @param earlier the signatures of the known failures that the run has met */
 export const knownFailureOf = (signature: string, earlier: readonly string[] = []): KnownFailure | undefined =>

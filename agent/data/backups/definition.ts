@@ -22,7 +22,7 @@ import { storedRecords } from '../../foundation/mesh/mesh-disk.ts';
 import { manifestRecords, tagRecords } from '../../images/registry/records.ts';
 import { deployedVersions } from '../../stacks/deploys/core/stack-data.ts';
 import { gitStackRecords } from '../../stacks/deploys/git-records.ts';
-import { chunkRecords } from '../../stacks/deploys/records.ts';
+import { chunkRecords, settingsRecords } from '../../stacks/deploys/records.ts';
 import { copyRecords, databaseRecords, volumeRecords } from '../../storage/volumes/records.ts';
 import { routeRecords } from '../../traffic/ingress/records.ts';
 import { linksOf } from '../../traffic/network/core/database-links.ts';
@@ -43,7 +43,7 @@ const EMPTY: CatalogView = { get: () => undefined, list: () => [] };
 /** The keys of these kinds continue with the stack, and those of `appKinds` then with the app. */
 const appKinds = [appRecords, versionRecords, fileRecords];
 const dataKinds = [stackRecords, databaseRecords, secretRecords, secretVersionRecords, volumeRecords, copyRecords];
-const stackKinds = [chunkRecords, gitStackRecords, routeRecords, linkRecords, scheduleRecords];
+const stackKinds = [chunkRecords, settingsRecords, gitStackRecords, routeRecords, linkRecords, scheduleRecords];
 const savedKinds: readonly AnyRecordKind[] = [...appKinds, ...dataKinds, ...stackKinds];
 
 const databaseKinds = [...appKinds, ...dataKinds];

@@ -50,7 +50,11 @@ function readPast(deps: StacksDeps, name: string, stack: DeployState): Past {
   // Without the record of a failed deploy, what it has left cannot be told from overrides.
   if (isIncomplete && attempt === undefined)
     return { history: { ...NO_HISTORY, isUnreadable: latest !== undefined }, mask };
-  const isRunning = runningOperationOf(records, name) !== undefined;
+  // A backup has no operations, so its history says whether the deploy was running at that time.
+  const isUnfinished = storedDeploysOf(records, name).some(
+    (deploy) => deploy.operationId === operationId && deploy.finishedAt === undefined,
+  );
+  const isRunning = runningOperationOf(records, name) !== undefined || (attempt !== undefined && isUnfinished);
   const history = {
     baselines: latest?.baselines ?? [],
     attempted: attempt?.baselines ?? [],

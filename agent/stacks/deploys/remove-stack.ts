@@ -145,9 +145,10 @@ async function deletePasswords(step: StackStep): Promise<void> {
   const inventory = inventoryOf(deps.records, stack);
   const hasPaths = volumesSince !== EPOCH && Object.keys(inventory.pins).length > 0;
   const hasOwnData = hasPaths || volumesOf(deps.records, stack, inventory).length > 0;
-  await step.scope.write(() => keptVariableWrites(deps, stack, hasOwnData));
   const hasAnyData = hasPaths || (volumesSince !== EPOCH && deps.records.list(volumeRecords.prefix(stack)).length > 0);
-  if (hasOwnData || (removesOthers && hasAnyData)) return;
+  const isNeeded = hasOwnData || (removesOthers !== undefined && hasAnyData);
+  await step.scope.write(() => keptVariableWrites(deps, stack, isNeeded));
+  if (isNeeded) return;
   for (const secret of union(inventory.secrets, removesOthers?.secrets ?? []))
     await step.deleteIfUnused({ kind: 'secret.delete', stack, secret });
 }

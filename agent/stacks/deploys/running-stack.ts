@@ -17,6 +17,7 @@ import { currentDeployOf } from './core/history.ts';
 import { inventoryOf } from './core/inventory.ts';
 import { findOverrides } from './core/overrides/find-overrides.ts';
 import { mergeApp } from './core/overrides/merge-app.ts';
+import { isRouteKey } from './core/overrides/route-fields.ts';
 import type { Recreation } from './core/plan-apps.ts';
 import { asPinnedApp, recreation } from './core/plan-apps.ts';
 import { restorationOf } from './core/route-changes.ts';
@@ -108,6 +109,13 @@ export function readRunningStack(deps: StacksDeps, stack: string, isEmpty = fals
     acceptedNeeds: changes?.acceptedNeeds ?? [],
     /** As the source had it, without overrides. */
     document,
+    /** By app: what a deploy that is running or has failed has changed in its routes. These are no overrides. */
+    routeLeftovers: new Map(
+      [...drifts].map(([name, { baseline, leftovers }]) => [
+        name,
+        [...baseline.implied, ...leftovers].filter(({ path }) => isRouteKey(path[0])),
+      ]),
+    ),
     /** Returns an app that was loaded again, with the mounts that it runs with. */
     withMounts: (app: StackApp) => withMountsOf(app, storedOf(app) ?? app),
     /** Returns an app with the images that it runs. */

@@ -68,6 +68,7 @@ export const carryOver: Readonly<Record<string, Partial<Record<Copy, Cell>>>> = 
   stackchunks: { ...apps, backup: copied('They have the source and its variables') },
   stacksettings: {
     ...always(own('Saved variables wait for a deploy of the original')),
+    backup: own('A restore brings back only the variables that a removed stack has kept for its data'),
     export: own('It has the variables'),
   },
   apps,

@@ -48,12 +48,7 @@ export class Expectations {
     if (file !== undefined)
       this.#compare(period, 'commit', commit, pick(stack, ['source * *'], factsOfCompose(stack, file), after.facts));
     const target = only?.route === 'rollbackStack' ? this.#targetOf(period, only) : undefined;
-    if (only !== undefined) {
-      const expected = this.#expect(period, only, target);
-      const lacksSource =
-        only.route === 'restoreStack' && ![...expected.keys()].some((key) => key.includes(' source '));
-      this.#compare(period, lacksSource ? 'restoreStack without a source' : only.route, describe(only), expected);
-    }
+    if (only !== undefined) this.#compare(period, only.route, describe(only), this.#expect(period, only, target));
     this.#remember(period, only, target);
   }
 
@@ -100,7 +95,10 @@ export class Expectations {
         const { as, isDataOnly, only, backup = plan?.backup } = request.body as ApiBody<'restoreStack'>;
         const saved = this.#backups.get(backup ?? '');
         const isWhole = !as && !isDataOnly && !only && (request.params as { stack: string }).stack === stack;
-        return saved && isWhole ? pick(stack, RESTORED, saved) : new Map();
+        if (saved === undefined || !isWhole) return new Map();
+        // The backup of a removed stack has no source, so it does not replace a newer one.
+        const hasSource = (facts: Facts) => pick(stack, FILES, facts).size > 0;
+        return hasSource(saved) || !hasSource(before.facts) ? pick(stack, RESTORED, saved) : new Map();
       }
       default:
         return new Map();

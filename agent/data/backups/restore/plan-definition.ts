@@ -1,6 +1,7 @@
+import { noticeOf } from '../../../../protocol/compose/notices.ts';
 import { EMPTY_SOURCE } from '../../../../protocol/compose/source/stack-source.ts';
 import { msg, toDetail } from '../../../../protocol/messages/message.ts';
-import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
+import type { Command, CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackRisk } from '../../../../protocol/schemas/stacks/stack-review.ts';
@@ -8,6 +9,7 @@ import { withoutUndefined } from '../../../../protocol/setting-reader.ts';
 import type { CatalogView } from '../../../foundation/catalog/core/verdict.ts';
 import type { PinnedDocument } from '../../../stacks/deploys/core/change-set.ts';
 import { isAdopted } from '../../../stacks/deploys/core/database-parts.ts';
+import type { Draft } from '../../../stacks/deploys/core/draft.ts';
 import { currentDeployOf } from '../../../stacks/deploys/core/history.ts';
 import { inventoryOf, union } from '../../../stacks/deploys/core/inventory.ts';
 import type { CopyInput } from '../../../stacks/deploys/core/plan-apps.ts';
@@ -17,7 +19,12 @@ import { withPins } from '../../../stacks/deploys/core/plan-stack.ts';
 import { stackNeeds } from '../../../stacks/deploys/extension-points.ts';
 import { keyedHash } from '../../../stacks/deploys/resolve-document.ts';
 import { ordinaryAppsOf, readRunningStack, recreationIn } from '../../../stacks/deploys/running-stack.ts';
-import { summaryOf } from '../../../stacks/deploys/source/stored-source.ts';
+import {
+  readableSource,
+  saveCommandOf,
+  savedSettings,
+  summaryOf,
+} from '../../../stacks/deploys/source/stored-source.ts';
 import { StackPlanner } from '../../../stacks/deploys/stack-planner.ts';
 import { encodeChanges } from '../../../stacks/deploys/stored-changes.ts';
 import { versionVolumes } from '../../../storage/volumes/core/locations.ts';
@@ -69,6 +76,23 @@ export function savedAppsOf(deps: RestoreDeps, old: CatalogView, stack: string) 
 
 export type SavedApps = ReturnType<typeof savedAppsOf>;
 
+/**
+ * Returns the command that brings back the variables which a removed stack had kept for its data. A stack that has a source again keeps
+ * its own values, and the draft gets a warning.
+ */
+export function keptVariablesOf(deps: RestoreDeps, draft: Draft, old: CatalogView, stack: string): Command[] {
+  const { keptVariables = [] } = savedSettings({ ...deps, records: old }, stack).settings;
+  if (keptVariables.length === 0) return [];
+  const { variables } = readableSource(deps, stack);
+  if (variables.length === 0)
+    return [saveCommandOf(deps, stack, { ...savedSettings(deps, stack).settings, keptVariables })];
+  const changed = keptVariables.flatMap(({ name, value }) =>
+    variables.some((each) => each.name === name && each.value === value) ? [] : name,
+  );
+  draft.notices.push(...noticeOf('warning', changed, (names) => msg('restores.variables-left-out', { names, stack })));
+  return [];
+}
+
 /** Plans the deploy of a saved source, and the hosts of all restored apps. */
 export async function planSource(
   deps: RestoreDeps,
@@ -82,6 +106,7 @@ export async function planSource(
   const request = {
     ...options,
     overridden,
+    leftovers: running?.routeLeftovers,
     isRollback: true,
     rollback: false,
     prune: running !== undefined,

@@ -57,7 +57,7 @@ import { placeTargets } from './place-targets.ts';
 import type { PlannedDatabase } from './plan-databases.ts';
 import { changedSecret, planDatabase, replicaDeletionsOf, reportShared } from './plan-databases.ts';
 import type { SavedApps } from './plan-definition.ts';
-import { planSource, reviewOf, savedAppsOf } from './plan-definition.ts';
+import { keptVariablesOf, planSource, reviewOf, savedAppsOf } from './plan-definition.ts';
 import {
   reportData,
   reportDefinition,
@@ -287,7 +287,7 @@ export class InPlacePlanner {
     };
   }
 
-  /** Returns the commands for the secrets, networks and volumes that the restored apps need. */
+  /** Returns the commands for the secrets, variables, networks and volumes that the restored apps need. */
   #objects(targets: readonly RestoreTarget[], deploys: readonly Recreation[]): Command[] {
     const [deps, draft, stack, definition] = [this.#deps, this.#draft, this.#stack, this.#definition];
     const { records: old, backup } = this.#saved;
@@ -318,6 +318,7 @@ export class InPlacePlanner {
     const specs = deploys.map(({ spec }) => spec);
     return [
       ...secrets,
+      ...(definition ? keptVariablesOf(deps, draft, old, stack) : []),
       ...savedNetworksOf(old.saved, draft.view, specs),
       ...savedVolumesOf(draft, trusted),
       ...newerSeedDeletionsOf(draft.view, targets, backup.takenAt),

@@ -28,7 +28,7 @@ export interface Baseline {
   readonly name: string;
   /** What the source said. */
   readonly declared: Fields;
-  /** What Shoal added to that. */
+  /** What Shoal added to that: the limits of a quota, and what a restore has brought back of an unfinished deploy. */
   readonly implied: readonly Change[];
   /** What the deploy leaves behind if it fails, and what earlier failures had left. */
   readonly applied: readonly Change[];

@@ -29,9 +29,8 @@ import { currentDeployOf } from '../core/history.ts';
 import { checkLinkedBuilds, checkLinkedSource } from '../core/linked-variables.ts';
 import { type Promoted, withOwnSettings } from '../core/promoted.ts';
 import type { StacksDeps } from '../deps.ts';
-import { keyedHash } from '../resolve-document.ts';
 import type { PlanRequest } from './plan-request.ts';
-import { currentChanges, encryptSettings, savedSettings, sourceOf, withKeptVariables } from './stored-source.ts';
+import { currentChanges, saveCommandOf, savedSettings, sourceOf, withKeptVariables } from './stored-source.ts';
 
 export interface LoadedStack extends Omit<LoadedSource, 'changes'> {
   readonly source: StoredSource & LoadedSource['source'];
@@ -109,10 +108,10 @@ export class StackLoader {
     const settings = combineSettings(saved.settings, checkSettings(this.stored, given));
     // Settings that exceed a limit would fail every later deploy.
     applySettings(sourceOf(this.changes), settings);
-    const encrypted = encryptSettings(deps, stack, settings);
-    if (encrypted.length > limits.recordBytes / 2) throw new ShoalError('too-large', msg('sources.settings-too-large'));
-    const id = keyedHash(deps, [stackIdOf(deps.records, stack), settings]);
-    return { kind: 'stack.save', stack, id, encrypted, ...(saved.id && { basedOn: saved.id }) };
+    const command = saveCommandOf(deps, stack, settings);
+    if (command.encrypted.length > limits.recordBytes / 2)
+      throw new ShoalError('too-large', msg('sources.settings-too-large'));
+    return command;
   }
 
   /** Returns the source as a user may see it. No level includes a secret. @throws ShoalError not-found */

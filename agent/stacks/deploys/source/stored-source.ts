@@ -9,6 +9,7 @@ import { ShoalError } from '../../../../protocol/errors.ts';
 import { limits } from '../../../../protocol/limits.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import { formatRoute } from '../../../../protocol/route-syntax.ts';
+import type { CommandOf } from '../../../../protocol/schemas/commands.ts';
 import type { StackNotice } from '../../../../protocol/schemas/stacks/stack-document.ts';
 import type { StackSettings } from '../../../../protocol/schemas/stacks/stack-source.ts';
 import { type StackId, stackIdOf } from '../../../foundation/catalog/core/stack-id.ts';
@@ -135,7 +136,7 @@ export const withKeptVariables = (source: StoredSource, { keptVariables = [] }: 
 
 const contextOf = (stackId: StackId): string => `stack settings ${stackId}`;
 
-export const encryptSettings = ({ cipher, records }: Reader, stack: string, settings: Saved): string =>
+const encryptSettings = ({ cipher, records }: Reader, stack: string, settings: Saved): string =>
   cipher.encrypt(JSON.stringify(settings), contextOf(stackIdOf(records, stack)));
 
 /** Returns the settings that wait for a stack's next deploy. */
@@ -144,4 +145,17 @@ export function savedSettings({ cipher, records }: Reader, stack: string): { id?
   return record
     ? { id: record.id, settings: JSON.parse(cipher.decrypt(record.encrypted, contextOf(stackIdOf(records, stack)))) }
     : { settings: {} };
+}
+
+/** Returns the command that replaces a stack's saved settings. */
+export function saveCommandOf(deps: StacksDeps, stack: string, settings: Saved): CommandOf<'stack.save'> {
+  const basedOn = deps.records.get(settingsRecords.key(stack))?.id;
+  const id = keyedHash(deps, [stackIdOf(deps.records, stack), settings]);
+  return {
+    kind: 'stack.save',
+    stack,
+    id,
+    encrypted: encryptSettings(deps, stack, settings),
+    ...(basedOn && { basedOn }),
+  };
 }

@@ -53,6 +53,8 @@ export const restores = {
     '只有这些数据由 {image} 以相同的密码写入，数据库“{database}”才能使用。否则它可能以空库启动或拒绝客户端。',
   'restores.database-version': '数据库“{database}”将回到其数据所需的 {image}。',
   'restores.database-password': '数据库“{database}”将使用所恢复数据的密码。其关联的应用会重启。',
+  'restores.variables-left-out':
+    '备份中的数据是在这些变量取其他值时写入的：{names}。{stack} 会保留当前的值。如需恢复旧值，请先移除该堆栈。',
   'restores.secrets': '这些密钥将回到备份中的值：{names}。',
   'restores.upload-need': '上传的备份需要 {need}。仅在信任其作者时接受。',
   'restores.leaves-bin': '堆栈“{stack}”将移出回收站。',

@@ -80,3 +80,32 @@ it('keeps the variables of a purged stack only while it keeps its volumes', asyn
   await cli('up kept', { files });
   expect(envOf('kept')).toEqual({ PASSWORD: 'none' });
 });
+
+it('restores the variables that a purged stack has kept, and warns if a new deploy has others', async () => {
+  await cli('up saved', { files: { ...files, '.env': 'PASSWORD=old' } });
+  await cli('stack rm saved --purge --yes');
+  await cli('backup create saved');
+  await cli('stack rm saved --purge --volumes --yes');
+  await cli('restore saved --yes');
+  await cli('stack rm saved --purge --yes');
+  await cli('up saved', { files });
+  expect(envOf('saved')).toEqual({ PASSWORD: 'old' });
+  await cli('up saved -e PASSWORD=new --yes', { files });
+  expect(await cli('restore saved --dry-run')).toContain('other values of these variables: PASSWORD');
+});
+
+it('does not take the route policy of a failed deploy for an override after a restore', async () => {
+  const routed = (rest: string, command: string) =>
+    composeOf(
+      `volumes: ["data:/data"], x-shoal: { releaseCommand: "${command}", routes: [{ route: "mid.test:80"${rest} }] }`,
+      { top: 'volumes: { data: {} }' },
+    );
+  await cli('up mid', { files: routed('', 'true') });
+  const failure = await fails('up mid', { files: routed(', policies: [{ allow: [10.1.2.3] }]', 'exit 1') });
+  await cli(`${/shoal (restore mid --backup \w+)/.exec(failure)?.[1]} --yes`);
+  await cli('backup create mid');
+  await cli('restore mid --yes');
+  expect(JSON.stringify(await json('route ls mid'))).toContain('10.1.2.3');
+  await cli('up mid --yes', { files: routed('', 'true') });
+  expect(JSON.stringify(await json('route ls mid'))).not.toContain('10.1.2.3');
+});

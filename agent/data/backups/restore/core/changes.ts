@@ -35,7 +35,7 @@ export interface RestoreChanges {
   readonly databases: readonly RestoredDatabase[];
   /** The switch undeploys these apps. A rollout would start their current version on the restored data. */
   readonly undeployed: readonly Pick<App, 'stack' | 'name'>[];
-  /** Secrets, networks and the settings of volumes. */
+  /** Secrets, kept variables, networks and the settings of volumes. */
   readonly objects: readonly Command[];
   readonly servers: readonly CommandOf<'app.deploy'>[];
   readonly links: readonly Command[];

@@ -18,6 +18,8 @@ import type { Risk } from './risk.ts';
 export interface ReviewInput extends OverridesInput {
   readonly mask: Mask;
   readonly isRollback?: boolean;
+  /** By app: how a restored stack differs from its source, although no user has changed that. */
+  readonly leftovers?: ReadonlyMap<string, readonly Change[]> | undefined;
   /** Those that come from the source, and not from a comparison of states. */
   readonly sourceRisks?: readonly Risk[] | undefined;
   readonly keyedHash: (value: unknown) => string;
@@ -51,7 +53,8 @@ function reviewApp(draft: Draft, input: ReviewInput, app: PinnedApp, drift: Drif
         msg('overrides.other-cluster', { app: `${stack}/${name}`, cluster, version: after.version.number }),
         at,
       );
-  const baseline = { ...fresh, version: after.version.number, applied: [...changes, ...missing] };
+  const implied = [...fresh.implied, ...(input.leftovers?.get(name) ?? [])];
+  const baseline = { ...fresh, implied, version: after.version.number, applied: [...changes, ...missing] };
   return [{ baseline, diff: before ? visibleChanges(before, after) : [], after: after.fields }];
 }
 
