@@ -10,7 +10,8 @@ export const restores = {
   'restores.flawed':
     'The backup of these volumes had an error, so their data may be incomplete: {names}. See it with: shoal backup show {backup}',
   'restores.links-left-out':
-    'The apps get no link to these databases, which are deleted or belong to another team now: {names}. Link others with shoal db link.',
+    'The apps get no link to these databases, which are deleted, are in the bin or belong to another team now: {names}. Link others with shoal db link.',
+  'restores.link-returns': '{env} of {target} will name the database {database} again, and no longer {current}.',
   'restores.targets-left-out':
     'The schedule of the stack no longer backs up to: {names}. A mesh admin can change that with: shoal backup schedule {stack} --to PLACE',
   'restores.other-owner': 'The stack belonged to another team when this backup was made.',

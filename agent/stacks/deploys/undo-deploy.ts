@@ -142,8 +142,10 @@ export function outcomeOfUndo(
   const hasOnlyJobs =
     changes.before.apps.length === 0 && releaseCommandJobsOf(records, stack, inventoryOf(records, stack)).length > 0;
   const isReverted = !hasFailed && kept.length === 0 && !hasOnlyJobs;
+  const { apps, secrets, volumes } = changes.before;
+  const otherVolumes = changes.existingVolumes.filter((name) => !volumes.includes(name));
   return {
     notes: describeLeftovers(deps, operation, changes, kept),
-    ...(isReverted && { revertedTo: { apps: changes.before.apps, secrets: changes.before.secrets } }),
+    ...(isReverted && { revertedTo: { apps, secrets, otherVolumes } }),
   };
 }

@@ -14,9 +14,11 @@ import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
 import { ordinaryAppsOf } from '../../../stacks/deploys/running-stack.ts';
 import { liveRoutes } from '../../../traffic/ingress/core/live-routes.ts';
 import { takenRoutesOf } from '../../../traffic/ingress/core/route-decisions.ts';
+import { linkRecords } from '../../../traffic/network/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
 import { readStack } from '../../../workloads/apps/core/stacks.ts';
 import { isInBin } from '../../../workloads/apps/core/stopped-stacks.ts';
+import { namesOf } from '../../links/core/links.ts';
 import { isOffSite } from '../core/places.ts';
 import { scheduleOf } from '../schedules/core/schedules.ts';
 import type { RestoreChanges } from './core/changes.ts';
@@ -77,6 +79,11 @@ export function reportDefinition(
   { undeployed }: RestoreChanges,
 ): void {
   const { before: view } = draft;
+  for (const { key, value: current } of view.list(linkRecords.prefix(stack))) {
+    const restored = namesOf(draft.view.get(key) ?? current);
+    if (restored.database !== namesOf(current).database)
+      draft.report('warning', msg('restores.link-returns', { ...restored, current: namesOf(current).database }));
+  }
   const newer = ordinaryAppsOf(view, stack)
     .filter((app) => app.mode !== 'job' && !includesApp(undeployed, app) && !readApp(old, stack, app.name))
     .map(({ name }) => name);

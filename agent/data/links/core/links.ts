@@ -11,9 +11,10 @@ import {
   timestamp,
   type Verdict,
 } from '../../../foundation/catalog/core/verdict.ts';
+import { lockHolderOf, refuseLocked } from '../../../foundation/operations/core/locks.ts';
 import { ownValuesOf } from '../../../stacks/deploys/core/linked-variables.ts';
 import { releaseCommandJobOf } from '../../../stacks/deploys/core/release-command-jobs.ts';
-import { readDatabase } from '../../../storage/volumes/core/database-owners.ts';
+import { databaseLock, readDatabase } from '../../../storage/volumes/core/database-owners.ts';
 import { brokenRuleOf, databaseKeyOf, storedLinksOf, targetOf } from '../../../traffic/network/core/database-links.ts';
 import { linkRecords } from '../../../traffic/network/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
@@ -59,6 +60,11 @@ export function link(command: CommandOf<'database.link'>, view: CatalogView, con
   const before = view.get(key);
   if (before && databaseKeyOf(before) === names.database && !before.forReads === !wanted.forReads)
     return accept(presentLink(before), { key, value: before });
+  // A restore has asked only about the clients that it knew. It would discard what a new one writes meanwhile.
+  const lock = { stack: database.stack, name: databaseLock(database.name) };
+  const holder = lockHolderOf(view, lock);
+  const locked = holder?.kind === 'restore' && holder.stack !== stack ? refuseLocked(view, lock) : undefined;
+  if (locked !== undefined) return locked;
   const others = storedLinksOf(view, stack).filter((each) => linkRecords.key(each) !== key || !replace);
   if (others.length >= limits.linksPerStack)
     return refuse('conflict', msg('links.too-many', { max: limits.linksPerStack }));

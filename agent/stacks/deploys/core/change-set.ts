@@ -58,7 +58,7 @@ export interface ReleaseCommandChanges extends ReleaseCommandTurn {
   readonly backup?: 'required' | 'default';
 }
 
-type Objects = Pick<StackInventory, 'apps' | 'networks' | 'secrets'>;
+type Objects = Pick<StackInventory, 'apps' | 'networks' | 'secrets' | 'volumes'>;
 
 /** Where files come from that the stack's users did not write. `name` is the ID of a template or an uploaded backup, or the URL of a repository. */
 export interface ForeignOrigin {

@@ -292,7 +292,10 @@ function withSourceAfter(
 }
 
 /** What the source of a stack had before a deploy. */
-export type Reverted = Pick<DeployState['inventory'], 'apps' | 'secrets'>;
+export interface Reverted extends Pick<DeployState['inventory'], 'apps' | 'secrets'> {
+  /** The volumes that existed without belonging to the source. A deploy that was undone has not made them its own. */
+  readonly otherVolumes?: readonly string[];
+}
 
 /** What the end of an operation means for its stack. */
 interface Outcome {
@@ -319,7 +322,8 @@ export function finishWrites(view: CatalogView, operation: StackRun, { revertedT
   const deployState = record?.deploys;
   if (record === undefined || deployState === undefined) return [];
   const { secrets } = revertedTo ?? deployState.inventory;
-  const remaining = remainingOf(view, stack, { ...deployState.inventory, secrets });
+  const volumes = deployState.inventory.volumes.filter((name) => !revertedTo?.otherVolumes?.includes(name));
+  const remaining = remainingOf(view, stack, { ...deployState.inventory, secrets, volumes });
   const inventory = { ...remaining, ...(revertedTo && { apps: revertedTo.apps }) };
   // A fork whose removal has failed stays, so that a user can remove it again.
   const isDone = kind === 'stack-remove' && !(problem && forkOf(view, stack));

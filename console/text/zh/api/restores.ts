@@ -7,7 +7,8 @@ export const restores = {
   'restores.live': '读取这些卷时没有暂停应用，其中的数据库可能无法使用：{names}。',
   'restores.flawed': '备份这些卷时出现错误，其数据可能不完整：{names}。查看错误：shoal backup show {backup}',
   'restores.links-left-out':
-    '这些数据库已被删除或现属于其他团队，应用不会关联到它们：{names}。请用 shoal db link 关联其他数据库。',
+    '这些数据库已被删除、在回收站中或现属于其他团队，应用不会关联到它们：{names}。请用 shoal db link 关联其他数据库。',
+  'restores.link-returns': '{target} 的 {env} 将重新指向数据库 {database}，而不再是 {current}。',
   'restores.targets-left-out':
     '该堆栈的计划不再备份到：{names}。网格管理员可以修改：shoal backup schedule {stack} --to PLACE',
   'restores.other-owner': '制作此备份时，该堆栈属于另一个团队。',

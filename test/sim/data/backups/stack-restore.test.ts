@@ -93,6 +93,16 @@ it('replaces what a removed stack has left, unless others use it', () =>
     expect([await site.restore({ allowShared: true }), site.rows()]).toEqual([undefined, ['a', 'a']]);
   }));
 
+it('gives a database no new client while it is being restored', () =>
+  withBackups({ hosts: 1 }, async (site, shop) => {
+    await site.backUp();
+    shop.mesh.host(1).restic.transferMs = 20_000;
+    const id = await shop.begin(await site.command());
+    await expect(shop.db.link('team/db', 'blog')).rejects.toThrow(id);
+    await shop.mesh.finished(1, id, 600_000);
+    await shop.db.link('team/db', 'blog');
+  }));
+
 it('asks before it rolls back a database that has a hand-made app in its own stack', () =>
   withBackups({ hosts: 1 }, async (site, shop) => {
     await site.backUp();

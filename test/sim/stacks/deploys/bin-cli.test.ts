@@ -109,3 +109,14 @@ it('does not take the route policy of a failed deploy for an override after a re
   await cli('up mid --yes', { files: routed('', 'true') });
   expect(JSON.stringify(await json('route ls mid'))).not.toContain('10.1.2.3');
 });
+
+it('does not give a source the volume that only its undone deploy has mounted', async () => {
+  await cli('volume create claim/data');
+  await cli('up claim', { files: composeOf('') });
+  const failing = composeOf('volumes: ["data:/data"], x-shoal: { releaseCommand: "exit 1" }', {
+    top: 'volumes: { data: {} }',
+  });
+  await fails('up claim', { files: failing });
+  await cli('stack rm claim --source-only --volumes --yes');
+  expect(await namesIn('volume ls')).toContain('claim');
+});

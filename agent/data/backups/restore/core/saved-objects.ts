@@ -16,6 +16,7 @@ import { liveRoute, liveRoutes } from '../../../../traffic/ingress/core/live-rou
 import { linksOf } from '../../../../traffic/network/core/database-links.ts';
 import { networkRecords } from '../../../../traffic/network/records.ts';
 import { readApp } from '../../../../workloads/apps/core/apps.ts';
+import { isInBin } from '../../../../workloads/apps/core/stopped-stacks.ts';
 
 /** Returns the commands that put the routes of an app back as they were. */
 export const savedRoutesOf = (old: CatalogView, view: CatalogView, stack: string, app: string) =>
@@ -25,6 +26,7 @@ export const savedRoutesOf = (old: CatalogView, view: CatalogView, stack: string
 export const savedLinksOf = (old: CatalogView, view: CatalogView, stack: string): Command[] =>
   linksOf(old, stack)
     .filter(({ database }) => readApp(view, database.stack, database.name))
+    .filter(({ database }) => database.stack === stack || !isInBin(view, database.stack))
     .map(({ app, env, database, forReads }) => ({
       kind: 'database.link',
       stack,

@@ -16,6 +16,7 @@ import { selectParts, stackDataOf } from '../../../../stacks/deploys/core/stack-
 import { currentCopy } from '../../../../storage/volumes/core/copies.ts';
 import { linkRecords } from '../../../../traffic/network/records.ts';
 import { readApp } from '../../../../workloads/apps/core/apps.ts';
+import { isInBin } from '../../../../workloads/apps/core/stopped-stacks.ts';
 import { appRecords } from '../../../../workloads/apps/records.ts';
 import { lossesOf } from '../../core/last-with-data.ts';
 import { describeOmitted } from '../../core/omitted.ts';
@@ -144,7 +145,7 @@ export function reportLacking(
   return noticeOf('error', lacked, (names) => msg('restores.lacks', { names }));
 }
 
-/** Reports the linked databases that the restored apps will lack: they have left the team, or are gone and not restored. */
+/** Reports the linked databases that the restored apps will lack: they have left the team, are in the bin, or are gone and not restored. */
 export function reportLostLinks(
   view: CatalogView,
   { backup: { stack }, records, volumes }: SavedStack,
@@ -153,10 +154,11 @@ export function reportLostLinks(
   if (records === undefined || (!as && (isDataOnly || only?.length))) return [];
   const willExist = ({ stack, name }: Named) =>
     as || readApp(view, stack, name) || volumes.some((each) => each.stack === stack && each.database?.name === name);
+  const staysInBin = (database: Named) => !as && database.stack !== stack && isInBin(view, database.stack);
   const lost = records
     .list(linkRecords.prefix(stack))
     .map(({ value }) => value.database)
-    .filter((database) => !isSameTeam(view, stack, database.stack) || !willExist(database));
+    .filter((database) => !isSameTeam(view, stack, database.stack) || !willExist(database) || staysInBin(database));
   return noticeOf('warning', [...new Set(lost.map(nameOf))], (names) => msg('restores.links-left-out', { names }));
 }
 

@@ -6,6 +6,7 @@ import { filesOf } from '../../forks/fork-scenario.ts';
 import { putTarget } from '../scenario.ts';
 
 const { mesh, cli, fails, pushImage } = await startStackCli(3, { localImages: ['postgres:17'] });
+const databases = new Databases(mesh);
 
 async function deploy(stack: string, user = 'root'): Promise<void> {
   await pushImage(`${stack}/web`, stack);
@@ -48,7 +49,7 @@ it('says that a transfer leaves the backups from before a purge behind', async (
 
 it('names a linked database that is gone or has left the team', async () => {
   await deploy('shop');
-  await new Databases(mesh).create();
+  await databases.create();
   await cli('db link team/db shop');
   await cli('backup create shop');
   await cli('db unlink team/db shop');
@@ -59,6 +60,19 @@ it('names a linked database that is gone or has left the team', async () => {
   await cli('stack transfer team blue --force --yes');
   expect(await cli('restore shop --dry-run')).toMatch(warning);
   expect(await cli('restore shop --as copy --dry-run')).toMatch(warning);
+});
+
+it('says that a link returns to its database, and leaves out one in the bin', async () => {
+  await deploy('news');
+  for (const stack of ['first', 'second']) await cli(`db create ${stack}/db --engine postgres --version 17`);
+  await cli('db link first/db news');
+  await cli('backup create news');
+  await cli('db unlink first/db news');
+  await cli('db link second/db news');
+  const restore = 'restore news --skip first/db';
+  expect(await cli(`${restore} --dry-run`)).toMatch(/will name the database first\/db again, and no longer second\/db/);
+  await cli('stack rm first');
+  expect(await cli(`${restore} --yes`)).toMatch(/no link to.*first\/db/);
 });
 
 it('promises no undo for a volume whose host is lost', async () => {
