@@ -1,6 +1,7 @@
 import { noticeOf } from '../../../../protocol/compose/notices.ts';
 import { msg } from '../../../../protocol/messages/message.ts';
 import type { Message } from '../../../../protocol/messages/template.ts';
+import { formatRoute } from '../../../../protocol/route-syntax.ts';
 import type { BackupRecord } from '../../../../protocol/schemas/data/backups/backup.ts';
 import type { RestoreRequest } from '../../../../protocol/schemas/data/backups/restore.ts';
 import type { RestoreTarget } from '../../../../protocol/schemas/data/backups/restore-operation.ts';
@@ -12,7 +13,7 @@ import { openedUrls } from '../../../stacks/deploys/core/review/access-risks.ts'
 import { fullNameOf, keyOfVolume, stackDataOf } from '../../../stacks/deploys/core/stack-data.ts';
 import { gitStackRecords } from '../../../stacks/deploys/git-records.ts';
 import { ordinaryAppsOf } from '../../../stacks/deploys/running-stack.ts';
-import { liveRoutes } from '../../../traffic/ingress/core/live-routes.ts';
+import { liveRoute, liveRoutes } from '../../../traffic/ingress/core/live-routes.ts';
 import { takenRoutesOf } from '../../../traffic/ingress/core/route-decisions.ts';
 import { linkRecords } from '../../../traffic/network/records.ts';
 import { readApp } from '../../../workloads/apps/core/apps.ts';
@@ -22,6 +23,7 @@ import { namesOf } from '../../links/core/links.ts';
 import { isOffSite } from '../core/places.ts';
 import { scheduleOf } from '../schedules/core/schedules.ts';
 import type { RestoreChanges } from './core/changes.ts';
+import { savedRoutesTaken } from './core/saved-objects.ts';
 import { includesApp, whyTargetStranded } from './core/targets.ts';
 import type { RestoreDeps } from './deps.ts';
 import type { SavedApps } from './plan-definition.ts';
@@ -84,6 +86,13 @@ export function reportDefinition(
     if (restored.database !== namesOf(current).database)
       draft.report('warning', msg('restores.link-returns', { ...restored, current: namesOf(current).database }));
   }
+  // `reportData` lists those that the stack still has in the bin.
+  const taken = savedRoutesTaken(old, view, stack).filter(({ app, id }) => !liveRoute(view, stack, app, id));
+  warn(
+    draft,
+    taken.map((route) => formatRoute(route)),
+    (routes) => msg('stopped-stacks.routes-taken', { routes }),
+  );
   const newer = ordinaryAppsOf(view, stack)
     .filter((app) => app.mode !== 'job' && !includesApp(undeployed, app) && !readApp(old, stack, app.name))
     .map(({ name }) => name);

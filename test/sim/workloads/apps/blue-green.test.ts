@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { AppOperation } from '../../../../protocol/schemas/foundation/operation.ts';
 import type { RolloutAction } from '../../../../protocol/schemas/workloads/app.ts';
 import type { MemoryMesh } from '../../../framework/memory-mesh.ts';
@@ -50,6 +50,21 @@ describe('a blue-green rollout', () => {
       expect(await mesh.finished(1, id)).toMatchObject({ state: 'succeeded' });
       await settledAt(mesh, 'web', REPLICAS);
       expect(versions(mesh)).toEqual(Array(REPLICAS).fill('v2'));
+    });
+  });
+
+  it.for([
+    [2, 1],
+    [5, 2],
+    [5, 4],
+  ] as const)('starts each new container once when it goes from %i replicas to %i', async ([from, to]) => {
+    await onMesh({ hosts: 3, latencyMs: 2 }, async (mesh) => {
+      await deployed(mesh, 1, deployOf('web', from));
+      const creations = mesh.hosts.map(({ engine }) => vi.spyOn(engine, 'create'));
+      const upgrade = deployOf('web', to, { image: 'test:2' });
+      await deployed(mesh, 1, { ...upgrade, rollout: { strategy: 'blue-green' } });
+      expect(versions(mesh)).toEqual(Array(to).fill('v2'));
+      expect(creations.flatMap(({ mock }) => mock.calls)).toHaveLength(to);
     });
   });
 

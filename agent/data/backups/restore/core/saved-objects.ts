@@ -2,6 +2,7 @@ import { msg } from '../../../../../protocol/messages/message.ts';
 import type { Command } from '../../../../../protocol/schemas/commands.ts';
 import type { RestoreTarget } from '../../../../../protocol/schemas/data/backups/restore-operation.ts';
 import type { VolumeRecord } from '../../../../../protocol/schemas/storage/volume.ts';
+import type { RouteRecord } from '../../../../../protocol/schemas/traffic/route.ts';
 import type { VersionSpec } from '../../../../../protocol/schemas/workloads/version.ts';
 import { withoutUndefined } from '../../../../../protocol/setting-reader.ts';
 import { isRemote } from '../../../../../protocol/volume-mounts.ts';
@@ -13,14 +14,28 @@ import { seedRecords } from '../../../../storage/archives/records.ts';
 import { readVolume } from '../../../../storage/volumes/core/copies.ts';
 import { canFailOverAutomatically } from '../../../../storage/volumes/core/standby-copies.ts';
 import { liveRoute, liveRoutes } from '../../../../traffic/ingress/core/live-routes.ts';
+import { conflictOf, readRouteTable } from '../../../../traffic/ingress/core/route-table.ts';
 import { linksOf } from '../../../../traffic/network/core/database-links.ts';
 import { networkRecords } from '../../../../traffic/network/records.ts';
 import { readApp } from '../../../../workloads/apps/core/apps.ts';
 import { isInBin } from '../../../../workloads/apps/core/stopped-stacks.ts';
 
-/** Returns the commands that put the routes of an app back as they were. */
-export const savedRoutesOf = (old: CatalogView, view: CatalogView, stack: string, app: string) =>
-  liveRoutes(old, stack, app).map((route) => restorationOf(route, liveRoute(view, stack, app, route.id)));
+/** Lists the saved routes of a stack whose address another stack has now. They must not keep a user from getting the data back. */
+export function savedRoutesTaken(old: CatalogView, view: CatalogView, stack: string): RouteRecord[] {
+  const table = readRouteTable(view);
+  return liveRoutes(old, stack).filter((route) => {
+    const conflict = conflictOf(route, table);
+    return conflict !== undefined && conflict.holder.stack !== stack && conflict.field !== 'default';
+  });
+}
+
+/** Returns the commands that put the routes of an app back as they were, except for those whose address is taken. */
+export function savedRoutesOf(old: CatalogView, view: CatalogView, stack: string, app: string) {
+  const taken = savedRoutesTaken(old, view, stack).map(({ id }) => id);
+  return liveRoutes(old, stack, app)
+    .filter(({ id }) => !taken.includes(id))
+    .map((route) => restorationOf(route, liveRoute(view, stack, app, route.id)));
+}
 
 /** Returns the commands that link the stack as it was, to the databases that run by now. */
 export const savedLinksOf = (old: CatalogView, view: CatalogView, stack: string): Command[] =>

@@ -13,10 +13,9 @@ export function planBlueGreen(input: PlanInput, from: RolloutOrigin): Plan {
   const isNew = (c: PlacedContainer): boolean => isOfDeployed(input, c);
   const [updatedContainers, old] = [input.containers.filter(isNew), input.containers.filter((c) => !isNew(c))];
   const own = new Set(updatedContainers.map(({ id }) => id));
-  const updated = new Set(updatedContainers.filter((c) => !isGone(c)).map(({ replica }) => replica));
   const next = planDeployment({
     ...input,
-    containers: [...updatedContainers, ...old.filter(({ replica }) => !updated.has(replica))],
+    containers: [...updatedContainers, ...stillToReplace(input, updatedContainers, old)],
     conditions: { ...conditions, mustLeave: (c) => own.has(c.id) && conditions.mustLeave(c) },
   });
   const before = planDeployment({
@@ -45,4 +44,26 @@ export function planBlueGreen(input: PlanInput, from: RolloutOrigin): Plan {
     replacing: next.replacing + before.replacing,
     starts: next.starts + before.starts,
   };
+}
+
+/**
+ * Returns the old containers whose replicas still need a new one. If the new version has fewer replicas, the others are left out. A new
+ * container that is still starting would otherwise count as the surplus, and be removed and started again without end.
+ */
+function stillToReplace(
+  { deployment, pending, pins }: PlanInput,
+  updated: readonly PlacedContainer[],
+  old: readonly PlacedContainer[],
+): readonly PlacedContainer[] {
+  const numbersOf = (all: readonly PlacedContainer[]) => all.filter((c) => !isGone(c)).map(({ replica }) => replica);
+  const started = numbersOf(updated);
+  const waiting = old.filter(({ replica }) => !started.includes(replica));
+  if (pins !== undefined) return waiting;
+  const byPriority = new Set([
+    ...started,
+    ...pending.map(({ replica }) => replica),
+    ...numbersOf(old).sort((a, b) => a - b),
+  ]);
+  const kept = [...byPriority].slice(0, deployment.replicas);
+  return waiting.filter((c) => isGone(c) || kept.includes(c.replica));
 }

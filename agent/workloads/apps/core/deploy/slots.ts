@@ -86,6 +86,10 @@ export function arrangeSlots(input: SlotsInput): {
 
 const isLivePrimary = (c: PlacedContainer): boolean => isPrimary(c) && isReachable(c);
 
+/** Leaves out the containers that should stay, unless all should. */
+const sparing = (all: readonly PlacedContainer[], isSpared: (container: PlacedContainer) => boolean) =>
+  all.every(isSpared) ? all : all.filter((c) => !isSpared(c));
+
 /** Chooses the numbers of the desired replicas: first those that have containers, then the lowest free numbers. */
 function chooseReplicas(
   input: SlotsInput,
@@ -101,7 +105,9 @@ function chooseReplicas(
     .filter((replica) => !byReplica.has(replica))
     .sort((a, b) => a - b);
   const best = [...byReplica.values()].flatMap((all) => all.find((c) => !input.mustMove(c)) ?? all[0] ?? []);
-  const dropped = new Set(chooseSurplus(best, input.replicas, input).map((c) => c.replica));
+  const isUpdated = ({ replica }: PlacedContainer) =>
+    input.open !== undefined && byReplica.get(replica)?.some((c) => input.isNew(c) && isSettled(c)) === true;
+  const dropped = new Set(chooseSurplus(best, input, isUpdated).map((c) => c.replica));
   const kept = new Set([...byReplica.keys()].filter((replica) => !dropped.has(replica)));
   for (const replica of onlyPending) if (kept.size < input.replicas) kept.add(replica);
   for (let replica = 0; kept.size < input.replicas; replica++) kept.add(replica);
@@ -111,15 +117,19 @@ function chooseReplicas(
 /**
  * Chooses the containers to remove when there are too many: first those that must move anyway, then those that are not known to be ready,
  * then those on the hosts with the most replicas, so that the rest stay spread. Within each class, the lowest-ranked goes first.
- * A primary stays if another replica can go.
+ * A primary stays if another replica can go, and then so does a replica that a rollout has already updated.
  */
-function chooseSurplus(all: readonly PlacedContainer[], wanted: number, { mustMove }: SlotsInput): PlacedContainer[] {
+function chooseSurplus(
+  all: readonly PlacedContainer[],
+  { replicas: wanted, mustMove }: SlotsInput,
+  isUpdated: (container: PlacedContainer) => boolean,
+): PlacedContainer[] {
   const left = [...all].sort(byKeepPriority);
   const surplus: PlacedContainer[] = [];
   while (left.length > wanted) {
     const perHost = new Map<HostId, number>();
     for (const c of left) perHost.set(c.hostId, (perHost.get(c.hostId) ?? 0) + 1);
-    const candidates = left.every(isLivePrimary) ? left : left.filter((c) => !isLivePrimary(c));
+    const candidates = sparing(sparing(left, isLivePrimary), isUpdated);
     const most = Math.max(...candidates.map((c) => perHost.get(c.hostId) ?? 0));
     const victim =
       candidates.findLast(mustMove) ??

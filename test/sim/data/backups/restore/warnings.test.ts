@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest';
 import { scheduleKeyOf } from '../../../../../agent/data/backups/schedules/records.ts';
 import { composeOf, startStackCli } from '../../../../framework/stack-cli.ts';
-import { Databases } from '../../databases/scenario.ts';
+import { context, Databases } from '../../databases/scenario.ts';
 import { filesOf } from '../../forks/fork-scenario.ts';
 import { putTarget } from '../scenario.ts';
 
 const { mesh, cli, fails, pushImage } = await startStackCli(3, { localImages: ['postgres:17'] });
-const databases = new Databases(mesh);
 
 async function deploy(stack: string, user = 'root'): Promise<void> {
   await pushImage(`${stack}/web`, stack);
@@ -49,7 +48,7 @@ it('says that a transfer leaves the backups from before a purge behind', async (
 
 it('names a linked database that is gone or has left the team', async () => {
   await deploy('shop');
-  await databases.create();
+  await new Databases(mesh).create();
   await cli('db link team/db shop');
   await cli('backup create shop');
   await cli('db unlink team/db shop');
@@ -64,7 +63,13 @@ it('names a linked database that is gone or has left the team', async () => {
 
 it('says that a link returns to its database, and leaves out one in the bin', async () => {
   await deploy('news');
-  for (const stack of ['first', 'second']) await cli(`db create ${stack}/db --engine postgres --version 17`);
+  const databases = new Databases(mesh);
+  for (const stack of ['first', 'second']) {
+    const { operationId = '' } = await mesh.settle(
+      databases.api.create(stack, { name: 'db', engine: 'postgres', version: '17' }, context),
+    );
+    await databases.finished(operationId);
+  }
   await cli('db link first/db news');
   await cli('backup create news');
   await cli('db unlink first/db news');
@@ -73,6 +78,18 @@ it('says that a link returns to its database, and leaves out one in the bin', as
   expect(await cli(`${restore} --dry-run`)).toMatch(/will name the database first\/db again, and no longer second\/db/);
   await cli('stack rm first');
   expect(await cli(`${restore} --yes`)).toMatch(/no link to.*first\/db/);
+});
+
+it.for(['--purge --yes', '--yes'])('leaves out a route whose name is taken after stack rm %s', async (flags) => {
+  const stack = flags.includes('purge') ? 'purged' : 'binned';
+  await deploy(stack);
+  await cli(`deploy ${stack}/tool --image ${stack}/web --route tool.${stack}.test:80`);
+  await cli(`route add ${stack}/web ${stack}.test:80`);
+  await cli(`backup create ${stack}`);
+  await cli(`stack rm ${stack} ${flags}`);
+  await cli(`deploy new-${stack}/web --image ${stack}/web --route ${stack}.test:80 --route tool.${stack}.test:80`);
+  expect(await cli(`restore ${stack} --yes`)).toMatch(/left out, because another stack has taken.*tool\./);
+  expect(await cli(`route ls ${stack}`)).not.toContain(`${stack}.test`);
 });
 
 it('promises no undo for a volume whose host is lost', async () => {
