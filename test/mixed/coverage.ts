@@ -6,13 +6,7 @@ import type { Run } from './run.ts';
 
 /** The write operations for which the users have no action, by the reason. A test fails if any other has none. */
 export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
-  'Every run that needs it sends it once, to prepare the mesh': [
-    'putIngress',
-    'putNamespace',
-    'putBackupTarget',
-    'createInvitation',
-    'acceptInvitation',
-  ],
+  'Every run that needs it sends it once, to prepare the mesh': ['putIngress', 'putNamespace', 'putBackupTarget'],
   'Sign-in and credentials, which change no stack': [
     'createSession',
     'startOidcSignIn',
@@ -22,7 +16,6 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
     'createAccessToken',
     'revokeAccessToken',
     'updateUser',
-    'deleteUser',
     'resetPassword',
     'revokeInvitation',
     'enableSecondFactor',
@@ -31,7 +24,6 @@ export const leftOut: Readonly<Record<string, readonly RouteName[]>> = {
     'disableSecondFactor',
     'resetSecondFactor',
     'signInToRoute',
-    'addSshKey',
     'revokeSshKey',
     'rotateSshHostKey',
   ],

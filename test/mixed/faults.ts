@@ -107,7 +107,11 @@ export async function injectFault(run: Run, name: string, dice: Dice, forMs?: nu
   const volumes = dice.chance('hits data') ? await run.admin().list('listVolumes') : [];
   // The loss of a volume with a standby has the most ways to go wrong.
   const aims = volumes.some(({ standby }) => standby) ? volumes.filter(({ standby }) => standby) : volumes;
-  const holders = well.filter((host) => aims.some(({ hostName }) => hostName === host));
+  const containers = dice.chance('hits a primary', 0.1) ? await run.admin().list('listContainers') : [];
+  const primaries = containers.filter(({ roles }) => roles?.some(({ name }) => name === 'primary'));
+  const holders = well.filter((host) =>
+    (primaries.length > 0 ? primaries : aims).some(({ hostName }) => hostName === host),
+  );
   const host = isAimed ? steward : dice.among('host', holders.length > 0 ? holders : well, String);
   if (host !== undefined && run.faulty.has(host)) return false;
   const chosen = host === undefined ? [] : kind.choose({ run, dice, host });
@@ -149,7 +153,8 @@ async function runningWork(run: Run): Promise<{ readonly kind: string; readonly 
 
 async function endure(run: Run, end: FaultKind['end'], fault: Fault, durationMs: number): Promise<void> {
   const { world, mesh, journal, faulty, permits } = run;
-  const ended = mesh.beginFault(SPLITS.includes(fault.kind));
+  const agentOf = fault.kind === 'kill-agent' || fault.kind === 'stop-agent' ? fault.host : undefined;
+  const ended = mesh.beginFault(SPLITS.includes(fault.kind), agentOf);
   if (fault.kind === 'step-clock') mesh.clockErrorMs = Math.max(mesh.clockErrorMs, Math.abs(fault.ms));
   const host = 'host' in fault ? fault.host : '';
   faulty.add(host);

@@ -10,7 +10,7 @@ import { countHistory } from './coverage.ts';
 import { perform } from './perform.ts';
 import type { Run } from './run.ts';
 import { adminDoes, removeOldContainers, settle, uncordonHosts } from './settle.ts';
-import { appOf, CLUSTER, isTemporary, LAST_RELEASE_PREFIX, SECRET, SECRET_MARK } from './test-app.ts';
+import { APART, appOf, CLUSTER, isTemporary, LAST_RELEASE_PREFIX, SECRET, SECRET_MARK } from './test-app.ts';
 import { teams } from './users.ts';
 
 /** Longer than the backoff of any controller. */
@@ -44,6 +44,15 @@ async function removeObstacles(run: Run): Promise<void> {
   const admin = run.admin();
   await uncordonHosts(run);
   const apps = await admin.list('listApps');
+  // The app that it avoids may be on every host by now.
+  for (const { stack, name: app } of apps.filter(({ name }) => name === APART))
+    await adminDoes(
+      run,
+      `app rm ${stack}/${app}`,
+      'deleteApp',
+      { params: { stack, app } },
+      { stops: [`${stack}/${app}`] },
+    );
   await removeOldContainers(run, (stack) => apps.every((app) => app.stack !== stack));
   for (const { name: host, labels } of await admin.list('listHosts')) {
     const request = { params: { cluster: CLUSTER, host } };

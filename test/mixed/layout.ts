@@ -21,6 +21,7 @@ const needs = {
   grants: ['teams', 'routes'],
   hosts: [],
   joins: [],
+  placement: ['apps', 'hosts'],
   resources: [],
   crashes: [],
   adoptions: ['compose', 'volumes'],
@@ -93,3 +94,7 @@ export const membersOf = (layout: Layout): string[] => hostsOf(layout).slice(0, 
 /** Returns the hosts that can join during a run. They become members. */
 export const newcomersOf = ({ hosts, features }: Layout): string[] =>
   features.includes('joins') ? [`h${hosts + 1}`, `h${hosts + 2}`] : [];
+
+/** Returns the member whose CPU is not amd64, if there is one. */
+export const armHostOf = (layout: Layout): string | undefined =>
+  layout.features.includes('placement') ? membersOf(layout).slice(1).at(-1) : undefined;

@@ -12,6 +12,15 @@ const SPREAD_MS = 2_000;
 /** An inventory is taken whenever the mesh settles, and this often while it stays settled. */
 const INVENTORY_MS = 60_000;
 
+/** The time from a fault until the mesh had recovered from it. */
+interface Outage {
+  readonly fromMs: number;
+  untilMs: number;
+  readonly isSplit: boolean;
+  /** The host, if only its agent was down. */
+  readonly agentOf: string | undefined;
+}
+
 export type Operation = ApiItem<'listOperations'>;
 
 /**
@@ -20,8 +29,7 @@ export type Operation = ApiItem<'listOperations'>;
  */
 export class MeshState {
   readonly #run: Run;
-  /** The times from each fault until the mesh had recovered from it. */
-  readonly #outages: { readonly fromMs: number; untilMs: number; readonly isSplit: boolean }[] = [];
+  readonly #outages: Outage[] = [];
   #faults = 0;
   #faultEndedMs = 0;
   #healthyFromMs = 0;
@@ -55,6 +63,13 @@ export class MeshState {
     return this.#outages.every((outage) => outage.untilMs <= fromMs || outage.fromMs > untilMs);
   }
 
+  /** Checks whether the only faults in that time were agents that were down, on other hosts than this one. */
+  wasHealthyFor(host: string, fromMs: number, untilMs: number): boolean {
+    return this.#outages.every(
+      (outage) => outage.untilMs <= fromMs || outage.fromMs > untilMs || (outage.agentOf ?? host) !== host,
+    );
+  }
+
   /** Checks whether hosts that ran could not reach each other at some time since then. */
   wasSplitSince(atMs: number): boolean {
     return this.#outages.some(({ isSplit, untilMs }) => isSplit && untilMs >= atMs);
@@ -81,12 +96,12 @@ export class MeshState {
   }
 
   /** Returns the function to call when the fault has been undone. */
-  beginFault(isSplit = false): () => void {
+  beginFault(isSplit = false, agentOf?: string): () => void {
     this.#faults += 1;
     this.epoch += 1;
     this.#isIdle = false;
     this.#healthyFromMs = Number.POSITIVE_INFINITY;
-    this.#outages.push({ fromMs: this.#run.world.nowMs(), untilMs: Number.POSITIVE_INFINITY, isSplit });
+    this.#outages.push({ fromMs: this.#run.world.nowMs(), untilMs: Number.POSITIVE_INFINITY, isSplit, agentOf });
     return () => {
       this.#faults -= 1;
       this.#faultEndedMs = this.#run.world.nowMs();

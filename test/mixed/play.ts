@@ -14,9 +14,9 @@ import type { Layout } from './layout.ts';
 import { Run } from './run.ts';
 import type { Scenario, Step } from './scenario.ts';
 import { playSteps } from './take-step.ts';
-import { DOMAIN, PRIVATE_REPOSITORY, REPOSITORY, TARGET } from './test-app.ts';
+import { AMD64, DOMAIN, PRIVATE_REPOSITORY, REPOSITORY, TARGET } from './test-app.ts';
 import { createUsers, enrolUsers } from './users.ts';
-import type { Witness, World } from './world.ts';
+import type { ImageVariant, Witness, World } from './world.ts';
 
 const LOOK_MS = 1_000;
 const BROWSE_MS = 40_000;
@@ -76,11 +76,13 @@ async function reproduce(run: Run, exported: NonNullable<Run['exported']>, headF
 }
 
 async function pushTestApp({ world, layout }: Run): Promise<void> {
-  const push = async (repository: string, tag: string) => {
-    if (!(await world.pushImage('h1', world.adminToken, repository, tag))) throw new Error(`cannot push ${repository}`);
+  const push = async (repository: string, tag: string, variant?: ImageVariant) => {
+    if (!(await world.pushImage('h1', world.adminToken, repository, tag, variant)))
+      throw new Error(`cannot push ${repository}`);
   };
   for (const tag of ['1', '2']) await push(REPOSITORY, tag);
   if (layout.features.includes('grants')) await push(PRIVATE_REPOSITORY, '1');
+  if (layout.features.includes('placement')) await push(REPOSITORY, AMD64, { name: AMD64, architecture: AMD64 });
 }
 
 async function playPhases(run: Run, steps: readonly Step[], { lastPhase, onProgress }: JournalOptions): Promise<void> {

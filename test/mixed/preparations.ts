@@ -41,7 +41,7 @@ const byActions: Readonly<Record<string, readonly Preparation[]>> = {
     step('deploy-compose|push-commit', { stack: 'shop' }, 12_000),
     step('deploy-compose|push-commit', { stack: 'shop' }),
   ],
-  'create-version autoscale': API,
+  'create-version autoscale deploy-apart': API,
   'roll-back-app delete-version': [step('upgrade-app', { canary: false, tag: 2 })],
   'steer-rollout shift-traffic': CANARY,
   cancel: [step('deploy-compose|deploy-app|push-commit', { 'starts slowly': true })],
@@ -75,7 +75,8 @@ const byActions: Readonly<Record<string, readonly Preparation[]>> = {
   'delete-build-definition start-build push-to-build set-build-webhook': DEFINITION,
   'delete-build-webhook': [step('set-build-webhook')],
   'cancel-build rerun-build': [step('start-build')],
-  'delete-image delete-repository set-retention': IMAGE,
+  'delete-image delete-repository set-retention set-immutable-tags': IMAGE,
+  'set-replication': [step('push-image', { shared: true }), step('transfer-namespace', {}, 4_000)],
   'deploy-own-image': [...API, ...IMAGE],
 
   'move-volume reset-volume set-standby upload-volume back-up': VOLUME,
@@ -99,6 +100,7 @@ const byActions: Readonly<Record<string, readonly Preparation[]>> = {
   'adopt-database': [step('deploy-postgres')],
 
   'accept-invitation decline-invitation': [step('invite-member')],
+  'add-ssh-key remove-user': [step('create-user')],
   'remove-member': [step('add-member')],
   'revoke-grant': [step('grant')],
   'revoke-approval': [step('deploy-compose|deploy-app', { 'has a need': true, need: 'priority', approves: true })],

@@ -2,9 +2,11 @@ import type { Action } from './actions/action.ts';
 import { actions } from './actions/index.ts';
 import { type Choices, Dice } from './dice.ts';
 import { faults } from './faults.ts';
-import { allFeatures, type Layout, type Limits, layoutOf } from './layout.ts';
+import { allFeatures, type Layout, type Limits, layoutOf, withNeeded } from './layout.ts';
 import { type Plot, plots } from './plots.ts';
 import { isUsable } from './preparations.ts';
+import { WORKS } from './test-app.ts';
+import { type Move, type Theme, themes } from './themes.ts';
 import type { UserName } from './users.ts';
 
 /** An action of a user, or a fault. Its details follow from its dice, and from what the user sees at that moment. */
@@ -29,6 +31,8 @@ export interface Step {
   readonly isPatient?: true;
   /** Whether it waits for the earlier steps that are alone, and then until the mesh has settled. */
   readonly isAlone?: true;
+  /** It comes this long after the step before it, which is alone or has this field too, has been answered or has begun its fault. */
+  readonly afterMs?: number;
 }
 
 /** Everything that determines a run. A shrunk scenario is stored as JSON. */
@@ -48,6 +52,11 @@ const LONG_OUTAGE_MS = 80_000;
 const FOCUS_FACTOR = 3;
 const FOLLOWED_SHARE = 0.35;
 const PLOT_SHARE = 0.25;
+/** The share of the rounds of a theme that have a fault, and the share of those that have no change. */
+const ROUND_FAULT_SHARE = 0.45;
+const ONLY_FAULT_SHARE = 0.3;
+/** The members have noticed a fault after this long. */
+const NOTICED_MS = 7_000;
 
 const STYLES = new Map(Object.entries({ calm: 4, busy: 3, stewards: 1.5, outages: 1.5, splits: 2 }));
 
@@ -131,8 +140,60 @@ class Schedule {
   }
 }
 
+/** Returns the scenario of a seed. Even seeds have the themes in turn, so that a short search has them all. */
 export function scenarioOf(seed: number, limits: Limits): Scenario {
   const dice = new Dice(`scenario ${seed}`);
+  const theme = seed % 2 === 0 ? themes[(seed / 2) % themes.length] : undefined;
+  const fits = theme?.features.every((feature) => limits.features.includes(feature));
+  return theme && fits ? scenarioWithTheme(seed, dice, theme) : freeScenario(seed, dice, limits);
+}
+
+function scenarioWithTheme(seed: number, dice: Dice, theme: Theme): Scenario {
+  const { hosts, stacks = 1, opening, rounds } = theme;
+  const features = [...withNeeded(theme.features)];
+  const latencyMs = dice.pick('latency', [1, 2, 10]);
+  const steps = [
+    ...opening.map((move) => stepOf(move, { isAlone: true })),
+    ...Array.from({ length: rounds }, (_, round) => roundOf(dice.of(`round ${round}`), theme)).flat(),
+  ];
+  return {
+    layout: { seed, hosts, workers: 0, zones: 1, stacks, latencyMs, features, endsAfterHeal: true },
+    steps: steps.map((step, index) => ({ id: index + 1, atMs: index, ...step })),
+  };
+}
+
+function stepOf({ what, choices }: Move, timing: Pick<Step, 'isAlone' | 'afterMs'>): Omit<Step, 'id' | 'atMs'> {
+  if (!(what in actions)) return { what, choices, ...timing };
+  return {
+    what,
+    user: 'admin',
+    choices: { ...WORKS, ...choices },
+    ...timing,
+    ...(timing.isAlone && { isPatient: true }),
+  };
+}
+
+/** Returns a change, a fault in its wake or in its place, and some reactions. */
+function roundOf(dice: Dice, theme: Theme): Omit<Step, 'id' | 'atMs'>[] {
+  const { changes, faults = [], reactions = [], reactsTo, restMs } = theme;
+  const hasFault = faults.length > 0 && dice.chance('has a fault', ROUND_FAULT_SHARE);
+  const hasChange = !hasFault || !dice.chance('has only a fault', ONLY_FAULT_SHARE);
+  const first = { isAlone: true, ...(restMs && { afterMs: restMs }) } as const;
+  const steps = hasChange ? [stepOf(dice.pick('change', changes), first)] : [];
+  if (hasFault) {
+    const timing = hasChange ? { afterMs: dice.int('fault after', 0, 6_000) } : first;
+    steps.push({ ...stepOf(dice.pick('fault', faults), timing), forMs: dice.pick('length', [15_000, 30_000]) });
+  }
+  let count = reactions.length > 0 ? dice.int('reactions', hasFault ? 2 : 0, 3) : 0;
+  if (reactsTo !== undefined) count = steps.at(-1)?.what === reactsTo ? 1 : 0;
+  for (let index = 0; index < count; index++) {
+    const afterMs = hasFault && index === 0 ? NOTICED_MS : dice.pick(`gap ${index}`, [20, 300, 2_000]);
+    steps.push(stepOf(dice.pick(`reaction ${index}`, reactions), { afterMs }));
+  }
+  return steps;
+}
+
+function freeScenario(seed: number, dice: Dice, limits: Limits): Scenario {
   const fitting = plots.filter(({ features }) => features.every((feature) => limits.features.includes(feature)));
   const plot = dice.chance('has a plot', PLOT_SHARE) ? dice.pick('plot', fitting) : undefined;
   const layout = layoutOf(seed, dice, limits, plot);

@@ -51,13 +51,21 @@ interface Result {
 /** Plays the steps of a scenario, each at its time. */
 export async function playSteps(run: Run, steps: readonly Step[]): Promise<void> {
   let queue = Promise.resolve();
+  const faults: Promise<void>[] = [];
+  async function playInTurn(step: Step): Promise<void> {
+    if (step.afterMs !== undefined) await run.world.sleep(step.afterMs);
+    if (step.isAlone) await Promise.all(faults).then(() => settle(run, PATIENCE_MS * 3));
+    if (step.user === undefined) faults.push(playStep(run, step));
+    else await playStep(run, step);
+  }
   const playing = steps.map(async (step) => {
     await run.world.sleep(step.atMs);
-    if (!step.isAlone) return playStep(run, step);
-    queue = queue.then(() => settle(run, PATIENCE_MS * 3)).then(() => playStep(run, step));
+    if (!step.isAlone && step.afterMs === undefined) return playStep(run, step);
+    queue = queue.then(() => playInTurn(step));
     return queue;
   });
   await Promise.all(playing);
+  await Promise.all(faults);
   await Promise.all(run.background);
 }
 

@@ -12,6 +12,12 @@ export const REPOSITORY = 'base/app';
 /** Only the mesh admins may pull from it. Its repository has the tag 1. */
 export const PRIVATE_NAMESPACE = 'vault';
 export const PRIVATE_REPOSITORY = `${PRIVATE_NAMESPACE}/core`;
+/** The tag of the test app that runs only on this CPU, and the name of the sidecar that has it. */
+export const AMD64 = 'amd64';
+/** The app that must not run on a host of the app `api`. */
+export const APART = 'apart';
+/** The user who is removed and created again. */
+export const PASSING_USER = 'dan';
 export const DOMAIN = 'apps.test';
 /** With the feature `grants`, the team `red` owns it at first. */
 export const TEAM_DOMAIN = 'red.test';
@@ -119,6 +125,18 @@ export function wishOf(dice: Dice, { features }: Layout, source: 'spec' | 'compo
   return dice.among('need', fitting, ({ name }) => name);
 }
 
+/** Returns a sidecar that does nothing. */
+export const sidecarOf = (name: string, image: string) => ({
+  name,
+  image,
+  memoryBytes: 16 * MiB,
+  stopGraceMs: 1_000,
+  command: ['sh', '-c', 'sleep 1000000'],
+});
+
+/** Returns the address of a team's own registry. */
+export const registryOf = (team: string): string => `https://${team}.registry.test`;
+
 /** Returns the spec of an app that is deployed without a Compose file. `queue` has a volume for each replica. */
 export function specOf(app: string, release: Release, dice: Dice, layout: Layout): Spec {
   const { features, workers } = layout;
@@ -137,6 +155,10 @@ export function specOf(app: string, release: Release, dice: Dice, layout: Layout
         : undefined,
     volumes: app === 'queue' ? [{ name: 'spool', target: '/data', sharing: 'per-replica' }] : undefined,
     secrets: features.includes('secrets') && dice.chance('secret', 0.3) ? [{ name: SECRET, env: 'KEY' }] : undefined,
+    sidecars:
+      app === 'api' && features.includes('placement') && dice.chance('has a sidecar', 0.6)
+        ? [sidecarOf(AMD64, `${REPOSITORY}:${AMD64}`)]
+        : undefined,
     ...wishOf(dice, layout, 'spec')?.spec,
   };
 }

@@ -1,4 +1,5 @@
 import type { Run } from './run.ts';
+import type { PASSING_USER } from './test-app.ts';
 import { stacks, TEAM_DOMAIN } from './test-app.ts';
 
 /** The users besides the mesh admin, with their first roles. No action gives eve's team anything, so she may see nothing. */
@@ -9,7 +10,9 @@ const roles = {
   gus: { red: 'guest' },
   eve: { outsiders: 'admin' },
 } as const;
-export type UserName = 'admin' | keyof typeof roles;
+export type UserName = 'admin' | typeof PASSING_USER | keyof typeof roles;
+
+export const PASSWORD = 'correct horse battery staple';
 
 export const teams = ['red', 'blue'] as const;
 
@@ -17,7 +20,7 @@ export const teams = ['red', 'blue'] as const;
 export async function createUsers(run: Run): Promise<void> {
   for (const user of Object.keys(roles)) {
     const { secret } = await run.require('createInvitation', { body: { user, role: 'member' } });
-    const body = { secret, user, password: 'correct horse battery staple' };
+    const body = { secret, user, password: PASSWORD };
     const { token } = await run.require('acceptInvitation', { body });
     run.tokens.set(user as UserName, token);
     run.journal.secrets.add(token);

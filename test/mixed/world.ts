@@ -110,7 +110,11 @@ export interface World extends AsyncDisposable {
   /** Writes a row through the ingress or the network of a host. Returns undefined if it is not acknowledged. */
   write(host: string, target: Target, row: string): Promise<Answer | undefined>;
   /** Pushes the test app as `docker push` does, and returns whether the registry accepted it. */
-  pushImage(host: string, token: string, repository: string, tag: string): Promise<boolean>;
+  pushImage(host: string, token: string, repository: string, tag: string, variant?: ImageVariant): Promise<boolean>;
+  /** Returns the digest that such a push has. Only a simulated world has variants. */
+  digestOf?(variant: ImageVariant): string;
+  /** Counts the requests with which Shoal has pushed to another registry. Only a simulated world has such registries. */
+  pushesTo?(url: string): number;
   gitUrlOf(repository: string): string;
   tag(repository: string, name: string, commit: string): void;
   /** Commits to `main`, or to a pull request, which it opens. Returns the commit. */
@@ -128,6 +132,12 @@ export interface World extends AsyncDisposable {
   readonly catalogChanges?: number;
   /** Returns what a member's proxy serves, where the world can read it. */
   proxyRoutes(host: string): readonly ProxyRoute[];
+}
+
+/** Tells an image of the test app from the others. Without an architecture, it runs on any host. */
+export interface ImageVariant {
+  readonly name: string;
+  readonly architecture?: string;
 }
 
 export interface PullRequest {

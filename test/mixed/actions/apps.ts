@@ -1,6 +1,7 @@
 import { isAccepted } from '../client.ts';
 import { addressOf } from '../intent/inventory.ts';
 import {
+  APART,
   DATABASE,
   HEALTHY_DEADLINE_MS,
   isTemporary,
@@ -102,6 +103,25 @@ export const appActions: Readonly<Record<string, Action>> = {
       };
     },
   ),
+  'deploy-apart': sends('deploy', { features: ['placement'], weight: 2 }, async (turn) => {
+    const { client, release, dice, layout } = turn;
+    const { stack } = (await turn.app(({ name }) => name === 'api')) ?? {};
+    if (stack === undefined) return;
+    const params = { stack, app: APART };
+    const spec = {
+      ...specOf(APART, release, dice, layout),
+      affinity: [{ app: 'api', rule: 'apart', required: true } as const],
+    };
+    const body = { spec, replicas: 3, rollout: rolloutOf(turn) };
+    // It would wait for a host until its deadline.
+    if ((await client.get('planDeployment', { params, body }))?.fits !== true) return;
+    return {
+      command: `deploy ${stack}/${APART} --image ${spec.image} --replicas 3 --affinity 'apart=api!'`,
+      note: release.name,
+      request: { params, body },
+      ...effectsOf(turn, params),
+    };
+  }),
   'upgrade-app': sends('deploy', { ...apps, weight: 2 }, async (turn) => {
     const { params, path, desiredReplicas } =
       (await turn.app((each) => isDeployed(each) && ['web', 'worker', 'db', 'api'].includes(each.name))) ?? {};
@@ -271,6 +291,7 @@ export const appActions: Readonly<Record<string, Action>> = {
   'add-route': sends('addRoute', { ...routes, weight: 3, alsoWrites: ['planRoutes'] }, async (turn) => {
     const app = await turn.app();
     if (app === undefined) return;
+    const other = await turn.app((each) => isDeployed(each) && each.stack === app.stack && each.name !== app.name);
     const isTcp = turn.dice.chance('tcp', 0.25);
     const host = turn.dice.pick('domain', ['www.red.test', 'www.blue.test']);
     const hasNeed = turn.layout.features.includes('grants') && turn.dice.chance('has a need', isTcp ? 0.7 : 0.2);
@@ -282,10 +303,14 @@ export const appActions: Readonly<Record<string, Action>> = {
           host,
           targetPort: 80,
           default: isDefault,
-          options: turn.maybe('policy', { policies: policiesOf(turn.dice) }, 0.6),
+          options: {
+            policies: turn.maybe('policy', policiesOf(turn.dice), 0.6),
+            fallback: other && turn.maybe('fallback', { app: other.name, port: 80 }, 0.5),
+          },
         };
     const plan = await turn.client.send('planRoutes', { params: app.params, body: { routes: [body] } });
-    const command = `route add ${app.path} ${isTcp ? `tcp/${port}:80` : `${host}:80`}${flags({ default: isDefault })}`;
+    const fallback = body.options?.fallback && `${body.options.fallback.app}:80`;
+    const command = `route add ${app.path} ${isTcp ? `tcp/${port}:80` : `${host}:80`}${flags({ default: isDefault, fallback })}`;
     return { command, request: { params: app.params, body }, dryRun: { isAccepted: isAccepted(plan) } };
   }),
   'create-network': sends('createNetwork', { ...routes, weight: 0.3, isOpening: true }, async (turn) =>

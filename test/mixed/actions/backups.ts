@@ -128,7 +128,10 @@ export const backupActions: Readonly<Record<string, Action>> = {
   ),
   'schedule-backups': sends('setBackupSchedule', { ...backups, weight: 1.4 }, (turn) => {
     const [stack, places] = [turn.maybe('of a stack', turn.stackName(), 0.7), choosePlaces(turn)];
-    const [expression, last] = [turn.dice.pick('schedule', ['*/2 * * * *', '@yearly']), turn.dice.int('keep', 1, 3)];
+    const [expression, last] = [
+      turn.dice.pick('schedule', ['* * * * *', '*/2 * * * *', '@yearly', '@yearly']),
+      turn.dice.pick('keep', [1, 1, 2, 3]),
+    ];
     const keep = { last, daily: 0, weekly: 0, monthly: 0 };
     return {
       command: `backup schedule ${stack ?? ''} --cron '${expression}' --keep-last ${last}${placeFlags(places)}`,

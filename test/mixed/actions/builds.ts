@@ -1,7 +1,16 @@
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
-import { buildFilesOf, isTemporary, MiB, REPOSITORY, SHARED_NAMESPACE } from '../test-app.ts';
+import {
+  buildFilesOf,
+  isTemporary,
+  MiB,
+  REPOSITORY,
+  registryOf,
+  SHARED_NAMESPACE,
+  sidecarOf,
+  specOf,
+} from '../test-app.ts';
 import { type Action, flags, rollsOut, sends, type Turn } from './action.ts';
 import { deliverWebhook, FOUND_MS, keepWebhookSecret, POLL_MS } from './sources.ts';
 
@@ -140,14 +149,17 @@ export const buildActions: Readonly<Record<string, Action>> = {
     routes: [],
     async choose(turn) {
       const { run, dice } = turn;
-      const namespace = (await turn.stack())?.name ?? SHARED_NAMESPACE;
-      const [repository, tag] = [`${namespace}/tool`, dice.pick('tag', ['1', '2'])];
-      const changes = { sets: { [`mesh image ${repository} ${tag}`]: 'exists' } };
+      const namespace = (dice.fixed('shared') ? undefined : await turn.stack())?.name ?? SHARED_NAMESPACE;
+      const repository = `${namespace}/tool`;
+      const tag = dice.pick('tag', ['1', '1', '1', '2', 'v1', 'v2']);
+      const variant = { name: turn.release.name };
+      const key = `mesh image ${repository} ${tag}`;
+      const changes = { sets: { [key]: 'exists', [`${key} digest`]: run.world.digestOf?.(variant) } };
       return {
         command: `docker push ${repository}:${tag}`,
         async send({ host, user }) {
           const noteResult = run.intent.note('docker push', {}, { changes });
-          const isPushed = await run.world.pushImage(host, run.tokens.get(user) ?? '', repository, tag);
+          const isPushed = await run.world.pushImage(host, run.tokens.get(user) ?? '', repository, tag, variant);
           // A push that fails during a fault may have had its effect.
           const reply = { status: isPushed ? 200 : run.mesh.isHealthy ? 403 : 0 };
           noteResult(reply);
@@ -160,10 +172,19 @@ export const buildActions: Readonly<Record<string, Action>> = {
     const [app, found] = [await turn.app(({ name }) => name === 'api'), await image(turn)];
     if (app === undefined || found === undefined) return;
     const name = `${found.repository}${found.reference.includes(':') ? '@' : ':'}${found.reference}`;
+    const effects = rollsOut(app.stack, app.name);
+    if (!turn.dice.chance('as a sidecar'))
+      return {
+        command: `upgrade ${app.path} --image ${name}`,
+        request: { params: app.params, body: { image: name } },
+        ...effects,
+      };
+    const spec = { ...specOf(app.name, turn.release, turn.dice, turn.layout), sidecars: [sidecarOf('tool', name)] };
     return {
-      command: `upgrade ${app.path} --image ${name}`,
-      request: { params: app.params, body: { image: name } },
-      ...rollsOut(app.stack, app.name),
+      command: `deploy ${app.path} --image ${spec.image} --sidecar 'tool ${name}'`,
+      note: turn.release.name,
+      request: { params: app.params, body: { spec } },
+      ...effects,
     };
   }),
   'delete-image': sends('deleteImage', { ...images, weight: 1.5 }, async (turn) => {
@@ -184,6 +205,30 @@ export const buildActions: Readonly<Record<string, Action>> = {
       request: { params: { repository }, body: { retention: { keepLast: 1 } } },
     };
   }),
+  'set-immutable-tags': sends('changeRepository', { ...images, weight: 0.7 }, async (turn) => {
+    const { repository } = (await image(turn)) ?? {};
+    if (repository === undefined) return;
+    return {
+      command: `image set ${repository} --immutable-tags 'v*'`,
+      request: { params: { repository }, body: { immutableTags: ['v*'] } },
+    };
+  }),
+  'set-replication': sends(
+    'changeRepository',
+    { features: ['images', 'teams'], weight: 0.7 },
+    async ({ run, client }) => {
+      const repository = `${SHARED_NAMESPACE}/tool`;
+      const team = (await client.list('listTeams')).find(({ owned }) =>
+        owned.some(({ name }) => name === SHARED_NAMESPACE),
+      );
+      if (team === undefined || run.world.pushesTo === undefined || !run.mesh.isSettled) return;
+      const url = registryOf(team.name);
+      return {
+        command: `image set ${repository} --replicate-to ${url}/tool`,
+        request: { params: { repository }, body: { replication: { url, targetRepository: 'tool' } } },
+      };
+    },
+  ),
   preheat: sends('preheatImage', { ...images, weight: 0.7 }, () => ({
     command: `image preheat ${REPOSITORY}:2`,
     request: { body: { image: `${REPOSITORY}:2` } },

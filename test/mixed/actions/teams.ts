@@ -1,5 +1,5 @@
-import { CLUSTER, SHARED_NAMESPACE, stacks } from '../test-app.ts';
-import { teams, type UserName } from '../users.ts';
+import { CLUSTER, PASSING_USER, SHARED_NAMESPACE, stacks } from '../test-app.ts';
+import { PASSWORD, teams, type UserName } from '../users.ts';
 import { type Action, flags, type Intent, intentOf, sends, type Turn } from './action.ts';
 
 const features = ['teams'] as const;
@@ -12,6 +12,11 @@ const named = (turn: Turn, kind: 'stack' | 'namespace') => ({
 });
 
 const hasCluster = async ({ client }: Turn) => (await client.list('listClusters')).some(({ name }) => name === CLUSTER);
+
+const PUBLIC_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIHCTo5S8UphOfa4lmrTUYz+Zt6mVvjvWS6Pk5R2y/c5n laptop';
+
+const hasPassingUser = async ({ run, client }: Turn) =>
+  (await run.client('admin', client.host).list('listUsers')).some(({ name }) => name === PASSING_USER);
 
 /** Finds an open invitation, which only its user can answer. */
 async function invitation({ run, client }: Turn) {
@@ -42,6 +47,8 @@ const sentBy = ({ run }: Turn, user: UserName, intent: Intent): Intent => ({
 
 /** Picks a user who is in a team, or one who is not. */
 async function member({ client, dice }: Turn, isInTeam: boolean) {
+  const [chosenTeam, chosenUser] = String(dice.fixed('member')).split(' ');
+  if (chosenTeam && chosenUser) return { team: chosenTeam, user: chosenUser };
   const pairs = (await client.list('listTeams')).flatMap(({ name: team, members }) =>
     ['bob', 'cat', 'gus'].flatMap((user) =>
       team !== 'outsiders' && members.some((each) => each.user === user) === isInTeam ? { team, user } : [],
@@ -121,6 +128,40 @@ export const teamActions: Readonly<Record<string, Action>> = {
     const params = await member(turn, true);
     return params && { command: `team member rm ${params.team} ${params.user}`, request: { params } };
   }),
+  'create-user': sends(
+    'createInvitation',
+    { features, weight: 0.4, isForAdmins: true, alsoWrites: ['acceptInvitation'] },
+    async (turn) => {
+      if (await hasPassingUser(turn)) return;
+      return {
+        command: `user invite ${PASSING_USER}`,
+        request: { body: { user: PASSING_USER, role: 'member' } },
+        async after({ secret }, { host }) {
+          const body = { secret, user: PASSING_USER, password: PASSWORD };
+          const { token } = (await turn.run.client('admin', host).get('acceptInvitation', { body })) ?? {};
+          if (token === undefined) return;
+          turn.run.tokens.set(PASSING_USER, token);
+          turn.run.journal.secrets.add(token);
+        },
+      };
+    },
+  ),
+  'add-ssh-key': {
+    features,
+    weight: 0.4,
+    routes: ['addSshKey'],
+    async choose(turn) {
+      if (!(await hasPassingUser(turn))) return;
+      const request = { body: { publicKey: PUBLIC_KEY } };
+      const command = 'user ssh-key add id_ed25519.pub';
+      return sentBy(turn, PASSING_USER, intentOf('addSshKey', { command, note: `as ${PASSING_USER}`, request }));
+    },
+  },
+  'remove-user': sends('deleteUser', { features, weight: 0.4, isForAdmins: true }, async (turn) =>
+    (await hasPassingUser(turn))
+      ? { command: `user rm ${PASSING_USER}`, request: { params: { user: PASSING_USER } } }
+      : undefined,
+  ),
   'accept-invitation': answerInvitation(true),
   'decline-invitation': answerInvitation(false),
   'set-quota': sends('putQuota', { features, weight: 0.7, isForAdmins: true }, (turn) => {

@@ -16,7 +16,7 @@ import { checkCells, kindsByStack } from '../intent/carry-over.ts';
 import { readInventory } from '../intent/inventory.ts';
 import type { Run } from '../run.ts';
 import { firstNameOf } from '../stack-names.ts';
-import { SECRET_MARK } from '../test-app.ts';
+import { PASSING_USER, SECRET_MARK } from '../test-app.ts';
 import type { UserName } from '../users.ts';
 import type { HttpRequest } from '../world.ts';
 
@@ -161,10 +161,12 @@ export async function checkEmptyMesh(run: Run, { text, kinds }: NonNullable<Run[
     return journal.fail(INVARIANT, `an empty mesh refuses ${doing}`, `${textOf(error)}\n${text}`);
   }
   // The hosts that were lost or removed are there again, and the labels of their zones with them.
+  // A user exists only after accepting an invitation.
   // A repository exists only once it has an image, and `apply` says that it skips its settings. The empty mesh has only `base/`.
   const [wanted, found] = [text, withoutNewNamespaces(await exportOf(api, true), text)].map((each) =>
     each
       .replace(/^hosts:\n( .*\n)*/m, '')
+      .replace(`  ${PASSING_USER}: member\n`, '')
       .replace(/^ {2}(?!base\/)[\w.-]+\/.*\n( {4}.*\n)*/gm, '')
       .replace(/^repositories:\n(?! )/m, ''),
   );

@@ -13,7 +13,7 @@ async function storedDigests(run: Run): Promise<Set<string>> {
 
 /** Collects all garbage in a settled mesh, and checks that no rollback has lost an image. Returns false if the run cannot go on. */
 export async function checkCollection(run: Run): Promise<boolean> {
-  if (!run.layout.features.includes('git')) return true;
+  if (!run.layout.features.some((feature) => feature === 'git' || feature === 'images')) return true;
   const admin = run.admin();
   const needs: unknown[] = [];
   for (const { name: stack } of await admin.list('listStacks'))

@@ -17,6 +17,8 @@ interface Row {
   readonly origin: string;
   /** When it was found missing. */
   lostAtMs?: number;
+  /** Whether a user has given it up, and nobody has asked for it since. */
+  isDiscarded?: boolean;
 }
 
 interface Store {
@@ -114,14 +116,26 @@ export class Ledger {
     const isMissing = ({ id }: Row) => skipped === 0 || !`\n${text}`.includes(`\n${id}\n`);
     const lost = missing.filter(isMissing);
     store.verified = { text, atMs: readAtMs, count: from + due.length };
-    for (const row of lost) row.lostAtMs = readAtMs;
+    if (skipped === 0) this.#checkReturned(name, store, present, verified.atMs);
     const unasked = lost.filter((row) => !this.#wasDiscarded(name, row, verified.atMs));
+    for (const row of lost) Object.assign(row, { lostAtMs: readAtMs, isDiscarded: !unasked.includes(row) });
     if (unasked.length < lost.length) journal.count('rows discarded on request');
     if (unasked.length === 0) return;
     const isLate = ({ atMs }: Row) => permits.find('discard', name, atMs - LATE_SWITCH_MS, atMs).length > 0;
-    if (!unasked.every(isLate)) return this.#explain(name, unasked, text);
+    if (!unasked.every(isLate) || (await this.#failoversOf(name)).length > 0) return this.#explain(name, unasked, text);
     const detail = `${name} took writes after its restore or reset had ended, and lost them`;
     journal.fail('data survives', 'old copy serves after a restore', detail);
+  }
+
+  /** Data that a user has replaced comes back only on request. One side of a partition may not know that it was replaced. */
+  #checkReturned(name: string, { rows }: Store, present: ReadonlySet<string>, seenAtMs: number): void {
+    const { permits, mesh, journal } = this.#run;
+    const returned = rows.filter(({ id, isDiscarded }) => isDiscarded && present.has(id));
+    for (const row of returned) row.isDiscarded = false;
+    const [row] = returned;
+    if (row === undefined || mesh.wasSplitSince(row.atMs)) return;
+    if (permits.find('discard', name, seenAtMs).some(({ fromMs }) => fromMs > (row.lostAtMs ?? 0))) return;
+    journal.fail('data survives', 'replaced data returns', `${name} has ${row.id} again`);
   }
 
   /** Checks whether a user has given up a row since it was last seen. A restore gives up only what came after its copy. */

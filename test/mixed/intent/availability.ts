@@ -1,8 +1,9 @@
 // In a healthy mesh, an app keeps serving unless a request has said that it would not. Such a request opens a permit `downtime`.
+// Containers also serve while their agent is down, so such a fault excuses only the visits through that host.
 
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
 import type { Run } from '../run.ts';
-import { appOf, isTemporary } from '../test-app.ts';
+import { APPS_WITH_VOLUMES, appOf, isTemporary } from '../test-app.ts';
 import type { DockerContainer, Target } from '../world.ts';
 
 /** Every member has followed a request after this long. */
@@ -10,12 +11,16 @@ const FOLLOW_MS = 3_000;
 /** A crash undoes a deploy within this time. */
 const CRASH_MS = 60_000;
 
-/** Checks whether a request, a crash or a fault may have stopped an app since some time. */
-function mayBeDown({ permits, mesh, intent, world }: Run, app: string, sinceMs: number): boolean {
+/**
+ * Checks whether a request, a crash or a fault may have stopped an app since some time.
+ *
+ * @param via the member through which it is visited
+ */
+function mayBeDown({ permits, mesh, intent, world }: Run, app: string, sinceMs: number, via?: string): boolean {
   const [stack = ''] = app.split('/');
   return (
     isTemporary(stack) ||
-    !mesh.wasHealthy(sinceMs, world.nowMs()) ||
+    !(via ? mesh.wasHealthyFor(via, sinceMs, world.nowMs()) : mesh.wasHealthy(sinceMs, world.nowMs())) ||
     intent.hasCrashedSince(stack, sinceMs - CRASH_MS) ||
     permits.find('downtime', app, sinceMs - FOLLOW_MS, world.nowMs()).length > 0
   );
@@ -29,13 +34,18 @@ export async function checkFailedVisit(
   servedMs: number,
 ): Promise<void> {
   const path = `${stack}/${app}`;
-  if (mayBeDown(run, path, servedMs)) return run.journal.count('visit fails as expected');
+  // An automatic failover stops the writers on a host whose agent is down, and a database needs its agent to name the primary.
+  const via =
+    domain !== undefined && !(APPS_WITH_VOLUMES.includes(app) && run.layout.features.includes('standbys'))
+      ? host
+      : undefined;
+  if (mayBeDown(run, path, servedMs, via)) return run.journal.count('visit fails as expected');
   // A deploy may have removed the route, and a first deploy that fails removes its app.
   const routes = await run.client('admin', host).list('listRoutes', { query: { stack, app } });
   if (domain !== undefined && !routes.some(({ urls }) => urls.some((url) => URL.parse(url)?.hostname === domain)))
     return;
   const { state } = (await run.client('admin', host).get('getApp', { params: { stack, app } })) ?? {};
-  if (state !== 'active' || mayBeDown(run, path, servedMs)) return;
+  if (state !== 'active' || mayBeDown(run, path, servedMs, via)) return;
   const work = run.mesh.running.map(({ kind }) => kind).sort();
   run.journal.fail(
     'visitors are served',

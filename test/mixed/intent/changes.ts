@@ -3,7 +3,7 @@
 
 import type { RouteName } from '../../../protocol/api-client.ts';
 import type { Sent } from '../client.ts';
-import { ADOPTABLE_VOLUME, DATABASE } from '../test-app.ts';
+import { ADOPTABLE_VOLUME, DATABASE, PASSING_USER, SHARED_NAMESPACE } from '../test-app.ts';
 import { addressOf, factOf, factsOfCompose, policyOf } from './inventory.ts';
 
 export interface Changes {
@@ -243,16 +243,23 @@ const dataRows: Rows = {
   },
 };
 
+const ofOwner = (name: string): Changes => ({
+  may: [name === SHARED_NAMESPACE ? 'mesh shared-namespace' : `${name} setting team`],
+});
+
 const meshRows: Rows = {
   deleteImage: ({ params: { repository, reference } }) =>
     reference.includes(':')
       ? { may: [`mesh image ${repository} *`] }
       : { sets: { [`mesh image ${repository} ${reference}`]: undefined } },
   deleteRepository: ({ params: { repository } }) => ({
-    may: [`mesh image ${repository} *`, `mesh image-retention ${repository}`],
+    may: [`mesh image ${repository} *`, `mesh image-retention|immutable-tags ${repository}`],
   }),
   changeRepository: ({ params: { repository }, body }) => ({
-    sets: { [`mesh image-retention ${repository}`]: body?.retention?.keepLast },
+    sets: {
+      ...(body?.retention && { [`mesh image-retention ${repository}`]: body.retention.keepLast }),
+      ...(body?.immutableTags && { [`mesh immutable-tags ${repository}`]: body.immutableTags[0] }),
+    },
   }),
   changeHost: ({ params: { host }, body }) => ({ sets: { [`mesh cordoned ${host}`]: body?.cordoned } }),
   drainHost: ({ params: { host } }) => ({ may: [`mesh cordoned ${host}`] }),
@@ -262,7 +269,12 @@ const meshRows: Rows = {
     may: [`mesh team ${team} member ${body?.owner}`],
     sets: { [`mesh team ${team}`]: 'exists' },
   }),
-  deleteTeam: ({ params: { team } }) => ({ may: ['mesh domain *'], sets: { [`mesh team ${team}`]: undefined } }),
+  deleteTeam: ({ params: { team } }) => ({
+    may: ['mesh domain *', 'mesh shared-namespace'],
+    sets: { [`mesh team ${team}`]: undefined },
+  }),
+  addSshKey: () => ({ sets: { [`mesh ssh-key ${PASSING_USER}`]: 'exists' } }),
+  deleteUser: ({ params: { user } }) => ({ sets: { [`mesh ssh-key ${user}`]: undefined } }),
   // Unless a mesh admin asks, a new user is only invited.
   putTeamMember: ({ params: { team, user } }) => ({ may: [`mesh team ${team} member ${user}`] }),
   answerTeamInvitation: ({ params: { team }, body }) => ({
@@ -282,9 +294,9 @@ const meshRows: Rows = {
     sets: { [`${stack} setting team`]: body?.team ?? undefined },
   }),
   setOwner: ({ params: { kind, name }, body }) =>
-    kind === 'domain' ? { sets: { [`mesh domain ${name}`]: body?.team } } : { may: [`${name} setting team`] },
+    kind === 'domain' ? { sets: { [`mesh domain ${name}`]: body?.team } } : ofOwner(name),
   deleteOwner: ({ params: { kind, name } }) =>
-    kind === 'domain' ? { sets: { [`mesh domain ${name}`]: undefined } } : { may: [`${name} setting team`] },
+    kind === 'domain' ? { sets: { [`mesh domain ${name}`]: undefined } } : ofOwner(name),
 };
 
 const rows: Rows = { ...stackRows, ...appRows, ...dataRows, ...meshRows };

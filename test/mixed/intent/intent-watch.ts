@@ -6,10 +6,12 @@ import { CarryOverWatch } from './carry-over.ts';
 import { type Changes, changesOf, ofDeploy } from './changes.ts';
 import { Expectations, newDeploysOf } from './expected.ts';
 import { type Inventory, readInventory } from './inventory.ts';
+import { checkNewBackups } from './new-backups.ts';
 import type { Period, SentRequest } from './period.ts';
+import { checkPlacement } from './placement.ts';
 import { checkPlan, type Plan } from './plans.ts';
 import { checkRequested } from './requested.ts';
-import { checkServedPolicies } from './served-policies.ts';
+import { checkAddresses, checkServedRoutes } from './routes.ts';
 
 /** A controller acts on a new rule of retention, or on a crash, within this time. */
 const LATE_EFFECT_MS = 30_000;
@@ -89,7 +91,7 @@ export class IntentWatch {
     ];
     this.#carryOver.look(this.#last ?? after, after);
     this.#last = after;
-    await checkServedPolicies(this.#run, admin);
+    checkServedRoutes(this.#run, after);
   }
 
   async #resultOf({ reply, answeredMs, ...request }: Pending, admin: Client): Promise<SentRequest> {
@@ -101,7 +103,13 @@ export class IntentWatch {
     const isDone = reply !== undefined && isAccepted(reply) && reply.status !== 202;
     return {
       ...request,
-      hasSucceeded: operation ? operation.state === 'succeeded' : isDone,
+      answeredMs,
+      status: reply?.status,
+      // A scale joins a rollout that is under way, and holds whatever becomes of that.
+      hasSucceeded: operation
+        ? operation.state === 'succeeded' || (request.route === 'scale' && operation.kind !== 'scale')
+        : isDone,
+      hasFailed: operation !== undefined && operation.state !== 'succeeded',
       endedMs:
         isDone || operation ? mesh.knownToAllMs(Math.max(answeredMs, finishedMs || 0)) : Number.POSITIVE_INFINITY,
     };
@@ -125,7 +133,10 @@ export class IntentWatch {
       everHad: (key) => this.#seen.has(key),
     };
     checkRequested(period);
-    if (subject === 'mesh') return;
+    if (subject === 'mesh') {
+      for (const check of [checkPlacement, checkAddresses, checkNewBackups]) check(period);
+      return;
+    }
     const [first] = period.requests;
     const isAlone = period.requests.length === 1 && newDeploysOf(period).length <= 1;
     const only = isAlone && first?.route && first.hasSucceeded ? first : undefined;
@@ -162,6 +173,7 @@ export class IntentWatch {
       request: {},
       sets: new Map(),
       sentMs: before.atMs,
+      answeredMs: before.atMs,
       endedMs: Number.POSITIVE_INFINITY,
       hasSucceeded: false,
     };

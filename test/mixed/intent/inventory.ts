@@ -4,7 +4,9 @@ import type { Client } from '../client.ts';
 import type { Feature } from '../layout.ts';
 import type { Run } from '../run.ts';
 import { firstNameOf } from '../stack-names.ts';
-import { DOMAIN, isTemporary } from '../test-app.ts';
+import { DOMAIN, isTemporary, registryOf, SHARED_NAMESPACE } from '../test-app.ts';
+import { teams } from '../users.ts';
+import type { DockerContainer } from '../world.ts';
 import { type Kinds, kindsByStack } from './carry-over.ts';
 
 /**
@@ -20,6 +22,9 @@ export interface Inventory {
   /** With their deploys, by their first name. */
   readonly stacks: ReadonlyMap<string, ApiResponse<'getStack'>>;
   readonly backups: readonly ApiItem<'listBackups'>[];
+  readonly routes: readonly ApiItem<'listRoutes'>[];
+  /** What the Docker engines have. */
+  readonly containers: readonly DockerContainer[];
   readonly kinds: ReadonlyMap<string, Kinds>;
 }
 
@@ -87,14 +92,17 @@ export async function readInventory(run: Run, admin: Client): Promise<Inventory>
   const atMs = run.world.nowMs();
   const stacks = await readStacks(admin, add);
   await readApps(admin, add);
+  const routes = await readRoutes(admin, add);
   await readData(admin, add, has('databases'));
   const backups = await admin.list('listBackups');
   for (const { id, cause } of backups) add(`mesh backup ${id}`, cause);
   if (has('backups')) await readSchedules(admin, add);
-  if (has('images') || has('builds')) await readImages(admin, add);
+  if (has('images') || has('builds')) await readImages(admin, add, run.world.digestOf !== undefined);
   if (has('teams')) await readTeams(admin, add);
+  if (has('teams')) await readAccess(run, admin, add);
   for (const { name, cordoned } of await admin.list('listHosts')) add(`mesh cordoned ${name}`, cordoned);
-  return { atMs, facts, stacks, backups, kinds: kindsByStack(run, admin.host, facts) };
+  const containers = await run.world.containers();
+  return { atMs, facts, stacks, backups, routes, containers, kinds: kindsByStack(run, admin.host, facts) };
 }
 
 async function readStacks(admin: Client, add: Add): Promise<Inventory['stacks']> {
@@ -151,11 +159,16 @@ async function readApps(admin: Client, add: Add): Promise<void> {
       add(`${key} runs digest`, resolvedImage?.split('@')[1]);
     }
   }
-  for (const route of await admin.list('listRoutes')) {
+}
+
+async function readRoutes(admin: Client, add: Add): Promise<Inventory['routes']> {
+  const routes = await admin.list('listRoutes');
+  for (const route of routes) {
     const key = `${route.stack} app ${route.app} route ${addressOf(route)}`;
     add(key, policyOf(route.options?.policies));
     add(`${key} urls`, route.urls.join(' '));
   }
+  return routes;
 }
 
 async function readData(admin: Client, add: Add, hasDatabases: boolean): Promise<void> {
@@ -187,11 +200,16 @@ async function readSchedules(admin: Client, add: Add): Promise<void> {
   }
 }
 
-async function readImages(admin: Client, add: Add): Promise<void> {
-  for (const { name: repository, retention } of await admin.list('listRepositories')) {
+async function readImages(admin: Client, add: Add, hasVariants: boolean): Promise<void> {
+  for (const { name: repository, retention, immutableTags } of await admin.list('listRepositories')) {
     add(`mesh image-retention ${repository}`, retention?.keepLast);
-    for (const { tags } of await admin.list('listImages', { params: { repository } }))
-      for (const tag of tags) add(`mesh image ${repository} ${tag}`, 'exists');
+    add(`mesh immutable-tags ${repository}`, immutableTags?.[0]);
+    for (const { tags, digest } of await admin.list('listImages', { params: { repository } }))
+      for (const tag of tags) {
+        add(`mesh image ${repository} ${tag}`, 'exists');
+        // Builds move the other tags.
+        if (hasVariants && /^v?\d$/.test(tag)) add(`mesh image ${repository} ${tag} digest`, digest);
+      }
   }
   for (const { stack, name, uid } of await admin.list('listBuildDefinitions'))
     add(`${stack} build-definition ${name}`, uid);
@@ -205,10 +223,17 @@ async function readTeams(admin: Client, add: Add): Promise<void> {
     for (const privilege of grants.flatMap(({ privileges }) => privileges))
       add(`mesh team ${name} grant ${privilege}`, 'exists');
     for (const each of owned) if (each.kind === 'domain') add(`mesh domain ${each.name}`, name);
+    if (owned.some((each) => each.name === SHARED_NAMESPACE)) add('mesh shared-namespace', name);
     // A renamed stack and its first name can have different owners.
     for (const each of owned)
       if (each.kind === 'stack' && each.name === (await admin.currentNameOf(firstNameOf(each.name))))
         add(`${firstNameOf(each.name)} setting team`, name);
   }
   for (const { team, containers } of await admin.list('listQuotas')) add(`mesh team ${team} quota`, containers);
+}
+
+/** Reads what must end with a user, or with a team's ownership. */
+async function readAccess({ world }: Run, admin: Client, add: Add): Promise<void> {
+  for (const { owner } of await admin.list('listSshKeys')) add(`mesh ssh-key ${owner}`, 'exists');
+  for (const team of teams) add(`mesh pushes-to ${team}`, world.pushesTo?.(registryOf(team)));
 }

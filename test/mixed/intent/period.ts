@@ -13,9 +13,14 @@ export interface SentRequest {
   readonly may: readonly string[];
   readonly sets: ReadonlyMap<string, string | undefined>;
   readonly sentMs: number;
+  readonly answeredMs: number;
   /** When every member must have known its result. */
   readonly endedMs: number;
   readonly hasSucceeded: boolean;
+  /** Whether its operation is known to have ended without success. */
+  readonly hasFailed?: boolean;
+  /** The status of its response. */
+  readonly status?: number | undefined;
 }
 
 /** The time between two inventories, for one stack or for `mesh`. */
@@ -39,7 +44,7 @@ export const describe = ({ route, request }: SentRequest): string =>
 /** The words of a key that a name or an ID follows. An image has two. */
 const NAMED =
   `app volume database secret link version route old-copy backup image team member grant cordoned domain service policy
-  replicas image-retention`.split(/\s+/);
+  replicas image-retention immutable-tags ssh-key pushes-to`.split(/\s+/);
 
 /** Returns a key without its names and IDs, for the signature of a failure. */
 export function kindOfFact(key: string): string {

@@ -82,7 +82,7 @@ function compareApps(
 /** A plan lists each name at which a changed app is then served, and each route that goes or gets another policy. */
 function compareNames(
   { subject: stack, before, after }: Period,
-  { apps = [], diff = [], risks = [] }: Plan,
+  { apps = [], diff = [], risks = [], notices = [] }: Plan,
   report: Report,
 ): void {
   const listed = new Set(apps.flatMap(({ urls }) => urls.flatMap(nameOf)));
@@ -94,11 +94,12 @@ function compareNames(
   ).difference(served))
     report('lists a name that is not served', name);
   for (const key of keysOf(before.facts, `${stack} app * route *`)) {
-    const app = key.split(' ')[2];
+    const [, , app, , address = ''] = key.split(' ');
     const isListed =
       apps.some(({ name, change }) => name === app && ['remove', 'recreate'].includes(change)) ||
       diff.some((each) => each.app === app && each.field.startsWith('routes')) ||
-      risks.some((each) => each.app === app);
+      risks.some((each) => each.app === app) ||
+      notices.some(({ detail }) => detail.includes(`${address}:80 admits`));
     if (before.facts.get(key) !== after.facts.get(key) && !isListed)
       report('changes a route that it does not list', key);
   }

@@ -1,7 +1,9 @@
 // Compares two inventories with the requests between them:
 //
 // - A fact changes only if a request or a documented rule may change it.
-// - A fact has the value of the request that came after all others and has succeeded. If requests overlap, it has the value of one.
+// - A fact has the value of the request that came after all others and has succeeded. If requests overlap, it has the value of one,
+//   or of the one that the docs name.
+// - A rollout that has failed, or was aborted or superseded, leaves the app as it was.
 
 import { matches } from './inventory.ts';
 import { describe, kindOfFact, type Period, type SentRequest } from './period.ts';
@@ -17,7 +19,13 @@ const DERIVED = [
   'mesh temporary-stack *',
 ];
 /** Nothing of these kinds may appear without a request. Other facts can, such as a version or a backup. */
-const ASKED_FOR = ['* bin|git', '* app|link *', '* app * route *', 'mesh team * member|grant *', 'mesh domain *'];
+const ASKED_FOR = [
+  '* bin|git',
+  '* app|link *',
+  '* app * route *',
+  'mesh team * member|grant *',
+  'mesh domain|ssh-key *',
+];
 const DELETABLE = ['mesh backup *', 'mesh image * *', '* app * version *', '* volume *', '* volume * old-copy *'];
 
 const isAny = (patterns: readonly string[], key: string) => patterns.some((pattern) => matches(pattern, key));
@@ -37,7 +45,35 @@ export function checkRequested(period: Period): void {
     if (key.split(' ')[0] !== subject || isAny(DERIVED, key)) continue;
     if (before.facts.get(key) !== after.facts.get(key)) checkChange(period, key);
     if (asked.includes(key)) checkValue(period, key);
+    if (matches('* app * runs release|image', key)) checkReverted(period, key);
   }
+}
+
+function checkReverted({ run, before, after, requests }: Period, key: string): void {
+  const app = key.split(' ', 3).join(' ');
+  const deploys = requests.filter((request) => [app, `${app} runs version`].some((each) => touches(request, each)));
+  const haveAllFailed = deploys.length > 0 && deploys.every(({ route, hasFailed }) => route === 'deploy' && hasFailed);
+  if (!haveAllFailed || !before.facts.has(key) || !run.mesh.wasHealthy(before.atMs, after.atMs)) return;
+  run.journal.count('failed rollout compared');
+  if (before.facts.get(key) !== after.facts.get(key))
+    run.journal.fail(
+      'a setting stays',
+      `${kindOfFact(key)} after a failed rollout`,
+      `"${key}" went from ${before.facts.get(key)} to ${after.facts.get(key)}. These have failed: ${deploys.map(describe).join(', ')}`,
+    );
+}
+
+/** Returns the requests that may have decided a fact, of several that have not known of each other. */
+function winnersOf({ run }: Period, key: string, rivals: readonly SentRequest[]): readonly SentRequest[] {
+  if (rivals.some(({ hasSucceeded }) => !hasSucceeded)) return rivals;
+  // The removal of a member wins over a change of the role. With 201, the member was added again.
+  if (matches('mesh team * member *', key)) {
+    const removals = rivals.filter(({ route }) => route === 'deleteTeamMember');
+    return removals.length > 0 && rivals.every(({ status }) => status !== 201) ? removals : rivals;
+  }
+  // The later push of a mutable tag wins.
+  if (!matches('mesh image * 1|2 digest', key) || run.mesh.clockErrorMs > 0) return rivals;
+  return rivals.filter(({ answeredMs }) => rivals.every(({ sentMs }) => sentMs <= answeredMs));
 }
 
 function checkChange(period: Period, key: string): void {
@@ -71,7 +107,7 @@ function checkValue(period: Period, key: string): void {
   // The loss of the owner is checked by itself.
   if (ownersOf(key).some((owner) => before.facts.has(owner) && !after.facts.has(owner))) return;
   run.journal.count('value compared with its request');
-  if (last.some(({ sets }) => sets.get(key) === found)) return;
+  if (winnersOf(period, key, last).some(({ sets }) => sets.get(key) === found)) return;
   run.journal.fail(
     'a request has its effect',
     `${winner.route} ${kindOfFact(key)}`,

@@ -16,7 +16,10 @@ function lowest({ before, after, allRequests }: Period, key: string): number {
   return Math.min(...values.flatMap((value) => (value === undefined ? [] : Number(value))));
 }
 
-/** Manual backups and uploads stay. Of each other cause, the newest stay, and a partial one never pushes out a complete one. */
+/**
+ * Manual backups and uploads stay. Of each other cause, the newest stay, also in each off-site target. A partial one never pushes out a
+ * complete one.
+ */
 const backupMayGo: Rule = (period, [, , id]) => {
   const { before, after, requests, run } = period;
   const backup = before.backups.find((each) => each.id === id);
@@ -29,10 +32,16 @@ const backupMayGo: Rule = (period, [, , id]) => {
     other.cause === cause &&
     other.takenAt > takenAt &&
     (other.state === 'complete' || state === 'partial');
+  const newer = after.backups.filter(pushesOut);
+  const offSite = backup.places.filter((place) => place !== 'mesh');
+  const count = Math.min(
+    newer.length,
+    ...offSite.map((place) => newer.filter(({ places }) => places.includes(place)).length),
+  );
   const deleted = requests.filter(({ route }) => route === 'deleteBackup').length;
   const chosen =
     cause === 'schedule' ? [stack ?? 'mesh', 'mesh'].map((each) => lowest(period, `${each} backup-schedule keep`)) : [];
-  return after.backups.filter(pushesOut).length + deleted >= Math.min(KEPT_BACKUPS, ...chosen);
+  return count + deleted >= Math.min(KEPT_BACKUPS, ...chosen);
 };
 
 /** An app keeps its newest versions, and the one that runs. Both sides of a partition can use one number, so one is renumbered. */
@@ -48,9 +57,10 @@ const versionMayGo: Rule = (period, [stack, , app, , number]) => {
   return newer.length + deleted >= Math.min(KEPT_VERSIONS, lowest(period, `${key} setting keep-versions`));
 };
 
-/** Pushed images stay, unless their repository has a retention rule. Stacks build only into repositories that are named after `web`. */
-const imageMayGo: Rule = (period, [, , repository = '']) => {
+/** Pushed images stay, unless their repository has a retention rule, which spares immutable tags. Stacks build only into repositories that are named after `web`. */
+const imageMayGo: Rule = (period, [, , repository = '', tag = '']) => {
   if (repository.endsWith('/web')) return true;
+  if (tag.startsWith('v') && period.before.facts.has(`mesh immutable-tags ${repository}`)) return false;
   const kept = keysOf(period.after.facts, `mesh image ${repository} *`).length;
   const deleted = period.requests.filter(({ route }) => route === 'deleteImage').length;
   return kept + deleted >= lowest(period, `mesh image-retention ${repository}`);
@@ -58,10 +68,16 @@ const imageMayGo: Rule = (period, [, , repository = '']) => {
 
 const hadFact = ({ before, after }: Period, key: string) => before.facts.has(key) || after.facts.has(key);
 
+/** A team's registry gets images only while that team owns them. */
+const mayBeReplicated: Rule = ({ before, after, allRequests }, [, , team]) =>
+  [before, after].some(({ facts }) => facts.get('mesh shared-namespace') === team) ||
+  allRequests.some(({ may }) => may.includes('mesh shared-namespace'));
+
 const rules: Readonly<Record<string, Rule>> = {
   'mesh backup *': backupMayGo,
   '* app * version *': versionMayGo,
   'mesh image * *': imageMayGo,
+  'mesh pushes-to *': mayBeReplicated,
   '* app * replicas': (period, [stack, , app]) => hadFact(period, `${stack} app ${app} setting autoscale`),
   '* app api': ({ before, everHad }, [stack]) =>
     !before.facts.has(`${stack} app api`) && everHad(`${stack} build-definition api`),

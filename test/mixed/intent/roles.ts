@@ -115,6 +115,7 @@ const rows: Rows = {
   putTeamMember: ({ params }) => [teamAdmin(params.team)],
   deleteTeamMember: ({ params }) => [teamAdmin(params.team)],
   answerTeamInvitation: () => ['any'],
+  addSshKey: () => ['any'],
   putCluster: ({ params }) => [{ role: 'admin', kind: 'cluster', name: params.cluster }],
   deleteCluster: ({ params }) => [{ role: 'admin', kind: 'cluster', name: params.cluster }],
   addClusterHost: ({ params }) => [{ role: 'admin', kind: 'cluster', name: params.cluster }],

@@ -17,7 +17,7 @@ import { responseOf } from '../world.ts';
 export const realLimits: Limits = {
   hostsMax: 3,
   features: allFeatures.filter(
-    (feature) => !['previews', 'databases', 'adoptions', 'grants', 'joins'].includes(feature),
+    (feature) => !['previews', 'databases', 'adoptions', 'grants', 'joins', 'placement'].includes(feature),
   ),
   faults: [
     'power-cut',

@@ -4,15 +4,34 @@ import { recordKinds } from '../../../agent/daemon/modules.ts';
 import type { Log } from '../../../agent/foundation/lib/log.ts';
 import { inRole } from '../../../agent/traffic/network/core/network-state.ts';
 import { labelKeys } from '../../../agent/workloads/runtime/labels.ts';
+import { FakeMachine } from '../../../agent/workloads/runtime/machine-fake.ts';
 import type { HostId } from '../../../protocol/ids.ts';
 import { FakePatroni } from '../../framework/fake-patroni.ts';
 import type { MemoryHost } from '../../framework/memory-host.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
 import { createMeshRobot } from '../../framework/mesh-robot.ts';
-import { pushing, putUpstream, testImage } from '../../sim/images/registry/image-scenario.ts';
-import { type Layout, newcomersOf } from '../layout.ts';
+import {
+  descriptorOf,
+  MANIFEST_TYPE,
+  namedBy,
+  pushing,
+  putUpstream,
+  type TestImage,
+  testImage,
+} from '../../sim/images/registry/image-scenario.ts';
+import { armHostOf, type Layout, newcomersOf } from '../layout.ts';
 import { SECRET_MARK } from '../test-app.ts';
-import type { Answer, Fault, HttpRequest, OldProjects, PullRequest, Target, Witness, World } from '../world.ts';
+import type {
+  Answer,
+  Fault,
+  HttpRequest,
+  ImageVariant,
+  OldProjects,
+  PullRequest,
+  Target,
+  Witness,
+  World,
+} from '../world.ts';
 import { HostFaults, withFaults } from './faulty-adapters.ts';
 import { oldProjectsOn, projectOf } from './old-projects.ts';
 import { virtualizeRuntime } from './runtime.ts';
@@ -71,6 +90,7 @@ export class SimulatedWorld implements World {
       build: async (adapters) => {
         const services = await assemble({
           ...withFaults(adapters, (id) => this.#faultsOf(id), witness),
+          ...(adapters.name === armHostOf(layout) && { machine: new FakeMachine({ arch: 'arm64' }) }),
           log: this.#logOf(adapters.name),
         });
         services.catalog.onChange((keys) => {
@@ -160,17 +180,31 @@ export class SimulatedWorld implements World {
     return this.#onAgent(name, ({ platform }) => this.#api({ platform, log: this.#logOf(name) }, request));
   }
 
-  async pushImage(name: string, token: string, repository: string, tag: string): Promise<boolean> {
+  async pushImage(
+    name: string,
+    token: string,
+    repository: string,
+    tag: string,
+    variant?: ImageVariant,
+  ): Promise<boolean> {
     const push = async (host: MemoryHost) => {
       const caller = await host.services.registry.authorize(
         { token, address: '127.0.0.1', isMirrored: false },
         'image.push',
         repository,
       );
-      await pushing(host, testImage(`app:${tag}`, 100), repository, tag, caller);
+      await pushing(host, imageOf(variant ?? { name: tag }), repository, tag, caller);
       return true;
     };
     return (await this.#onAgent(name, push).catch(() => false)) === true;
+  }
+
+  digestOf(variant: ImageVariant): string {
+    return imageOf(variant).digest;
+  }
+
+  pushesTo(url: string): number {
+    return this.#mesh.upstream.requests.filter(({ kind, name }) => kind === 'push' && name.startsWith(url)).length;
   }
 
   /** Runs a client's request. It gets no response if the agent is down, dies or takes too long. */
@@ -447,6 +481,17 @@ export class SimulatedWorld implements World {
     const child = (fields: object) => this.#logOf(host, { ...context, ...fields });
     return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
   }
+}
+
+function imageOf({ name, architecture }: ImageVariant): TestImage {
+  const image = testImage(`app:${name}`, 100);
+  if (architecture === undefined) return image;
+  const config = Buffer.from(JSON.stringify({ os: 'linux', architecture }));
+  const content = {
+    config: descriptorOf(config, 'application/vnd.oci.image.config.v1+json'),
+    layers: image.layers.map((bytes) => descriptorOf(bytes)),
+  };
+  return namedBy(MANIFEST_TYPE, content, { config, layers: image.layers });
 }
 
 /** An agent would retry a command that a fake does not know, or take its failure for that of a container. */

@@ -1,0 +1,175 @@
+// A run with a theme stays with one subject, so that it tries the orders of a few steps that a run with all actions almost never reaches.
+// It plays rounds. Each begins in a settled mesh, and has a change, often a fault in its wake, and what users do meanwhile.
+
+import type { Choices } from './dice.ts';
+import type { Feature } from './layout.ts';
+
+/** An action or a fault. List it several times to make it more likely. */
+export interface Move {
+  readonly what: string;
+  readonly choices: Choices;
+}
+
+export interface Theme {
+  readonly name: string;
+  readonly features: readonly Feature[];
+  readonly hosts: number;
+  /** How many names of stacks the users share. Default: 1. */
+  readonly stacks?: number;
+  readonly rounds: number;
+  /** How long each round waits for what Shoal does by itself. */
+  readonly restMs?: number;
+  /** Creates the subject. */
+  readonly opening: readonly Move[];
+  readonly changes: readonly Move[];
+  readonly faults?: readonly Move[];
+  /** What users do while the change or the fault is under way. */
+  readonly reactions?: readonly Move[];
+  /** If set, users react only to this action or fault, and only once. */
+  readonly reactsTo?: string;
+}
+
+const move = (what: string, choices: Choices = {}): Move => ({ what, choices });
+const moves = (names: string, choices: Choices = {}): Move[] => names.split(' ').map((what) => move(what, choices));
+
+const STATELESS = { 'has volumes': false };
+const CANARY = { ...STATELESS, canary: true, strategy: false };
+const WITH_DATA = { db: true, peer: false, worker: false };
+const WHOLE = { 'one volume': false, 'only the data': false };
+const AT_DATA = { 'hits a steward': false, 'hits data': true };
+const IN_RED = { member: 'red bob' };
+const DOMAIN_ROUTE = { tcp: false, domain: 'www.red.test' };
+
+export const themes: readonly Theme[] = [
+  {
+    name: 'rollouts',
+    features: ['apps'],
+    hosts: 2,
+    rounds: 24,
+    opening: [move('deploy-app', { replicas: 3 })],
+    changes: [...moves('deploy-app deploy-app deploy-app', CANARY), ...moves('upgrade-app roll-back-app')],
+    reactions: [
+      ...moves('scale steer-rollout cancel'),
+      move('deploy-app', CANARY),
+      move('steer-rollout', { action: 'abort' }),
+    ],
+  },
+  {
+    name: 'the history of a stack',
+    features: ['compose', 'backups', 'routes'],
+    hosts: 1,
+    rounds: 24,
+    opening: moves('deploy-compose deploy-compose deploy-compose', WITH_DATA),
+    changes: [
+      ...moves('deploy-compose deploy-compose', WITH_DATA),
+      ...moves('roll-back-stack roll-back-stack', { named: false }),
+      ...moves('roll-back-stack set-variable back-up restore'),
+    ],
+  },
+  {
+    name: 'a volume with a standby',
+    features: ['compose', 'standbys', 'backups'],
+    hosts: 2,
+    rounds: 8,
+    opening: [move('deploy-compose', { ...WITH_DATA, standby: true }), move('back-up', WHOLE)],
+    changes: moves('restore restore restore move-volume reset-volume switch-to-old-copy', WHOLE),
+    faults: [move('power-cut', AT_DATA)],
+    reactions: moves('fail-over'),
+    reactsTo: 'power-cut',
+  },
+  {
+    name: 'a highly available database',
+    features: ['databases', 'backups'],
+    hosts: 3,
+    rounds: 8,
+    opening: moves('create-database convert-database', { stack: 'shop' }),
+    changes: moves('back-up back-up back-up restore import-database rotate-password', WHOLE),
+    faults: moves('power-cut kill-engine', { 'hits a steward': false, 'hits a primary': true }),
+  },
+  {
+    name: 'scheduled backups',
+    features: ['targets'],
+    hosts: 1,
+    rounds: 10,
+    restMs: 50_000,
+    opening: [move('deploy-compose', WITH_DATA)],
+    changes: [
+      ...moves('schedule-backups schedule-backups', { 'of a stack': true, schedule: '* * * * *' }),
+      move('schedule-backups', { 'of a stack': true, schedule: '* * * * *', places: 'mesh' }),
+      ...moves('back-up'),
+    ],
+  },
+  {
+    name: 'the tags of a repository',
+    features: ['images', 'apps'],
+    hosts: 2,
+    rounds: 22,
+    opening: [move('deploy-app'), ...moves('push-image set-immutable-tags')],
+    changes: moves('push-image push-image deploy-own-image set-retention collect-images delete-image'),
+    faults: moves('partition'),
+    reactions: moves('push-image'),
+  },
+  {
+    name: 'the owner of images',
+    features: ['images', 'teams'],
+    hosts: 1,
+    rounds: 30,
+    opening: moves('push-image transfer-namespace'),
+    changes: moves('push-image push-image transfer-namespace set-replication'),
+  },
+  {
+    name: 'users and members',
+    features: ['teams'],
+    hosts: 2,
+    rounds: 26,
+    opening: moves('create-user add-ssh-key'),
+    changes: [...moves('add-member add-member', IN_RED), ...moves('add-ssh-key remove-user create-user')],
+    faults: moves('partition'),
+    reactions: moves('remove-member add-member', IN_RED),
+  },
+  {
+    name: 'placement',
+    features: ['placement'],
+    hosts: 3,
+    rounds: 32,
+    opening: [move('deploy-app', { ...STATELESS, replicas: 2 })],
+    changes: [
+      ...moves('deploy-apart deploy-apart'),
+      ...moves('cordon drain', { host: 'h2', cordoned: true, 'a host with a fault': false }),
+      move('cordon', { host: 'h2', cordoned: false }),
+      move('deploy-app', STATELESS),
+      move('upgrade-app', { app: 'shop/api', tag: 2 }),
+    ],
+    faults: moves('kill-agent stop-agent'),
+    reactions: moves('cancel-drain'),
+    reactsTo: 'drain',
+  },
+  {
+    name: 'the routes of two stacks',
+    features: ['apps', 'routes', 'backups'],
+    hosts: 2,
+    stacks: 2,
+    rounds: 26,
+    opening: ['shop', 'blog'].flatMap((stack) => [
+      move('deploy-app', { stack, 'has volumes': true, replicas: 1 }),
+      move('deploy-app', { stack, ...STATELESS, replicas: 1 }),
+      move('back-up', { stack, ...WHOLE }),
+    ]),
+    changes: [
+      ...moves('add-route add-route add-route', DOMAIN_ROUTE),
+      move('remove-stack', { purge: false, 'source only': false }),
+      ...moves('restore restore restart-app', WHOLE),
+    ],
+    faults: moves('kill-agent'),
+  },
+  {
+    name: 'previews',
+    features: ['previews', 'routes'],
+    hosts: 1,
+    rounds: 14,
+    opening: [move('connect-git'), move('set-previews', { enabled: true })],
+    changes: moves('push-pull-request push-pull-request refresh-previews push-commit add-route close-pull-request', {
+      'from a fork': false,
+    }),
+  },
+];
