@@ -38,7 +38,9 @@ const WITH_DATA = { db: true, peer: false, worker: false };
 const WHOLE = { 'one volume': false, 'only the data': false };
 const AT_DATA = { 'hits a steward': false, 'hits data': true };
 const IN_RED = { member: 'red bob' };
-const DOMAIN_ROUTE = { tcp: false, domain: 'www.red.test' };
+
+const twoAppsIn = (stack: string): Move[] =>
+  [true, false].map((hasVolumes) => move('deploy-app', { stack, 'has volumes': hasVolumes, replicas: 1 }));
 
 export const themes: readonly Theme[] = [
   {
@@ -81,7 +83,7 @@ export const themes: readonly Theme[] = [
     name: 'a highly available database',
     features: ['databases', 'backups'],
     hosts: 3,
-    rounds: 8,
+    rounds: 10,
     opening: moves('create-database convert-database', { stack: 'shop' }),
     changes: moves('back-up back-up back-up restore import-database rotate-password', WHOLE),
     faults: moves('power-cut kill-engine', { 'hits a steward': false, 'hits a primary': true }),
@@ -131,36 +133,42 @@ export const themes: readonly Theme[] = [
     name: 'placement',
     features: ['placement'],
     hosts: 3,
-    rounds: 32,
+    rounds: 18,
     opening: [move('deploy-app', { ...STATELESS, replicas: 2 })],
-    changes: [
-      ...moves('deploy-apart deploy-apart'),
-      ...moves('cordon drain', { host: 'h2', cordoned: true, 'a host with a fault': false }),
-      move('cordon', { host: 'h2', cordoned: false }),
-      move('deploy-app', STATELESS),
-      move('upgrade-app', { app: 'shop/api', tag: 2 }),
-    ],
+    changes: [...moves('deploy-apart deploy-app', STATELESS), move('upgrade-app', { app: 'shop/api', tag: 2 })],
     faults: moves('kill-agent stop-agent'),
+  },
+  {
+    name: 'cordons and drains',
+    features: ['apps', 'hosts'],
+    hosts: 2,
+    rounds: 30,
+    opening: [move('deploy-app', { ...STATELESS, replicas: 3 })],
+    changes: [...moves('cordon cordon drain drain', { host: 'h2' }), ...moves('deploy-app restart-app', STATELESS)],
     reactions: moves('cancel-drain'),
     reactsTo: 'drain',
   },
   {
-    name: 'the routes of two stacks',
-    features: ['apps', 'routes', 'backups'],
+    name: 'the visitors of a stack',
+    features: ['apps', 'routes', 'volumes'],
     hosts: 2,
+    rounds: 16,
+    opening: twoAppsIn('shop'),
+    changes: [move('add-route', { tcp: false }), ...moves('restart-app restart-app'), move('scale')],
+    faults: moves('kill-agent stop-agent'),
+  },
+  {
+    name: 'the domain of two stacks',
+    features: ['apps', 'routes', 'backups'],
+    hosts: 1,
     stacks: 2,
-    rounds: 26,
-    opening: ['shop', 'blog'].flatMap((stack) => [
-      move('deploy-app', { stack, 'has volumes': true, replicas: 1 }),
-      move('deploy-app', { stack, ...STATELESS, replicas: 1 }),
-      move('back-up', { stack, ...WHOLE }),
-    ]),
+    rounds: 36,
+    opening: ['shop', 'blog'].flatMap((stack) => [...twoAppsIn(stack), move('back-up', { stack, ...WHOLE })]),
     changes: [
-      ...moves('add-route add-route add-route', DOMAIN_ROUTE),
+      move('add-route', { tcp: false, domain: 'www.red.test' }),
       move('remove-stack', { purge: false, 'source only': false }),
-      ...moves('restore restore restart-app', WHOLE),
+      move('restore', WHOLE),
     ],
-    faults: moves('kill-agent'),
   },
   {
     name: 'previews',

@@ -111,6 +111,8 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
     );
     expect(await shoal(third, 'event ls')).toContain('automatically. Up to');
     expect((await nextUpdate(third)).source).toBe(target);
+    // The second history is a problem, which the next test would get an e-mail about.
+    await shoal(third, `volume rm ${VOLUME} --old-copy --yes`);
   });
 
   it('sends one e-mail about a power cut with an automatic failover, and one when the host is back', async () => {

@@ -98,7 +98,10 @@ export class Expectations {
         if (saved === undefined || !isWhole) return new Map();
         // The backup of a removed stack has no source, so it does not replace a newer one.
         const hasSource = (facts: Facts) => pick(stack, FILES, facts).size > 0;
-        return hasSource(saved) || !hasSource(before.facts) ? pick(stack, RESTORED, saved) : new Map();
+        if (!hasSource(saved) && hasSource(before.facts)) return new Map();
+        const taken = plan?.notices?.filter(({ codedDetail }) => codedDetail?.code === 'stopped-stacks.routes-taken');
+        const isLeftOut = (key: string) => taken?.some(({ detail }) => detail.includes(`${key.split(' route ')[1]}:`));
+        return new Map([...pick(stack, RESTORED, saved)].filter(([key]) => !isLeftOut(key)));
       }
       default:
         return new Map();

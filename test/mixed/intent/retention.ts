@@ -69,9 +69,9 @@ const imageMayGo: Rule = (period, [, , repository = '', tag = '']) => {
 const hadFact = ({ before, after }: Period, key: string) => before.facts.has(key) || after.facts.has(key);
 
 /** A team's registry gets images only while that team owns them. */
-const mayBeReplicated: Rule = ({ before, after, allRequests }, [, , team]) =>
+const mayBeReplicated: Rule = ({ before, after, requests }, [, , team]) =>
   [before, after].some(({ facts }) => facts.get('mesh shared-namespace') === team) ||
-  allRequests.some(({ may }) => may.includes('mesh shared-namespace'));
+  requests.some(({ may }) => may.includes('mesh shared-namespace'));
 
 const rules: Readonly<Record<string, Rule>> = {
   'mesh backup *': backupMayGo,

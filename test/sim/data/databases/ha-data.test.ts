@@ -213,6 +213,8 @@ describe.for(['restore', 'database-upgrade'] as const)('%s', { tags: 'long', tim
           site.primary().files.set('rows', 'old');
           const request = kind === 'restore' ? { backup: await site.backUp() } : {};
           site.primary().files.set('rows', 'new');
+          // The fake replicates only when it is asked for the roles, but a commit waits for the standbys.
+          site.expectReplicas('new');
           return {
             start: (via) => (kind === 'restore' ? restoresOf(mesh, 'team', () => via).start(request) : db.upgrade()),
             async check({ isCommitted, problem }) {
