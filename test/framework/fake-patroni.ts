@@ -62,7 +62,9 @@ export class FakePatroni {
         host.engine.containers.flatMap(({ engineId, state, labels, volumes = {} }) => {
           const names = Object.values(volumes);
           const files = host.engine.volumes.get(names.find((name) => !name.includes('-etcd')) ?? '')?.files;
-          if (state !== 'running' || !files || !names.some((name) => name.includes('-etcd'))) return [];
+          // The pause of a backup is much shorter than the lease of a primary.
+          const isUp = state === 'running' || state === 'paused';
+          if (!isUp || !files || !names.some((name) => name.includes('-etcd'))) return [];
           const [cluster = '', address] = [labels[labelKeys.appUid], labels[labelKeys.address]];
           return { host, engineId, cluster, address, files, number: Number(labels[labelKeys.replica]) };
         }),

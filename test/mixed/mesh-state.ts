@@ -7,7 +7,7 @@ const RECOVERY_MS = 15_000;
 /** How long the members may take to see each other after the last fault has ended. */
 const HEAL_DEADLINE_MS = 150_000;
 /** A write has reached every host, and has started what it starts, after this long. */
-const SPREAD_MS = 2_000;
+export const SPREAD_MS = 2_000;
 
 /** An inventory is taken whenever the mesh settles, and this often while it stays settled. */
 const INVENTORY_MS = 60_000;

@@ -107,7 +107,7 @@ export const themes: readonly Theme[] = [
     hosts: 2,
     rounds: 22,
     opening: [move('deploy-app'), ...moves('push-image set-immutable-tags')],
-    changes: moves('push-image push-image deploy-own-image set-retention collect-images delete-image'),
+    changes: moves('push-image push-image deploy-own-image deploy-own-image set-retention collect-images delete-image'),
     faults: moves('partition'),
     reactions: moves('push-image'),
   },

@@ -12,6 +12,9 @@ const HEALTHY_AFTER_MS = 3_000;
 /** A steward waits 10 seconds before it removes the containers of an app that no longer exists. The rest is for their stop. */
 const ORPHAN_MS = 15_000;
 
+/** How often a replica of one version may be created after one request, if nothing fails. */
+const CREATIONS_MAX = 3;
+
 const keyOf = ({ host, engineId, startedAt }: DockerContainer) => `${host} ${engineId} ${startedAt}`;
 const replicaOf = (container: DockerContainer) => `${appOf(container)}/${container.labels[labelKeys.replica]}`;
 const versionOf = (container: DockerContainer) =>
@@ -37,6 +40,8 @@ export class ContainerWatch {
   #stoppedWriters: StoppedWriter[] = [];
   /** Replicas that were stopped and have no replacement yet, by `versionOf`. */
   readonly #withdrawn = new Map<string, { readonly container: DockerContainer; readonly startedMs: number }>();
+  /** The containers that each replica has had since its last request or fault, by `versionOf`. */
+  readonly #creations = new Map<string, { readonly epoch: number; readonly ids: Set<string> }>();
   #running: readonly DockerContainer[] = [];
   #lookedAtMs = 0;
   readonly #checkReplicas: ReturnType<typeof watchReplicas>;
@@ -58,7 +63,7 @@ export class ContainerWatch {
       this.#run.journal.trace(`${container.host} starts ${replicaOf(container)} ${container.release}`);
       if (appOf(container).includes('-pr-')) this.#run.journal.count('preview runs');
       if (isJob(container)) this.#checkJob(container, nowMs);
-      else this.#checkReplacement(container);
+      else this.#checkStart(container);
     }
     const running = all.filter((container) => container.isRunning && !isJob(container));
     await this.#checkReplicas(running);
@@ -118,6 +123,17 @@ export class ContainerWatch {
     if (hasTwin || container.volume !== undefined || this.#isNoReplica(container, nowMs)) return;
     if (this.#run.permits.find('stop', `@${container.host}`, startedMs).length === 0)
       this.#withdrawn.set(versionOf(container), { container, startedMs });
+  }
+
+  #checkStart(container: DockerContainer): void {
+    const { mesh, journal } = this.#run;
+    this.#checkReplacement(container);
+    if (!mesh.isHealthy || isCrashing(container.release)) return;
+    const known = this.#creations.get(versionOf(container));
+    const ids = (known?.epoch === mesh.epoch ? known.ids : new Set<string>()).add(keyOf(container));
+    this.#creations.set(versionOf(container), { epoch: mesh.epoch, ids });
+    if (ids.size > CREATIONS_MAX)
+      journal.fail('stops have a reason', 'replica is created again and again', replicaOf(container));
   }
 
   /** A request for an app does not excuse that a replica which it has brought is stopped, only to be started again. */

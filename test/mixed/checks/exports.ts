@@ -14,6 +14,7 @@ import { unapprovedNeedsOf } from '../../../protocol/approvals.ts';
 import { resourceKinds } from '../../../protocol/schemas/resource-kinds.ts';
 import { checkCells, kindsByStack } from '../intent/carry-over.ts';
 import { readInventory } from '../intent/inventory.ts';
+import { SPREAD_MS } from '../mesh-state.ts';
 import type { Run } from '../run.ts';
 import { firstNameOf } from '../stack-names.ts';
 import { PASSING_USER, SECRET_MARK } from '../test-app.ts';
@@ -173,6 +174,7 @@ export async function checkEmptyMesh(run: Run, { text, kinds }: NonNullable<Run[
   if (wanted !== found)
     journal.fail(INVARIANT, 'an empty mesh has another export', createPatch('export', wanted ?? '', found ?? ''));
   journal.count('export reproduced');
+  await run.world.sleep(SPREAD_MS);
   const created = kindsByStack(run, run.admin().host);
   for (const stack of Object.keys(parse(text).stacks ?? {}).map(firstNameOf))
     checkCells(run, 'export', kinds.get(stack), created.get(stack));

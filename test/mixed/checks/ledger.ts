@@ -1,4 +1,5 @@
 import { primaryVolumeOf } from '../../../agent/storage/volumes/core/database-owners.ts';
+import type { Permit } from '../permits.ts';
 import type { Run } from '../run.ts';
 import { ADOPTABLE_VOLUME, DATABASE, storeOf } from '../test-app.ts';
 
@@ -17,8 +18,8 @@ interface Row {
   readonly origin: string;
   /** When it was found missing. */
   lostAtMs?: number;
-  /** Whether a user has given it up, and nobody has asked for it since. */
-  isDiscarded?: boolean;
+  /** The request with which a user has given it up, unless it has returned since. */
+  discardedBy?: Permit | undefined;
 }
 
 interface Store {
@@ -117,8 +118,9 @@ export class Ledger {
     const lost = missing.filter(isMissing);
     store.verified = { text, atMs: readAtMs, count: from + due.length };
     if (skipped === 0) this.#checkReturned(name, store, present, verified.atMs);
-    const unasked = lost.filter((row) => !this.#wasDiscarded(name, row, verified.atMs));
-    for (const row of lost) Object.assign(row, { lostAtMs: readAtMs, isDiscarded: !unasked.includes(row) });
+    for (const row of lost)
+      Object.assign(row, { lostAtMs: readAtMs, discardedBy: this.#discardOf(name, row, verified.atMs) });
+    const unasked = lost.filter(({ discardedBy }) => discardedBy === undefined);
     if (unasked.length < lost.length) journal.count('rows discarded on request');
     if (unasked.length === 0) return;
     const isLate = ({ atMs }: Row) => permits.find('discard', name, atMs - LATE_SWITCH_MS, atMs).length > 0;
@@ -130,20 +132,20 @@ export class Ledger {
   /** Data that a user has replaced comes back only on request. One side of a partition may not know that it was replaced. */
   #checkReturned(name: string, { rows }: Store, present: ReadonlySet<string>, seenAtMs: number): void {
     const { permits, mesh, journal } = this.#run;
-    const returned = rows.filter(({ id, isDiscarded }) => isDiscarded && present.has(id));
-    for (const row of returned) row.isDiscarded = false;
-    const [row] = returned;
+    const returned = rows.filter(({ id, discardedBy }) => discardedBy && present.has(id));
+    const requests = permits.find('discard', name, seenAtMs);
+    const row = returned.find(({ discardedBy }) => requests.every((request) => request === discardedBy));
+    for (const each of returned) each.discardedBy = undefined;
     if (row === undefined || mesh.wasSplitSince(row.atMs)) return;
-    if (permits.find('discard', name, seenAtMs).some(({ fromMs }) => fromMs > (row.lostAtMs ?? 0))) return;
     journal.fail('data survives', 'replaced data returns', `${name} has ${row.id} again`);
   }
 
-  /** Checks whether a user has given up a row since it was last seen. A restore gives up only what came after its copy. */
-  #wasDiscarded(name: string, { atMs, wasHealthy }: Row, seenAtMs: number): boolean {
+  /** Finds the request that has given up a row since it was last seen. A restore gives up only what came after its copy. */
+  #discardOf(name: string, { atMs, wasHealthy }: Row, seenAtMs: number): Permit | undefined {
     const { permits, mesh } = this.#run;
     return permits
       .find('discard', name, Math.max(atMs, seenAtMs))
-      .some(({ keepsUntilMs }) => !wasHealthy || atMs >= keepsUntilMs - mesh.clockErrorMs);
+      .find(({ keepsUntilMs }) => !wasHealthy || atMs >= keepsUntilMs - mesh.clockErrorMs);
   }
 
   /** Lists the reported failovers of a volume, each with the time of the data that it went back to. */

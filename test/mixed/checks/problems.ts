@@ -1,5 +1,6 @@
 import type { HealthProblem } from '../../../protocol/schemas/health/health-problem.ts';
 import type { Doubt, Run } from '../run.ts';
+import { firstNameOf } from '../stack-names.ts';
 import { appOf, isCrashing, isTemporary } from '../test-app.ts';
 import type { Visitors } from './visitors.ts';
 
@@ -63,7 +64,10 @@ export async function nothingIsListed(run: Run): Promise<Doubt | undefined> {
     );
   for (const host of run.members) {
     const wrong = flatten(await run.client('admin', host).list('listProblems')).find(
-      ({ kind, subject }) => !HISTORY.test(kind) && !crashing.has(subject) && !isOfMissingReplica(kind, subject),
+      ({ kind, subject }) =>
+        !HISTORY.test(kind) &&
+        !crashing.has(subject.replace(/^[^/]+/, firstNameOf)) &&
+        !isOfMissingReplica(kind, subject),
     );
     if (wrong !== undefined)
       return { kind: `${wrong.kind} stays`, detail: `${host}: ${wrong.detail}. ${wrong.evidence?.detail}` };

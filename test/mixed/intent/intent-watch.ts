@@ -5,7 +5,7 @@ import { stacks } from '../test-app.ts';
 import { CarryOverWatch } from './carry-over.ts';
 import { type Changes, changesOf, ofDeploy } from './changes.ts';
 import { Expectations, newDeploysOf } from './expected.ts';
-import { type Inventory, readInventory } from './inventory.ts';
+import { type Inventory, matches, readInventory } from './inventory.ts';
 import { checkNewBackups } from './new-backups.ts';
 import type { Period, SentRequest } from './period.ts';
 import { checkPlacement } from './placement.ts';
@@ -130,7 +130,7 @@ export class IntentWatch {
       after,
       requests: [...requests, ...automatic],
       allRequests: [...new Set([...requests, ...automatic, ...sent, ...this.#recent.map(({ request }) => request)])],
-      everHad: (key) => this.#seen.has(key),
+      everHad: (pattern) => this.#seen.values().some((key) => matches(pattern, key)),
     };
     checkRequested(period);
     if (subject === 'mesh') {

@@ -33,8 +33,8 @@ export interface Period {
   readonly requests: readonly SentRequest[];
   /** Also those for other subjects, and those from shortly before, which can have changed a rule of retention. */
   readonly allRequests: readonly SentRequest[];
-  /** Checks whether any inventory or request of the run has had a fact. */
-  everHad(key: string): boolean;
+  /** Checks whether any inventory or request of the run has had such a fact. */
+  everHad(pattern: string): boolean;
 }
 
 /** Describes a request, for a failure. */

@@ -15,7 +15,11 @@ export function checkPlacement(period: Period): void {
     const reason = whyMisplaced(period, container);
     run.journal.count('placement checked');
     if (reason !== undefined)
-      run.journal.fail('placement follows its rules', reason, `${appOf(container)} has started on ${container.host}`);
+      run.journal.fail(
+        'placement follows its rules',
+        reason,
+        `${container.labels[labelKeys.extra] || appOf(container)} has started on ${container.host}`,
+      );
   }
   for (const host of run.hosts)
     if (staysCordoned(period, host) && after.facts.get(`mesh cordoned ${host}`) !== 'true')

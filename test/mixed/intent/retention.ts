@@ -1,6 +1,7 @@
 // The documented rules by which something goes, or changes, without a request. Runs are too short for the rules that take a day.
 
 import type { ApiItem } from '../../../protocol/api-client.ts';
+import { stacks } from '../test-app.ts';
 import { keysOf, matches } from './inventory.ts';
 import type { Period } from './period.ts';
 
@@ -73,10 +74,20 @@ const mayBeReplicated: Rule = ({ before, after, requests }, [, , team]) =>
   [before, after].some(({ facts }) => facts.get('mesh shared-namespace') === team) ||
   requests.some(({ may }) => may.includes('mesh shared-namespace'));
 
+/** A stack that leaves the bin gives up the addresses that other stacks have taken. */
+const routeMayGo: Rule = ({ after, requests, everHad }, words) => {
+  const [stack, , , , address = ''] = words;
+  const others = stacks.filter((name) => name !== stack).join('|');
+  const wasInBin = requests.some(({ route }) => route === 'deleteStack');
+  const isShared = !address.startsWith('automatic') && everHad(`${others} app * route ${address}`);
+  return wasInBin && isShared && !after.facts.has(words.join(' '));
+};
+
 const rules: Readonly<Record<string, Rule>> = {
   'mesh backup *': backupMayGo,
   '* app * version *': versionMayGo,
   'mesh image * *': imageMayGo,
+  '* app * route *': routeMayGo,
   'mesh pushes-to *': mayBeReplicated,
   '* app * replicas': (period, [stack, , app]) => hadFact(period, `${stack} app ${app} setting autoscale`),
   '* app api': ({ before, everHad }, [stack]) =>

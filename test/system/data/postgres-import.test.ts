@@ -80,7 +80,7 @@ describe.runIf(hasProgram('initdb'))('an import into PostgreSQL', { tags: 'long'
       CREATE DATABASE postgres`,
     );
   async function start(user: string) {
-    const server = new LocalServer('postgres', (PGHOST) => ({ PGHOST, PGUSER: user }));
+    const server = new LocalServer('postgres', (PGHOST) => ({ PGHOST, PGUSER: user, POSTGRES_USER: user }));
     await server.start(`mkdir fast; initdb -N -U ${user} data; exec postgres -D data -F -h '' -k "$PWD"`, 'pg_isready');
     return server;
   }
@@ -134,10 +134,7 @@ describe.runIf(hasProgram('initdb'))('an import into PostgreSQL', { tags: 'long'
       query(target, 'postgres', `SET ROLE NONE; SET default_transaction_read_only = off; ${sql}`);
     const run = (command: readonly string[] = [], input = '') => {
       const words = command.map((word) => `'${word.replaceAll("'", `'\\''`)}'`);
-      return target
-        .run(`POSTGRES_USER=app ${words.join(' ')}`, input)
-        .toString()
-        .trim();
+      return target.run(words.join(' '), input).toString().trim();
     };
 
     beforeEach(() => {
