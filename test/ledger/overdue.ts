@@ -4,11 +4,13 @@
 // 2. Files that have never passed, or whose area has changed since they passed.
 // 3. The others.
 //
-// In each group, the oldest pass comes first, and then the files about data and rights. A file that has run at this commit is not due.
+// In each group, the oldest pass comes first. Of files that are equally old, those about data and rights come first, and those that
+// need the whole machine last. A file that has run at this commit is not due.
 
 import type { Entry, Ledger } from './ledger.ts';
 
 const DATA_AND_RIGHTS = /\/(data|storage|tenancy)\/|\/(access|hostile)\b/;
+const HEAVY = /^test\/(apps|upgrade|vm)\//;
 
 /** Returns the paths that have changed since a commit, or undefined if the repository does not have that commit. */
 export type ChangesSince = (commit: string) => readonly string[] | undefined;
@@ -27,6 +29,11 @@ function groupOf(file: string, { passed, failed }: Entry, changesSince: ChangesS
   return changed.some((path) => foldersOf(file).some((folder) => path.startsWith(folder))) ? 2 : 3;
 }
 
+function subjectRankOf(file: string): number {
+  if (DATA_AND_RIGHTS.test(file)) return 1;
+  return HEAVY.test(file) ? 3 : 2;
+}
+
 /** Lists the files that are due at a commit, the most overdue first. */
 export function overdueFiles(ledger: Ledger, commit: string, changesSince: ChangesSince): string[] {
   return Object.entries(ledger)
@@ -35,7 +42,7 @@ export function overdueFiles(ledger: Ledger, commit: string, changesSince: Chang
       file,
       group: groupOf(file, entry, changesSince),
       day: entry.passed?.day ?? '',
-      subject: DATA_AND_RIGHTS.test(file) ? 1 : 2,
+      subject: subjectRankOf(file),
     }))
     .sort((a, b) => a.group - b.group || a.day.localeCompare(b.day) || a.subject - b.subject)
     .map(({ file }) => file);
