@@ -90,8 +90,15 @@ async function removeTheRest(run: Run): Promise<void> {
   // A stack that is left is reported later.
   if ((await admin.list('listStacks')).length === 0)
     await run.eventually('nothing is left', EMPTY_DEADLINE_MS, () => leftoverImage(run));
-  for (const { name: repository } of await admin.list('listRepositories'))
-    await adminDoes(run, `image rm ${repository} --all`, 'deleteRepository', { params: { repository } });
+  for (const { name: repository, immutableTags } of await admin.list('listRepositories')) {
+    const params = { repository };
+    if (immutableTags?.length)
+      await adminDoes(run, `image set ${repository} --mutable`, 'changeRepository', {
+        params,
+        body: { immutableTags: [] },
+      });
+    await adminDoes(run, `image rm ${repository} --all`, 'deleteRepository', { params });
+  }
 }
 
 async function leftoverOf(run: Run, before: readonly string[], refusals: readonly Reply[]): Promise<Doubt | undefined> {

@@ -135,7 +135,11 @@ describe('a standby of PostgreSQL under inserts', { tags: 'long', timeout: 480_0
     expect(text).toMatch(/Up to \d+s of writes/);
     expect(text).toContain(`Shoal replaced 1 replica of shop/db, on ${target.name}`);
     await cluster.script('on', source.name);
-    await waitFor('the second e-mail', () => mails()[1], 2 * WAIT_MS);
-    expect(mails().slice(1)).toMatchObject([{ subject: expect.stringContaining(`host ${source.name} is back`) }]);
+    await waitFor('the e-mail', () => mails().find(({ subject }) => subject.includes(' is back')), 2 * WAIT_MS);
+    // The writes since the last update are a second history on that host, which is a problem of its own.
+    const later = mails()
+      .slice(1)
+      .filter(({ subject }) => !subject.includes('has two histories'));
+    expect(later).toMatchObject([{ subject: expect.stringContaining(`host ${source.name} is back`) }]);
   });
 });

@@ -104,6 +104,8 @@ function checkValue(period: Period, key: string): void {
   const last = rivals.filter((request) => !isOverwritten(request));
   const winner = last.find(({ hasSucceeded, sets }) => hasSucceeded && sets.has(key));
   if (winner === undefined || last.some(({ sets }) => !sets.has(key)) || changesByRule(period, key)) return;
+  // A rollout that fails on one side of a partition goes back to what that side knew.
+  if (last.some(({ hasFailed }) => hasFailed) && run.mesh.wasSplitSince(before.atMs)) return;
   // The loss of the owner is checked by itself.
   if (ownersOf(key).some((owner) => before.facts.has(owner) && !after.facts.has(owner))) return;
   run.journal.count('value compared with its request');

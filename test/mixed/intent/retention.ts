@@ -61,7 +61,8 @@ const versionMayGo: Rule = (period, [stack, , app, , number]) => {
 /** Pushed images stay, unless their repository has a retention rule, which spares immutable tags. Stacks build only into repositories that are named after `web`. */
 const imageMayGo: Rule = (period, [, , repository = '', tag = '']) => {
   if (repository.endsWith('/web')) return true;
-  if (tag.startsWith('v') && period.before.facts.has(`mesh immutable-tags ${repository}`)) return false;
+  const hasRule = ({ facts }: Period['before']) => facts.has(`mesh immutable-tags ${repository}`);
+  if (tag.startsWith('v') && [period.before, period.after].every(hasRule)) return false;
   const kept = keysOf(period.after.facts, `mesh image ${repository} *`).length;
   const deleted = period.requests.filter(({ route }) => route === 'deleteImage').length;
   return kept + deleted >= lowest(period, `mesh image-retention ${repository}`);

@@ -120,3 +120,14 @@ it('does not give a source the volume that only its undone deploy has mounted', 
   await cli('stack rm claim --source-only --volumes --yes');
   expect(await namesIn('volume ls')).toContain('claim');
 });
+
+it('gives an app its route back that a failed deploy had begun to prune', async () => {
+  const web = (command: string) => `web: { image: test:1, x-shoal: { releaseCommand: "${command}" } }`;
+  const both = {
+    'compose.yaml': `services: { ${web('true')}, old: { image: test:1, x-shoal: { routes: ["old.test:80"] } } }`,
+  };
+  await cli('up half', { files: both });
+  await fails('up half --prune --no-rollback --yes', { files: { 'compose.yaml': `services: { ${web('exit 1')} }` } });
+  await cli('up half --yes', { files: both });
+  expect(await cli('route ls half')).toContain('old.test');
+});

@@ -142,7 +142,11 @@ export function reviewPlan(draft: Draft, input: ReviewInput, drafted: Drafted) {
   ];
   const review: Required<Pick<StackReview, 'diff' | 'overrides'>> = { diff: [], overrides: [] };
   const restated: string[] = [];
-  const leftOf = ({ baseline, leftovers }: Drift): Baseline => ({ ...baseline, applied: leftovers });
+  function leftOf({ baseline, leftovers, live }: Drift): Baseline {
+    // The routes of a pruned app go first and the app last, so a failure can leave it without them.
+    const removed = pruned.includes(baseline.name) ? (live?.routes ?? []) : [];
+    return { ...baseline, applied: [...leftovers, ...removed.map((route) => ({ path: [routeKeyOf(route)] }))] };
+  }
   const baselines = new Map([...drifts].map(([name, drift]) => [name, leftOf(drift)]));
   for (const reviewed of all) {
     const { baseline, diff } = reviewed;
