@@ -13,6 +13,7 @@ import { routeRecords } from '../../../agent/traffic/ingress/records.ts';
 import type { RouteRecord } from '../../../protocol/schemas/traffic/route.ts';
 import { brokenRules, chooseInUserMenu, editorText, openBrowser, openPage, openTab } from '../../framework/browser.ts';
 import { MemoryMesh } from '../../framework/memory-mesh.ts';
+import { publicImagesOf } from '../../framework/model-world.ts';
 import { deployOf } from '../../sim/framework/agent-scenario.ts';
 
 const ANN = 'ann@example.com';
@@ -132,7 +133,11 @@ it('accepts an invitation to a team, revokes a grant, and stops the app that use
   await submit({ 'Read-only host paths': '/srv/models' }, 'Save');
   await page.getByText('path:/srv/models').waitFor();
   const spec = { image: 'test:1', binds: ['/srv/models:/models:ro'] };
-  await mesh.begin(1, { kind: 'app.deploy', stack: team, app: 'web', cluster: 'default', spec }, { actor });
+  await mesh.begin(
+    1,
+    { kind: 'app.deploy', stack: team, app: 'web', cluster: 'default', spec, ...publicImagesOf(spec) },
+    { actor },
+  );
   await click('Add grant');
   await submit({ 'Read-only host paths': '' }, 'Save');
   await page.getByRole('dialog').getByText('lab/web').waitFor();
